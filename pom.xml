@@ -1019,7 +1019,7 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
-          <argLine>${test.jvm.arguments}</argLine>
+          <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
           <forkCount>${test.jvm.count}</forkCount>
           <additionalClasspathDependencies>
             <additionalClasspathDependency>
@@ -1028,9 +1028,6 @@
               <version>${playwright.version}</version>
             </additionalClasspathDependency>
           </additionalClasspathDependencies>
-          <systemPropertyVariables>
-            <rtm.test.fork>${surefire.forkNumber}</rtm.test.fork>
-          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- The longest test classes do not come last, where one JVM would wait for the other. -->
@@ -1049,7 +1046,7 @@
           <includes>
             <include>**/*IT.java</include>
           </includes>
-          <argLine>${test.jvm.arguments}</argLine>
+          <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
           <forkCount>${test.jvm.count}</forkCount>
           <additionalClasspathDependencies>
             <additionalClasspathDependency>
@@ -1058,9 +1055,6 @@
               <version>${playwright.version}</version>
             </additionalClasspathDependency>
           </additionalClasspathDependencies>
-          <systemPropertyVariables>
-            <rtm.test.fork>${surefire.forkNumber}</rtm.test.fork>
-          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- The longest test first. -->

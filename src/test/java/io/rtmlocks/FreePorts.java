@@ -15,8 +15,11 @@ import java.util.stream.IntStream;
  */
 public final class FreePorts {
 
+    /** The number of this JVM in its build. A value that is no number fails: all JVMs would share one range. */
+    private static final int FORK = Integer.parseInt(System.getProperty("rtm.test.fork", "0"));
+
     /** The four ranges end below the ephemeral ports, which any outgoing connection can take. */
-    private static final int PORT_MIN = 10_000 + 5_000 * (Integer.getInteger("rtm.test.fork", 0) % 4);
+    private static final int PORT_MIN = 10_000 + 5_000 * (FORK % 4);
 
     private static final int COUNT = 1_000;
 

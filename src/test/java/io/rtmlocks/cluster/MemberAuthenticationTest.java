@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.vertx.core.net.NetClient;
+import java.lang.ref.Reference;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -286,7 +288,9 @@ class MemberAuthenticationTest {
     private NetSocket sendFrame(ClusterNode node, NetClientOptions options) {
         Vertx vertx = Vertx.vertx();
         cleanups.add(() -> join(vertx.close()));
-        NetSocket socket = join(vertx.createNetClient(options).connect(node.settings.busPort(), HOST));
+        NetClient client = vertx.createNetClient(options);
+        cleanups.add(() -> Reference.reachabilityFence(client));
+        NetSocket socket = join(client.connect(node.settings.busPort(), HOST));
         socket.exceptionHandler(failure -> {});
         socket.write(frame(ECHO, "forged"));
         return socket;

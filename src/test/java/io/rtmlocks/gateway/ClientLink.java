@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.Future;
 import io.vertx.core.http.WebSocket;
 import io.vertx.core.internal.http.WebSocketInternal;
@@ -33,8 +34,12 @@ interface ClientLink {
     @Nullable
     String closeReason();
 
-    /** A WebSocket, which does not read yet. */
-    record OfWebSocket(WebSocket socket) implements ClientLink {
+    /**
+     * A WebSocket, which does not read yet.
+     *
+     * @param client kept because Vert.x closes the sockets of a client that is garbage collected
+     */
+    record OfWebSocket(WebSocketClient client, WebSocket socket) implements ClientLink {
 
         @Override
         public void open(Consumer<String> onText, Runnable onClosed) {

@@ -41,7 +41,7 @@ public final class TestClient {
     public static TestClient connect(WebSocketClient webSockets, WebSocketConnectOptions options) {
         return RunningNode.await(webSockets.connect(options).map(socket -> {
             socket.pause();
-            return new TestClient(new ClientLink.OfWebSocket(socket));
+            return new TestClient(new ClientLink.OfWebSocket(webSockets, socket));
         }));
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.vertx.core.net.NetClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -40,6 +41,9 @@ class TlsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SEVERAL_RELOADS = Duration.ofSeconds(6);
+
+    /** Vert.x closes the sockets of a client that is garbage collected. */
+    private final List<NetClient> clients = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -180,7 +184,9 @@ class TlsTest {
     }
 
     private Future<NetSocket> handshake(NetClientOptions options) {
-        return node.vertx().createNetClient(options).connect(node.port(), "127.0.0.1");
+        NetClient client = node.vertx().createNetClient(options);
+        clients.add(client);
+        return client.connect(node.port(), "127.0.0.1");
     }
 
     /** The name in the certificate that a new connection gets. */
