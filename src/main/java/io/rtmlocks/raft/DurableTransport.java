@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.AppendEntriesFailureResponse;
@@ -9,7 +10,8 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.microraft.transport.Transport;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -17,26 +19,59 @@ import java.util.function.Supplier;
  * Sends Raft messages to the other replicas. A message that reports a vote, a term or log entries leaves when these are
  * durable, so that the replica still knows after a power cut what it has promised.
  *
- * @param whenDurable runs an action when everything that the replica has written is durable
+ * <p>MicroRaft tells each follower of each commit in a request of its own, which doubles the messages of an entry. Here the commit index
+ * travels with the next entry or heartbeat. Only the leader replies to clients, and a new leader first commits all that it has.
  */
-record DurableTransport(RaftPorts.Transport transport, Supplier<RaftNodeImpl> node, Consumer<Runnable> whenDurable)
-        implements Transport {
+final class DurableTransport implements Transport {
 
-    private static final List<Class<? extends RaftMessage>> DURABLE_MESSAGES = List.of(
-            VoteRequest.class,
-            VoteResponse.class,
-            AppendEntriesSuccessResponse.class,
-            AppendEntriesFailureResponse.class);
+    /** A fifth of the heartbeat period, on the clock of MicroRaft: by so much a follower's silence can grow. */
+    private static final int RECENT_MILLIS = 200;
+
+    private final RaftPorts.Transport transport;
+    private final Supplier<RaftNodeImpl> node;
+    private final Consumer<Runnable> whenDurable;
+
+    /** The followers that were sent entries recently, and when. */
+    private final Map<RaftEndpoint, Long> entriesSentMillis = new HashMap<>();
+
+    /** @param whenDurable runs an action when everything that the replica has written is durable */
+    DurableTransport(RaftPorts.Transport transport, Supplier<RaftNodeImpl> node, Consumer<Runnable> whenDurable) {
+        this.transport = transport;
+        this.node = node;
+        this.whenDurable = whenDurable;
+    }
 
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-        byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
-        Runnable sending = () -> transport.send((ReplicaEndpoint) target, bytes);
-        if (DURABLE_MESSAGES.stream().anyMatch(type -> type.isInstance(message))) {
-            whenDurable.accept(sending);
-        } else {
-            sending.run();
+        if (message instanceof AppendEntriesRequest request && canOmit(target, request)) {
+            return;
         }
+        byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
+        if (isPromise(message)) {
+            whenDurable.accept(() -> transport.send((ReplicaEndpoint) target, bytes));
+        } else {
+            transport.send((ReplicaEndpoint) target, bytes);
+        }
+    }
+
+    private static boolean isPromise(RaftMessage message) {
+        return message instanceof AppendEntriesSuccessResponse
+                || message instanceof AppendEntriesFailureResponse
+                || message instanceof VoteResponse
+                || message instanceof VoteRequest;
+    }
+
+    /** An empty request soon after entries is omitted, unless the leader waits for its response or it commits a change of the group. */
+    private boolean canOmit(RaftEndpoint follower, AppendEntriesRequest request) {
+        long nowMillis = node.get().getClock().millis();
+        if (!request.getLogEntries().isEmpty()) {
+            entriesSentMillis.put(follower, nowMillis);
+            return false;
+        }
+        entriesSentMillis.values().removeIf(sentMillis -> nowMillis - sentMillis >= RECENT_MILLIS);
+        return entriesSentMillis.containsKey(follower)
+                && request.getFlowControlSequenceNumber() == 0
+                && request.getCommitIndex() > node.get().getCommittedMembers().getLogIndex();
     }
 
     private RaftMessage withCommitIndex(RaftMessage message) {

@@ -54,6 +54,7 @@ class ReplicatedLogTest {
     /** The last dropped message to each replica. */
     private final Map<ReplicaEndpoint, byte[]> undelivered = new HashMap<>();
 
+    private int sentMessages;
     private RaftSettings settings = RaftSettings.STANDARD;
     private List<ReplicaEndpoint> initialMembers = initialMembers(3);
 
@@ -92,6 +93,7 @@ class ReplicatedLogTest {
         }
 
         private void send(ReplicaEndpoint target, byte[] message) {
+            sentMessages++;
             scheduler.after(1, () -> {
                 if (partitioned.contains(target)
                         || partitioned.contains(log.self())
@@ -184,6 +186,45 @@ class ReplicatedLogTest {
             runFor(1);
             assertThat(scheduler.nowMillis()).isLessThan(deadlineMillis);
         }
+    }
+
+    @Test
+    void entriesOneAfterAnother_costARequestAndAResponseForEachFollower() {
+        ReplicaNode leader = startAndElect();
+        append(leader);
+        sentMessages = 0;
+
+        for (int i = 0; i < 100; i++) {
+            append(leader);
+        }
+
+        assertThat(sentMessages).isEqualTo(100 * 4);
+    }
+
+    @Test
+    void lastEntry_isAppliedByFollowersAfterTheNextHeartbeat() {
+        ReplicaNode leader = startAndElect();
+        append(leader);
+        ReplicaNode follower = nodes.get(followerOf(leader));
+        assertThat(follower.appliedCount).isEqualTo(leader.appliedCount - 1);
+
+        runFor(300);
+
+        assertThat(follower.appliedCount).isEqualTo(leader.appliedCount);
+    }
+
+    @Test
+    void leaderDiesBeforeFollowersKnowOfACommit_nextLeaderAppliesTheEntry() {
+        ReplicaNode leader = startAndElect();
+        append(leader);
+        nodes.remove(leader.log.self()).log.stop();
+        assertThat(nodes.values()).allMatch(each -> each.appliedCount < leader.appliedCount);
+
+        runFor(5_000);
+
+        assertThat(nodes.values())
+                .as("the entry, and LeaderChanged")
+                .allMatch(each -> each.appliedCount == leader.appliedCount + 1);
     }
 
     @Test
@@ -480,6 +521,7 @@ class ReplicatedLogTest {
 
         partitioned.add(laggingFollower.log.self());
         appendLarge(leader, 100);
+        runUntil(() -> follower.appliedCount == leader.appliedCount);
         transferLeadership(leader, follower);
         assertThat(follower.snapshotCount).isEqualTo(leader.snapshotCount).isEqualTo(10);
         partitioned.clear();
