@@ -33,7 +33,7 @@ final class FrameReader {
 
     private static final int DEPTH_MAX = 8;
     private static final int NUMBER_LENGTH_MAX = 32;
-    private static final int NAME_LENGTH_MAX = 128;
+    static final int NAME_LENGTH_MAX = 128;
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -53,6 +53,15 @@ final class FrameReader {
      * @return null, or a sentence that says why the text is no JSON object; {@code fields} then has what came before
      */
     static @Nullable String read(String text, Map<String, Object> fields) {
+        if (PlainFrameReader.read(text, fields)) {
+            return null;
+        }
+        fields.clear();
+        return parse(text, fields);
+    }
+
+    /** As {@link #read}, always with the JSON parser. */
+    static @Nullable String parse(String text, Map<String, Object> fields) {
         try (JsonParser parser = JSON.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 return "a frame is one JSON object";
