@@ -3,6 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.version.Since;
 import java.util.List;
 
 /**
@@ -23,8 +24,14 @@ public record SessionTakeover(String sessionId, long loginCount, String gateway)
      *
      * @param wasKnown whether it had the session
      * @param acknowledgedLosses the lost locks of which the client is known to have been notified
+     * @param queuedFrames what came for the client after its connection had ended, and before the shards knew that
      */
-    public record Confirmed(String sessionId, long loginCount, boolean wasKnown, List<Effect.Loss> acknowledgedLosses)
+    public record Confirmed(
+            String sessionId,
+            long loginCount,
+            boolean wasKnown,
+            List<Effect.Loss> acknowledgedLosses,
+            @Since(13) List<String> queuedFrames)
             implements GatewayMessage {
 
         @Override

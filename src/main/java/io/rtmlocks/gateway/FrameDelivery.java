@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.TextFrame;
 import io.rtmlocks.lock.Effect;
@@ -141,10 +142,16 @@ final class FrameDelivery {
         return List.copyOf(acknowledged);
     }
 
-    /** The client acknowledged these losses at another node, so this one does not send them. */
-    void addAcknowledgedLosses(List<Effect.Loss> losses) {
-        recentLosses.addAll(losses);
-        queuedLosses.removeAll(losses);
+    /** The frames that wait for the next connection. */
+    List<String> queuedFrames() {
+        return List.copyOf(queuedFrames);
+    }
+
+    /** Sends the frames that waited at the former gateway first, and none of the losses that the client acknowledged there. */
+    void continueAfter(SessionTakeover.Confirmed former) {
+        recentLosses.addAll(former.acknowledgedLosses());
+        queuedLosses.removeAll(former.acknowledgedLosses());
+        queuedFrames.addAll(0, former.queuedFrames());
     }
 
     void sendHeartbeat(boolean isConfirmedOnline) {

@@ -157,7 +157,7 @@ final class Presence {
     /** A new stream to this shard begins: its leader may not know which sessions are online here, nor their pending requests. */
     void announceAll(int shard) {
         for (ClientSession session : sessions.all()) {
-            session.shards().clearOnline(shard);
+            session.shards().onStreamStarted(shard);
             if (session.isOnline() && session.shards().isRegistered(shard)) {
                 shardSender.announceOnline(session, shard);
                 shardSender.resendPending(session, shard);

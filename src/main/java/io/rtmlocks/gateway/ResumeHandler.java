@@ -249,12 +249,30 @@ final class ResumeHandler {
         session.requests().addWaitFromElsewhere(first.requestId(), acquire, meters.nowNanos());
     }
 
-    /** The node that had the session has let go of it, if it knew it. */
-    void onTakeoverConfirmed(ClientSession session, boolean wasKnown, List<Effect.Loss> acknowledgedLosses) {
+    /** Another gateway takes a session over. It gets what this one could not deliver. */
+    void onTakeover(SessionTakeover takeover) {
+        ClientSession session = sessions.byId(takeover.sessionId());
+        boolean isKnown = session != null && session.logins().count() < takeover.loginCount();
+        List<Effect.Loss> acknowledgedLosses = List.of();
+        List<String> queuedFrames = List.of();
+        if (session != null && isKnown) {
+            acknowledgedLosses = session.delivery().acknowledgedLosses();
+            queuedFrames = session.delivery().queuedFrames();
+            presence.onTakenOverElsewhere(session);
+        }
+        bus.send(
+                takeover.gateway(),
+                new SessionTakeover.Confirmed(
+                        takeover.sessionId(), takeover.loginCount(), isKnown, acknowledgedLosses, queuedFrames));
+    }
+
+    /** The gateway that had the session has let go of it, if it knew it. */
+    void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {
+        ClientSession session = sessions.byId(confirmed.sessionId());
         ResumeProgress progress = pendingResumes.get(session);
-        if (progress != null) {
-            progress.onKnown(wasKnown);
-            session.delivery().addAcknowledgedLosses(acknowledgedLosses);
+        if (session != null && progress != null && session.logins().count() == confirmed.loginCount()) {
+            progress.onKnown(confirmed.wasKnown());
+            session.delivery().continueAfter(confirmed);
             session.shards().onReply(SessionShards.FORMER_GATEWAY);
         }
     }

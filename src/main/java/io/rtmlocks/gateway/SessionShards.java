@@ -22,6 +22,9 @@ final class SessionShards {
     /** The shards that count the session as online in its epoch, and have said so in their present stream. */
     private final BitSet onlineShards = new BitSet();
 
+    /** The shards that have not repeated the losses of the session in their present stream. */
+    private final BitSet resyncingShards = new BitSet();
+
     private final BitSet grantingShards = new BitSet();
     private final Set<Integer> awaited = new HashSet<>();
     private boolean hasLostState;
@@ -48,8 +51,13 @@ final class SessionShards {
     }
 
     /** A new stream to this shard begins: it has to confirm the epoch again. */
-    void clearOnline(int shard) {
+    void onStreamStarted(int shard) {
         onlineShards.clear(shard);
+        resyncingShards.set(shard);
+    }
+
+    boolean isResyncing(int shard) {
+        return resyncingShards.get(shard);
     }
 
     void confirmOnline(int shard) {
@@ -66,6 +74,7 @@ final class SessionShards {
 
     /** The shard reports what the session holds there, or that it does not know the session. */
     void onResumed(int shard, Effect.Resumed resumed) {
+        resyncingShards.clear(shard);
         hasLostState |= grantingShards.get(shard) && !resumed.wasKnown();
         if (!resumed.heldLocks().isEmpty()) {
             grantingShards.set(shard);

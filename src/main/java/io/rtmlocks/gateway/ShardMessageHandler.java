@@ -28,7 +28,6 @@ import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Vertx;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Handles messages of shards and other gateways: passes effects on to the sessions of this node. */
@@ -128,25 +127,13 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     }
 
     @Override
-    public void onSessionTakeover(SessionTakeover claim) {
-        ClientSession session = sessions.byId(claim.sessionId());
-        boolean isKnown = session != null && session.logins().count() < claim.loginCount();
-        List<Effect.Loss> acknowledgedLosses = List.of();
-        if (session != null && isKnown) {
-            acknowledgedLosses = session.delivery().acknowledgedLosses();
-            presence.onTakenOverElsewhere(session);
-        }
-        bus.send(
-                claim.gateway(),
-                new SessionTakeover.Confirmed(claim.sessionId(), claim.loginCount(), isKnown, acknowledgedLosses));
+    public void onSessionTakeover(SessionTakeover takeover) {
+        resumeHandler.onTakeover(takeover);
     }
 
     @Override
-    public void onTakeoverConfirmed(SessionTakeover.Confirmed yielded) {
-        ClientSession session = sessions.byId(yielded.sessionId());
-        if (session != null && session.logins().count() == yielded.loginCount()) {
-            resumeHandler.onTakeoverConfirmed(session, yielded.wasKnown(), yielded.acknowledgedLosses());
-        }
+    public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {
+        resumeHandler.onTakeoverConfirmed(confirmed);
     }
 
     /** Drops a reply that no request waits for, except that of a wait which the session brought from another node. */
@@ -300,10 +287,14 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
         }
     }
 
+    /**
+     * The shard repeats the session's losses when it confirms the session in a new stream. A snapshot before that could show the next owner
+     * first, and another one follows.
+     */
     @Override
     public void subscriptionStarted(Effect.SubscriptionStarted effect) {
         ClientSession session = sessions.byId(effect.sessionId());
-        if (session != null) {
+        if (session != null && !session.shards().isResyncing(currentShard)) {
             subscriptions.onSnapshot(session, effect);
         }
     }

@@ -93,6 +93,9 @@ final class Subscriptions {
     /** A request to subscribe or unsubscribe has its reply. Until then, and when it is refused, the former subscription goes on. */
     void onReply(ClientSession session, PendingRequest pending, boolean isRefused) {
         Request request = pending.request();
+        if (!(request instanceof Request.Subscribe || request instanceof Request.Unsubscribe)) {
+            return;
+        }
         ChannelSubscription successor = null;
         ChannelSubscription latest = get(session, request.channel());
         for (ChannelSubscription each = latest; each != null; each = each.previous) {

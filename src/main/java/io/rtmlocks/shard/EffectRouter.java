@@ -88,6 +88,11 @@ final class EffectRouter implements Effect.Visitor, QueueNotifier.Sink {
         }
     }
 
+    /** Drops what waited for the gateway's former stream: it follows a {@code LOCK_LOST} that the gateway may have missed. */
+    void onStreamStarted(String gateway) {
+        pendingEffects.remove(gateway);
+    }
+
     void onLockLostAck(EffectBatch.LockLostAck ack) {
         lockLostBarrier.onAcknowledged(ack);
     }

@@ -121,6 +121,9 @@ final class ShardLeader {
             bus.send(batch.gateway(), batch.refused());
             return;
         }
+        if (batch.sequenceNumber() == 0) {
+            effectRouter.onStreamStarted(batch.gateway());
+        }
         sessionRights.update(batch);
         batch.commands().forEach(command -> enqueue(batch, command));
         if (!isAppending) {

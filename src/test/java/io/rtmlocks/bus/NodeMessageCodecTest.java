@@ -56,7 +56,8 @@ class NodeMessageCodecTest {
                         11),
                 new NodeUrl("node.b", "b", "wss://b.example.com/rtm"),
                 new SessionTakeover("s", 2, "node.b"),
-                new SessionTakeover.Confirmed("s", 2, true, List.of(new RandomValues(1).of(Effect.Loss.class))));
+                new SessionTakeover.Confirmed(
+                        "s", 2, true, List.of(new RandomValues(1).of(Effect.Loss.class)), List.of("{}")));
     }
 
     private static List<Effect> effects() {

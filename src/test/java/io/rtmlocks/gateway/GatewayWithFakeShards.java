@@ -8,6 +8,7 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeMessages;
+import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.lock.ChannelKey;
@@ -17,6 +18,7 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.version.FormatVersion;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
@@ -53,6 +55,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
     private final WebSocketClient webSockets = vertx.createWebSocketClient();
     private final NodeBus bus = new NodeBus(vertx, "n");
     private final Queue<Command> receivedCommands = new ConcurrentLinkedQueue<>();
+    private final Promise<SessionTakeover.Confirmed> confirmation = Promise.promise();
     private final GatewayVerticle gateway;
     private boolean hasLeaders;
 
@@ -88,6 +91,8 @@ final class GatewayWithFakeShards implements AutoCloseable {
         for (Object each : NodeMessages.decode(message)) {
             if (each instanceof CommandBatch batch && batch.shard() == SHARD) {
                 receivedCommands.addAll(batch.commands());
+            } else if (each instanceof SessionTakeover.Confirmed confirmed) {
+                confirmation.complete(confirmed);
             }
         }
     }
@@ -134,6 +139,12 @@ final class GatewayWithFakeShards implements AutoCloseable {
                 bus.address(),
                 new EffectBatch(SHARD, stream, number, List.of(effect), EffectBatch.UNKNOWN_COMMIT_TIME));
         awaitProcessed();
+    }
+
+    /** Another gateway takes the session over. Returns what it gets from this one. */
+    SessionTakeover.Confirmed takeOver(String sessionId) {
+        bus.send(bus.address(), new SessionTakeover(sessionId, Integer.MAX_VALUE, LEADER));
+        return RunningNode.await(confirmation.future());
     }
 
     void rejectCommands(CommandBatch.Refused refused) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockView;
+import io.rtmlocks.lock.Reply;
+import io.rtmlocks.lock.StampedReply;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +74,47 @@ class SessionResumeTest {
 
         assertThat(resumed.reply(login).getJsonArray("waiting").getJsonObject(0).getLong("requestId"))
                 .isEqualTo(acquireId);
+    }
+
+    /** The shard replied before it knew that the connection had ended, so it does not repeat the reply. */
+    @Test
+    void waitEndsJustAfterTheConnection_replyMovesWithTheSession() {
+        TestClient alice = gateway.login("alice");
+        long acquireId = alice.send("acquireLock", "channel", "c", "lockName", "l", "retry", true);
+        alice.awaitReplies();
+        alice.disconnect();
+        awaitCommand(Command.SessionOffline.class, each -> true);
+        Reply granted = new Reply.LocksGranted(GatewayWithFakeShards.CHANNEL, "alice", List.of(), 0);
+        gateway.deliver(
+                1, 0, new Effect.Replied("node.n", alice.sessionId, acquireId, true, new StampedReply(1, granted)));
+
+        FrameDelivery atNextGateway = new FrameDelivery();
+        atNextGateway.continueAfter(gateway.takeOver(alice.sessionId));
+
+        assertThat(atNextGateway.queuedFrames())
+                .extracting(frame -> new JsonObject(frame).getLong("id"))
+                .containsExactly(acquireId);
+    }
+
+    /** The former stream may have lost a {@code LOCK_LOST}, which the shard repeats when it confirms the session. */
+    @Test
+    void newStream_snapshotsCountOnceTheShardHasConfirmedTheSession() {
+        TestClient alice = gateway.login("alice");
+        long subscribeId = alice.send("subscribe", "channel", "c");
+        long epoch = awaitCommand(Command.SessionOnline.class, each -> true).epoch();
+        gateway.deliver(1, 0, resumed(alice, epoch, List.of()));
+        gateway.announceLeader(2);
+
+        gateway.deliver(2, 0, snapshot(alice, subscribeId, 7));
+        gateway.deliver(2, 1, resumed(alice, epoch, List.of()));
+        gateway.deliver(2, 2, snapshot(alice, subscribeId, 8));
+
+        assertThat(alice.lockEvent("SNAPSHOT").getLong("seq")).isEqualTo(8);
+    }
+
+    private static Effect snapshot(TestClient client, long requestId, long seq) {
+        return new Effect.SubscriptionStarted(
+                "node.n", client.sessionId, GatewayWithFakeShards.CHANNEL, requestId, seq, List.of(), null, null, 1);
     }
 
     private static Effect.Resumed resumed(TestClient client, long epoch, List<LockView.QueuedRequest> waiting) {

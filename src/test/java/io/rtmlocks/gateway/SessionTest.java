@@ -317,9 +317,10 @@ class SessionTest {
         bob.callLock("acquireLock", "m", "create", true);
         TestClient alice = node.login("alice");
         long removed = alice.sendLock("acquireLock", "l", "retry", true);
-        long timedOut = alice.sendLock("acquireLock", "m", "retry", true, "timeoutMs", 100);
+        long timedOut = alice.sendLock("acquireLock", "m", "retry", true, "timeoutMs", 1_000);
         alice.awaitReplies();
         alice.disconnect();
+        bob.awaitLock("l", lock -> !lock.getJsonArray("queue").getJsonObject(0).getBoolean("online"));
         bob.callLock("removeLock", "l");
         bob.awaitLock("m", lock -> lock.getInteger("waiters") == 0);
         TestClient resumed = node.resume("alice", alice);

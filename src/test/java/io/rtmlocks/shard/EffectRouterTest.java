@@ -88,6 +88,25 @@ class EffectRouterTest {
         assertThat(sentGateways).containsExactly("loser", "waiter", "g0", "watcher");
     }
 
+    @Test
+    void newStreamWhileALossIsUnacknowledged_getsNothingThatFollowedTheLoss() {
+        for (String each : List.of("g0", "g1")) {
+            run(new Command.SessionOnline("s " + each, 1, "u", each));
+            run(new Command.ClientRequest(
+                    new Caller("s " + each, 1, 1), new Request.Subscribe(CHANNEL, true, true, false)));
+        }
+        router.route("g0", List.of(LOCK_LOST));
+        router.flush(1_000);
+        router.route("g0", List.of(STORAGE_EVENT));
+        sentGateways.clear();
+
+        router.onStreamStarted("g0");
+        monotonicMillis += 1_000;
+        router.flush(1_000);
+
+        assertThat(sentGateways).containsExactly("g1");
+    }
+
     /** Otherwise another client could see the new owner before the former owner knows of its loss. */
     @Test
     void severalLocksLost_otherMessagesWaitForEveryAck() {
