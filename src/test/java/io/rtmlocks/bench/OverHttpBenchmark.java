@@ -12,6 +12,7 @@ import io.vertx.core.http.WebSocketConnectOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -24,9 +25,11 @@ public final class OverHttpBenchmark {
 
     private static final int ROUNDS = 3;
     private static final int IDLE_CLIENTS = 1_000;
-    private static final int LOCKS = 500;
+    private static final int LOCKS = 10_000;
     private static final int SETTLE_SECONDS = 5;
-    private static final int IDLE_SECONDS = 10;
+
+    /** Each client over HTTP renews its response once in this time. */
+    private static final int IDLE_SECONDS = 25;
 
     private OverHttpBenchmark() {}
 
@@ -40,7 +43,7 @@ public final class OverHttpBenchmark {
                 new HttpClientOptions(), new PoolOptions().setHttp1MaxSize(2 * IDLE_CLIENTS + 10));
         WebSocketClient webSockets =
                 vertx.createWebSocketClient(new WebSocketClientOptions().setMaxConnections(IDLE_CLIENTS + 10));
-        try (Servers servers = new Program.Node("own", arguments[0], false).launch()) {
+        try (Servers servers = new Program.Node("own", arguments[0], false, Map.of()).launch()) {
             int port = servers.endpoints().get(0).port();
             WebSocketConnectOptions options = new WebSocketConnectOptions()
                     .setHost("127.0.0.1")

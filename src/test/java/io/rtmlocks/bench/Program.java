@@ -67,11 +67,14 @@ interface Program {
      *
      * @param classPath a jar, or whatever {@code java -cp} takes
      * @param isDurable whether it keeps its state on disk
+     * @param settings variables RTM_… that differ from the defaults
      */
-    record Node(String name, String classPath, boolean isDurable) implements Program {
+    record Node(String name, String classPath, boolean isDurable, Map<String, String> settings) implements Program {
         @Override
         public List<Command> commands() throws IOException {
-            return List.of(serviceCommand(classPath, List.of("serve"), dataSettings(isDurable)));
+            Map<String, String> all = new HashMap<>(settings);
+            all.putAll(dataSettings(isDurable));
+            return List.of(serviceCommand(classPath, List.of("serve"), all));
         }
     }
 

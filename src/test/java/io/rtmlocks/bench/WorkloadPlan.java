@@ -38,8 +38,9 @@ final class WorkloadPlan {
     }
 
     private void add(String name, String classPath) {
-        add(new Program.Node(name, classPath, false));
-        add(new Program.Node(name + "-disk", classPath, true));
+        add(new Program.Node(name, classPath, false, Map.of()));
+        add(new Program.Node(name + "-gateways2", classPath, false, Map.of("RTM_HTTP_THREADS", "2")));
+        add(new Program.Node(name + "-disk", classPath, true, Map.of()));
         add(new Program.Cluster(name + "-3", classPath, 3, false));
         add(new Program.Cluster(name + "-3-disk", classPath, 3, true));
         add(new Program.DevProgram(name + "-dev3", classPath, 3));
@@ -66,11 +67,15 @@ final class WorkloadPlan {
         List<String> threeNodes = withAffixes("", singleNode, "-3");
         List<String> onDisk =
                 concat(List.of(withAffixes("", singleNode, "-disk"), withAffixes("", singleNode, "-3-disk")));
-        List<String> all = concat(List.of(List.of("floor", "echo"), singleNode, threeNodes, onDisk, PEERS));
+        List<String> twoGateways = withAffixes("", singleNode, "-gateways2");
+        List<String> all =
+                concat(List.of(List.of("floor", "echo"), singleNode, twoGateways, threeNodes, onDisk, PEERS));
         plan.put(new Pairs("pairs-1", 1, 1), concat(List.of(all, List.of("bus"))));
         plan.put(new Pairs("pairs-64", 64, 1), all);
         plan.put(new Pairs("pairs-64x16", 64, 16), all);
-        plan.put(new HandOff("handoff-8", 8, false), concat(List.of(List.of("floor"), singleNode, threeNodes, PEERS)));
+        plan.put(
+                new HandOff("handoff-8", 8, false),
+                concat(List.of(List.of("floor"), singleNode, twoGateways, threeNodes, PEERS)));
         plan.put(new HandOff("handoff-8-across", 8, true), concat(List.of(threeNodes, PEERS)));
         plan.put(new HandOff("handoff-1", 1, false), concat(List.of(List.of("floor"), singleNode, threeNodes)));
         plan.put(new HandOff("handoff-2000", 2000, false), concat(List.of(List.of("floor"), singleNode, threeNodes)));
@@ -79,6 +84,7 @@ final class WorkloadPlan {
                 concat(List.of(List.of("floor"), singleNode, threeNodes, List.of("ws", "socketio"))));
         plan.put(new IdleConnections("idle-5000", 5000), concat(List.of(List.of("floor"), singleNode)));
         plan.put(new HeldLocks("held-100000", 10_000, 10), singleNode);
+        plan.put(new LoggedOutClients("logouts-12x64", 12), concat(List.of(singleNode, threeNodes)));
         List<String> singleNodeOnDisk = withAffixes("", singleNode, "-disk");
         plan.put(
                 new StartUp("start"),
