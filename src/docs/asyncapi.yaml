@@ -291,6 +291,8 @@ components:
         received: {type: integer, minimum: 0, description: "How many frames the client has got: the response goes on behind them."}
         sent: {type: integer, minimum: 0, default: 0, description: How many frames the client sent in earlier requests.}
         stream: {type: boolean, default: false, description: Whether the response goes on behind its first frames.}
+        timeoutMs: {type: integer, minimum: 1, maximum: 25000, default: 25000, description: The response ends after this time at the latest.}
+        pong: {type: boolean, default: false, description: The request counts as a pong and as nothing else.}
         close: {type: integer, minimum: 1000, maximum: 4999, description: Closes the connection with this code.}
     HttpResponseLine:
       type: object

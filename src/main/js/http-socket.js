@@ -8,10 +8,12 @@
  * | a response ends or breaks | asks for the frames behind those that it has got |
  * | a streamed response does not begin | a proxy holds it back: asks for one that ends behind its first frames |
  * | `send` | one request with the frames; the next one has those that come meanwhile |
+ * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
  * | a request fails twice, or the service does not have the connection | closes with 1006 |
  * | `close`, or the page goes | tells the service the code, with the frames that wait |
  */
-import { startTimer } from "./clock.js";
+import { now, since, startTimer } from "./clock.js";
+import { startPongs } from "./http-pongs.js";
 import { ignore } from "./promises.js";
 
 const CLOSED = 3;
@@ -19,11 +21,18 @@ const GOING_AWAY = 1001;
 const BROKEN = 1006;
 const TOO_LARGE = 1009;
 const REQUEST_TOO_LARGE = 413;
+const NO_NODE = "the response is not from a node";
 
 /** Characters of the frames in one request; a longer frame travels alone. */
 const REQUEST_LENGTH = 16_384;
-/** In which a response begins, also on a slow line. */
+/** In which a response begins; on a slow line in up to twice the time. */
 const BEGINS_WITHIN_MS = 1500;
+/** A socket that polls waits so long for frames, and then leaves the connection to other tabs. */
+const POLL_TIMEOUT_MS = 100;
+const POLL_PAUSE_MS = 500;
+const POLLING_MS = 300_000;
+/** From the click on a link until the page goes. */
+const LEAVING_MS_MAX = 30_000;
 
 /** A proxy has held a response back: remembered for the life of the page. */
 let isBuffered = false;
@@ -60,7 +69,15 @@ export const createHttpSocket = (url) => {
   let received = 0;
   let isSending = false;
   let closeCode = 0;
+  /** Ends the wait for frames, or the pause behind it. */
   let receiving = new AbortController();
+  let isPausing = false;
+  let lateMs = BEGINS_WITHIN_MS;
+  let pollsUntil = 0;
+  /** @type {any} */
+  let lateTimer;
+  /** @type {ReturnType<typeof startPongs>} */
+  let pongs;
 
   const bodyOf = (/** @type {object} */ fields, frames = /** @type {string[]} */ ([])) =>
     [JSON.stringify({ connectionId, ...fields }), ...frames].join("\n");
@@ -71,30 +88,47 @@ export const createHttpSocket = (url) => {
     return response;
   };
 
-  const onPageHide = (/** @type {any} */ { persisted }) => persisted || socket.close(GOING_AWAY);
+  const onPageHide = (/** @type {any} */ { persisted }) => {
+    if (persisted) return;
+    // Its client would resume the session in the last moment of the page, and nobody would close that connection.
+    socket.onclose = null;
+    socket.close(GOING_AWAY);
+  };
+
+  /** WebKit fails the requests of a page as soon as the next one begins to load. The service still has the connection then. */
+  const onLeftAfterAll = () => {
+    closeCode = GOING_AWAY;
+    tellCloseCode();
+  };
 
   const end = (/** @type {number} */ code, /** @type {string} */ reason) => {
     if (socket.readyState === CLOSED) return;
     socket.readyState = CLOSED;
     removeEventListener?.("pagehide", onPageHide);
+    if (code === BROKEN && connectionId) addEventListener?.("pagehide", onLeftAfterAll, { signal: AbortSignal.timeout?.(LEAVING_MS_MAX) });
     receiving.abort();
+    clearTimeout(lateTimer);
+    pongs?.stop();
     queueMicrotask(() => socket.onclose?.({ code, reason }));
   };
 
-  /** The browser sends it also when the page is gone. */
+  /** In both ways that outlive a page: Firefox loses a beacon now and then when a window closes. */
   const tellCloseCode = () => {
     const body = bodyOf({ sent, close: closeCode }, outgoing);
     const { navigator } = /** @type {any} */ (globalThis);
-    if (!navigator?.sendBeacon?.(toHttp(url), body)) post(body, { keepalive: true }).catch(ignore);
+    navigator?.sendBeacon?.(toHttp(url), body);
+    post(body, { keepalive: true }).catch(ignore);
   };
 
   const onLine = (/** @type {string} */ data) => {
     const line = JSON.parse(data);
     if (line.connectionId) onNamed(line.connectionId);
     else if (line.close) end(line.close, line.reason);
-    else {
+    else if (socket.readyState < CLOSED) {
       received++;
-      queueMicrotask(() => socket.readyState === CLOSED || socket.onmessage?.({ data }));
+      if (line.heartbeatMs) pongs ??= startPongs({ url: toHttp(url), body: bodyOf({ pong: true }), heartbeatMs: line.heartbeatMs });
+      // Also when the service's close follows in the same response: its last frames say why, and how long the locks wait.
+      queueMicrotask(() => closeCode || socket.onmessage?.({ data }));
     }
   };
 
@@ -108,53 +142,88 @@ export const createHttpSocket = (url) => {
     isSending = true;
     try {
       const count = outgoing.length;
+      const sentAt = now();
       const response = await post(bodyOf({ received }, outgoing));
       outgoing.splice(0, count);
       sent = count;
+      lateMs += Math.min(BEGINS_WITHIN_MS, since(sentAt));
       await readLines(response.body, onLine);
     } catch (error) {
       end(BROKEN, `${error}`);
     }
+    if (!connectionId) end(BROKEN, NO_NODE);
     isSending = false;
     sendAll();
     receiveAll();
   };
 
+  /** Reads one response. @param {boolean} isPoll @returns {Promise<boolean>} whether it began, or this socket gave it up */
+  const receive = async (isPoll) => {
+    const stream = !isBuffered && !isPoll;
+    const { signal } = (receiving = new AbortController());
+    const onHeldBack = () => {
+      isBuffered = true;
+      receiving.abort();
+    };
+    const timer = stream && startTimer(onHeldBack, lateMs);
+    let hasBegun = false;
+    const onOwnLine = (/** @type {string} */ line) => {
+      clearTimeout(timer);
+      if (!hasBegun && !/^{"(connectionId|close)"/.test(line)) end(BROKEN, NO_NODE);
+      hasBegun = true;
+      onLine(line);
+    };
+    await post(bodyOf({ received, stream, timeoutMs: isPoll ? POLL_TIMEOUT_MS : undefined }), { signal })
+      .then((response) => readLines(response.body, onOwnLine))
+      .catch(ignore);
+    clearTimeout(timer);
+    return hasBegun || signal.aborted;
+  };
+
+  const pause = async () => {
+    const { signal } = (receiving = new AbortController());
+    const timer = startTimer(() => receiving.abort(), POLL_PAUSE_MS);
+    isPausing = true;
+    await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    isPausing = false;
+    clearTimeout(timer);
+  };
+
   const receiveAll = async () => {
     for (let failures = 0; socket.readyState < CLOSED; ) {
-      const stream = !isBuffered;
-      receiving = new AbortController();
-      const { signal } = receiving;
-      const onHeldBack = () => {
-        isBuffered = true;
-        receiving.abort();
-      };
-      const timer = stream && startTimer(onHeldBack, BEGINS_WITHIN_MS);
-      try {
-        const response = await post(bodyOf({ received, stream }), { signal });
-        await readLines(response.body, (line) => {
-          clearTimeout(timer);
-          failures = 0;
-          onLine(line);
-        });
-      } catch (error) {
-        if (!signal.aborted && failures++) end(BROKEN, `${error}`);
-      }
-      clearTimeout(timer);
+      const isPoll = now() < pollsUntil;
+      const framesBefore = received + sent;
+      failures = (await receive(isPoll)) ? 0 : failures + 1;
+      if (failures > 1) end(BROKEN, `no response from ${toHttp(url)}`);
+      if (isPoll && received + sent === framesBefore && socket.readyState < CLOSED) await pause();
     }
   };
+
+  /** The first response to a request, which is sent once more when it fails or is late. @returns {Promise<Response>} */
+  const postFrames = (/** @type {string} */ body) =>
+    new Promise((resolve, reject) => {
+      /** @type {Promise<void> | undefined} */
+      let repeated;
+      const repeat = () => (repeated ??= post(body).then(resolve, reject));
+      lateTimer = startTimer(() => {
+        pollsUntil = now() + POLLING_MS;
+        receiving.abort();
+        repeat();
+      }, lateMs);
+      post(body).then(resolve, repeat);
+    }).finally(() => clearTimeout(lateTimer));
 
   const sendAll = async () => {
     if (isSending) return;
     isSending = true;
     while (outgoing.length && socket.readyState < CLOSED) {
       const count = countOfNext(outgoing);
-      const body = bodyOf({ sent }, outgoing.slice(0, count));
       try {
-        const response = await post(body).catch(() => post(body));
+        const response = await postFrames(bodyOf({ sent }, outgoing.slice(0, count)));
         await readLines(response.body, onLine);
         outgoing.splice(0, count);
         sent += count;
+        if (isPausing) receiving.abort();
       } catch (error) {
         end(BROKEN, `${error}`);
       }
@@ -171,7 +240,9 @@ export const createHttpSocket = (url) => {
     onerror: null,
 
     send(/** @type {string} */ text) {
+      if (socket.readyState === CLOSED) return;
       outgoing.push(text);
+      pongs?.postpone();
       if (connectionId) sendAll();
       else if (!isSending) open();
     },

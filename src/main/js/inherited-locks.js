@@ -5,6 +5,7 @@
  * | state | what happens | next state |
  * | --- | --- | --- |
  * | UNCLAIMED | the app acquires the lock | claimed: the same grant, the same place in the queue |
+ * | claimed | the service refuses, because the session has the lock in the other mode | UNCLAIMED |
  * | UNCLAIMED | after a reload, the app reads `held` or `waiting` of the login reply | claimed: the app answers for all of them |
  * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | given back: released, or out of the queue |
  *
@@ -22,6 +23,8 @@ const VISIT_CLAIM_MS = 2000;
 export function createInheritedLocks({ giveBack }) {
   /** By lock: its reference with the fencing token, or with the id of the request that waits. @type {Map<string, any>} */
   const unclaimed = new Map();
+  /** The same for held locks that the app has asked for and not got yet. @type {Map<string, any>} */
+  const claimed = new Map();
   /** Requests of the page before whose wait was given up: a grant that crosses that is given back. @type {Set<number>} */
   const cancelled = new Set();
   /** @type {any} */
@@ -30,6 +33,7 @@ export function createInheritedLocks({ giveBack }) {
   const clear = () => {
     clearTimeout(timer);
     unclaimed.clear();
+    claimed.clear();
   };
 
   /** Takes out the locks for which a request waits, and returns their keys in its order. */
@@ -47,6 +51,12 @@ export function createInheritedLocks({ giveBack }) {
   const giveAllBack = () => {
     unclaimed.forEach(giveUp);
     clear();
+  };
+
+  const onClaimReply = (/** @type {any} */ reply) => {
+    const key = keyOf(reply);
+    if (reply.detail?.cause === "OTHER_MODE" && claimed.has(key)) unclaimed.set(key, claimed.get(key));
+    else if (reply.fencingToken && claimed.delete(key)) unclaimed.delete(key);
   };
 
   return {
@@ -75,7 +85,8 @@ export function createInheritedLocks({ giveBack }) {
     claim({ lockNames, lockName = lockNames[0], retry, ...channel }) {
       const locks = (lockNames ?? [lockName]).map((/** @type {string} */ name) => ({ ...channel, lockName: name }));
       const claimOne = (/** @type {any} */ lock) => {
-        const { requestId } = unclaimed.get(keyOf(lock)) ?? {};
+        const { requestId, fencingToken } = unclaimed.get(keyOf(lock)) ?? {};
+        if (fencingToken) claimed.set(keyOf(lock), unclaimed.get(keyOf(lock)));
         const requested = forget(requestId);
         unclaimed.delete(keyOf(lock));
         if (retry && `${requested}` === `${locks.map(keyOf)}`) return requestId;
@@ -88,13 +99,14 @@ export function createInheritedLocks({ giveBack }) {
     /** The lock was released: its place in the queue is gone, too. */
     onReleased: (/** @type {any} */ lock) => unclaimed.delete(keyOf(lock)),
 
-    /** A reply to a request of the page before: its wait is over. */
+    /** Any reply. One to a request of the page before ends its wait. */
     onReply(/** @type {any} */ { id, errorCode, ...reply }) {
       const isCancelled = cancelled.delete(id);
-      if (!(isCancelled || forget(id).length) || errorCode) return;
+      const isInherited = (isCancelled || forget(id).length) && !errorCode;
       for (const each of reply.locks ?? [reply]) {
         const lock = { ...reply, ...each };
-        if (isCancelled) giveBack(lock);
+        if (!isInherited) onClaimReply(lock);
+        else if (isCancelled) giveBack(lock);
         else unclaimed.set(keyOf(lock), lock);
       }
     },

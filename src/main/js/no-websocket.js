@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Why no WebSocket gets through: a browser does not say. Loaded when a connection fails, together with what takes its place. */
-import { startTimer } from "./clock.js";
+import { now, since, startTimer } from "./clock.js";
 import { createHttpSocket, toHttp } from "./http-socket.js";
 import { ignore } from "./promises.js";
 
@@ -10,8 +10,12 @@ const LOCAL_NETWORK = ["local-network-access", "local-network", "loopback-networ
 /** The status for a request without the line that names a connection. */
 const BAD_REQUEST = 400;
 
-/** In which a WebSocket answers that gets through. */
+/** In which a WebSocket answers that gets through; on a slow line in as many round trips as TCP, TLS, the upgrade and a frame may take. */
 const ANSWERS_WITHIN_MS = 1000;
+const ROUND_TRIPS = 5;
+
+/** On the slowest line. */
+const ANSWERS_WITHIN_MS_MAX = 4000;
 
 /** Until a WebSocket is tried again; each time twice as long. */
 const RETRY_MS = 30_000;
@@ -26,7 +30,7 @@ export const ONLY_HTTP = "the node answers, but no WebSocket gets through";
 const explained = new Set();
 
 /** @returns {Promise<boolean>} whether a WebSocket opens and brings an answer */
-const doesWebSocketAnswer = (/** @type {string} */ url) =>
+const doesWebSocketAnswer = (/** @type {string} */ url, withinMs = ANSWERS_WITHIN_MS_MAX) =>
   new Promise((resolve) => {
     const socket = new WebSocket(url, "rtm-locks.v1");
     const end = (/** @type {boolean} */ answers) => {
@@ -35,7 +39,7 @@ const doesWebSocketAnswer = (/** @type {string} */ url) =>
       socket.close();
       resolve(answers);
     };
-    const timer = startTimer(end, ANSWERS_WITHIN_MS, false);
+    const timer = startTimer(end, Math.min(withinMs, ANSWERS_WITHIN_MS_MAX), false);
     socket.onopen = () => socket.send('{"id":1,"op":"ping"}');
     socket.onmessage = () => end(true);
     socket.onclose = socket.onerror = () => end(false);
@@ -46,13 +50,17 @@ const findCause = async (/** @type {string} */ url) => {
   if (!/\/rtm(\?|$)/.test(url)) return "the path of a node ends with /rtm";
   if (/^ws:/.test(url) && location?.protocol === "https:") return "a page with https: needs wss:";
   if (!location) return `to see why, open ${toHttp(url)}`;
+  const sentAt = now();
+  const reply = await fetch(toHttp(url), { method: "POST", body: "{}" }).catch(ignore);
+  const withinMs = Math.max(ANSWERS_WITHIN_MS, ROUND_TRIPS * since(sentAt));
+  if (reply?.status === BAD_REQUEST) return (await doesWebSocketAnswer(url, withinMs)) ? "" : ONLY_HTTP;
+  if (reply) return `no node, but HTTP status ${reply.status}`;
+  // Only now: a frame of another site never has the permission, and needs none for most nodes.
   for (const name of document ? LOCAL_NETWORK : []) {
     const permission = await navigator.permissions?.query({ name }).catch(ignore);
     if (permission?.state === "denied") return "the browser keeps this page from your network: see the site's settings";
   }
-  const reply = await fetch(toHttp(url), { method: "POST", body: "{}" }).catch(ignore);
-  if (reply?.status === BAD_REQUEST) return (await doesWebSocketAnswer(url)) ? "" : ONLY_HTTP;
-  return reply ? `no node, but HTTP status ${reply.status}` : `to see why, open ${toHttp(url)}`;
+  return `to see why, open ${toHttp(url)}`;
 };
 
 /** Why no WebSocket gets through to this URL, as far as the page can find out; empty if one does. */

@@ -17,6 +17,7 @@
  * | connection.js      | one WebSocket at a time                                             |
  * | no-websocket.js    | why none gets through, and what takes its place; loaded when needed |
  * | http-socket.js     | the same frames over HTTP                                           |
+ * | http-pongs.js      | signs of life over HTTP while a dialog is open                      |
  * | service-url.js     | where the service is                                                |
  * | requests.js        | requests without a reply                                            |
  * | grants.js          | which locks are valid, and how long                                 |

@@ -19,7 +19,7 @@ class ScriptedHttp {
     if (!("received" in first) && !first.connectionId) return { ok: false, status: NOBODY_WAITS };
     return new Promise((resolve, reject) => {
       const request = { url, first, frames, resolve, reject };
-      signal?.addEventListener("abort", () => (this.forget(request), reject(signal.reason)));
+      signal?.addEventListener("abort", () => this.cut(request));
       this.open.push(request);
     });
   };
@@ -51,7 +51,7 @@ class ScriptedHttp {
 
   async cut(request) {
     this.forget(request);
-    if (request.controller) request.controller.error(new TypeError("cut"));
+    request.controller?.error(new TypeError("cut"));
     request.reject(new TypeError("cut"));
     await turn();
   }
@@ -113,6 +113,24 @@ for (const [name, WebSocket, withinMs] of [["refused", Refused, 500], ["swallowe
     await http.welcome();
     await another;
   }));
+
+/** Round trips of 800 ms: two until it is open, one for a reply. */
+class Slow {
+  constructor() {
+    setTimeout(() => this.onopen?.({}), 1600);
+  }
+  send() {
+    setTimeout(() => this.onmessage?.({ data: "{}" }), 800);
+  }
+  close() {}
+}
+
+test("webSocketOnASlowLine_isNotTakenForBlocked", inNetwork(Slow, async ({ world, page, http }) => {
+  globalThis.fetch = (...request) => new Promise((resolve) => setTimeout(() => resolve(http.fetch(...request)), 800));
+  const cause = (await page.module("no-websocket.js")).explore("ws://one/rtm");
+  await world.time.advance(5000);
+  assert.equal(await cause, "");
+}));
 
 test("nodeThatIsDown_isNotLookedForOverHttp", inNetwork(Refused, async ({ world, http, newClient }) => {
   http.isReachable = false;
@@ -208,6 +226,29 @@ test("frames_travelOneRequestAtATime_andAgainWhenItFails", withSocket(async ({ h
   assert.deepEqual([rest.first.sent, rest.frames], [2, [{ n: 3 }]]);
 }));
 
+test("lateRequest_isSentAgain_andTheSocketLeavesItsConnectionToOtherTabs", withSocket(async ({ world, http, socket }) => {
+  await http.respond(await http.next("stream"), [{ connectionId: "secret" }], false);
+  socket.send('{"n":2}');
+  await world.time.advance(1500);
+  const [hanging, again] = http.open.filter(({ frames }) => frames.length);
+  assert.deepEqual(again.frames, hanging.frames);
+  await http.respond(await http.next("timeoutMs"), [{ connectionId: "secret" }]);
+  assert.deepEqual(http.open, [hanging, again], "a pause");
+
+  await http.respond(again, []);
+
+  await http.respond(await http.next("timeoutMs"), [{ connectionId: "secret" }]);
+  await world.time.advance(300_000);
+  await http.respond(await http.next("timeoutMs"), [{ connectionId: "secret" }, { n: 2 }]);
+  assert.equal((await http.next("stream")).first.stream, true);
+}));
+
+for (const [name, lines] of [["empty", []], ["ofALoginPage", ["<h1>Welcome to our hotel</h1>"]]])
+  test(`responses_${name}_closeWith1006`, withSocket(async ({ http, heard }) => {
+    for (let i = 0; i < 2 && http.open.length; i++) await http.respond(http.open[0], lines);
+    assert.deepEqual([heard, http.open], [[1, "closed 1006"], []]);
+  }));
+
 test("close_tellsTheCode_withTheFramesThatWait", withSocket(async ({ http, socket }) => {
   socket.send('{"n":2}');
   await http.next("sent");
@@ -217,14 +258,22 @@ test("close_tellsTheCode_withTheFramesThatWait", withSocket(async ({ http, socke
   assert.deepEqual([closing.first, closing.frames], [{ connectionId: "secret", sent: 1, close: 4001 }, [{ n: 2 }, { n: 3 }]]);
 }));
 
-test("pageGoes_closesWith1001", withSocket(async ({ page, http }) => {
+test("pageGoes_closesWith1001_andItsClientDoesNotConnectAgain", withSocket(async ({ page, http, heard }) => {
   page.fire("pagehide", { persisted: false });
+  assert.equal((await http.next("close")).first.close, 1001);
+  assert.deepEqual(heard, [1]);
+}));
+
+test("requestsFailJustBeforeThePageGoes_serviceLearnsThatItLeft", withSocket(async ({ page, http }) => {
+  await http.cut(await http.next("stream"));
+  await http.cut(await http.next("stream"));
+  page.fire("pagehide", { persisted: true });
   assert.equal((await http.next("close")).first.close, 1001);
 }));
 
-test("serviceCloses_theClientGetsTheCode", withSocket(async ({ http, heard }) => {
+test("serviceCloses_theClientGetsTheLastFramesAndTheCode", withSocket(async ({ http, heard }) => {
   await http.respond(await http.next("stream"), [{ connectionId: "secret" }, { n: 2 }, { close: 1001, reason: "bye" }]);
-  assert.deepEqual(heard, [1, "closed 1001"]);
+  assert.deepEqual(heard, [1, 2, "closed 1001"]);
 }));
 
 test("serviceIsGone_closesWith1006", withSocket(async ({ http, heard }) => {

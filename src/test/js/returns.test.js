@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ReturnSimulation } from "./simulated-returns.js";
 import { loadSdk } from "./simulated-tab.js";
+import { freshSeed } from "./simulation.js";
 
 /**
  * Owners keep their locks over slow reloads, visits to other pages, restarts of the service and failing tokens, though others wait for
@@ -38,8 +39,8 @@ else {
   test("ownersThatReturn_keepTheirLocks", async () => {
     const Sdk = loadSdk();
     const end = performance.now() + (RTM_JS_SECONDS ?? 0) * 1000;
-    for (let seed = 1; seed <= SEEDS; seed++) await run(seed, Sdk);
-    while (performance.now() < end) await run(Math.floor(Math.random() * 2 ** 32), Sdk);
+    for (let seed = -SEEDS; seed <= SEEDS; seed++) await run(seed, Sdk);
+    while (performance.now() < end) await run(freshSeed(), Sdk);
   });
 
   for (const [name, [right, wrong, promise]] of Object.entries(FAULTS))

@@ -34,7 +34,9 @@ export class App {
     page.note = (what, text = "") => this.#note(what, text);
     page.hears = (frame) => this.#hears(frame);
     page.told = () => this.#tellAll();
-    this.rtm = new page.RTM({ url: URLS, userId, WebSocket: page.WebSocket });
+    const onFrame = (way, text) => (way === "in" ? page.hears(JSON.parse(text)) : page.note("sends", text));
+    const network = world.isOverHttp ? { WebSocket: page.RTM.HttpSocket, onFrame } : { WebSocket: page.WebSocket };
+    this.rtm = new page.RTM({ url: URLS, userId, ...network });
     this.rtm.addEventListener("lock", (event) => this.#onLock(event));
     this.rtm.addEventListener("linkState", ({ currentState, reason }) => {
       world.trace(`${name} is ${currentState}: ${reason}`);

@@ -51,7 +51,8 @@ class Tab {
     const page = new SimulatedPage(world, `${userId} ${world.newName()}`, world.Sdk, storage, { loadMs, document });
     page.slowness = this.roundTripMs / 2;
     page.reach = world.reach;
-    const rtm = new page.RTM({ url: "ws://one/rtm", userId, WebSocket: page.WebSocket, getToken: () => world.token() });
+    const network = world.isOverHttp ? {} : { WebSocket: page.WebSocket };
+    const rtm = new page.RTM({ url: "ws://one/rtm", userId, ...network, getToken: () => world.token() });
     page.run(() => rtm.lock.keepLock({ channel: "c", lockName }, (grant) => this.#onChange(page, grant)));
     page.note = (what, text = "") => world.trace(`${page.name} ${what} ${text}`);
     return Object.assign(page, { rtm });

@@ -2,10 +2,12 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { SDK, TabStorage } from "./page.js";
+import { SimulatedProxy } from "./simulated-proxy.js";
 
 /** After a sleep the SDK asks the service which locks it still has; until then whoever looks at a signal finds it aborted. */
 const QUESTION_MS = 1600;
 const GLOBALS = ["globalThis", "setTimeout", "clearTimeout", "performance", "Date", "Math", "sessionStorage", "localStorage", "console"];
+const NETWORK = ["fetch", "WebSocket"];
 const IMPORT = /^import (\{.*\}) from "\.\/(.*)";$/gm;
 const EXPORT = /^export (?:default )?((?:async )?(?:const|class|function) (\w+))/gm;
 
@@ -26,9 +28,12 @@ export function loadSdk(change = (text) => text) {
     const body = text.replace(IMPORT, 'const $1 = modules["$2"];').replace(EXPORT, "$1").replace(/^export \{.*\};$/m, "");
     return `${before}modules["${name}"] = (() => {\n${body}\nreturn { ${names} };\n})();\n`;
   };
-  const whole = moduleOf("rtm-locks.js") + moduleOf("several.js");
-  const result = 'Object.assign(modules["rtm-locks.js"].RTM, modules["several.js"])';
-  return new Function(...GLOBALS, `const modules = {};\n${change(whole)}\nreturn ${result};`);
+  const whole = ["rtm-locks.js", "several.js", "no-websocket.js", "http.js"]
+    .map(moduleOf)
+    .join("")
+    .replace('import("./no-websocket.js")', 'Promise.resolve(modules["no-websocket.js"])');
+  const result = 'Object.assign(modules["rtm-locks.js"].RTM, modules["several.js"], modules["http.js"])';
+  return new Function(...GLOBALS, ...NETWORK, `const modules = {};\n${change(whole)}\nreturn ${result};`);
 }
 
 /** One connection: what the SDK sees of it, the two directions between, and what the service sees of it. */
@@ -181,7 +186,9 @@ export class SimulatedPage {
     const tell = (what) => world.trace(`${name} console: ${what?.stack ?? what}`);
     const console = { error: tell, warn: tell, info: tell };
     const timers = [(...args) => this.#setTimeout(...args), (id) => void this.#timers.delete(id)];
-    this.RTM = Sdk(global, ...timers, ...clocks, math, storage, world.localStorage, console);
+    const proxy = world.isOverHttp ? new SimulatedProxy(this) : undefined;
+    Object.assign(global, proxy?.globals);
+    this.RTM = Sdk(global, ...timers, ...clocks, math, storage, world.localStorage, console, proxy?.fetch, global.WebSocket);
     const page = this;
     this.WebSocket = class extends Connection {
       constructor(url) {
@@ -287,7 +294,7 @@ export class SimulatedPage {
   leave() {
     this.thaw();
     this.run(() => this.fire("pagehide", { persisted: false }));
-    for (const connection of [...this.connections]) connection.close(1001);
+    if (!this.world.isOverHttp) for (const connection of [...this.connections]) connection.close(1001);
     this.isDead = true;
     this.#timers.clear();
   }

@@ -16,6 +16,9 @@ const IDEAS = {
 };
 const TROUBLES = { cut: 4, hang: 3, stall: 3, freeze: 3, sleep: 2, refuse: 2, away: 1, drain: 1, split: 2, dismiss: 1 };
 
+/** Every second one is of pages over HTTP. */
+export const freshSeed = () => Math.floor((Math.random() - 0.5) * 2 ** 32);
+
 /** A promise that was broken, by its name. */
 export class Broken extends Error {
   constructor(promise, what, at) {
@@ -79,7 +82,7 @@ function everySubscriberIsUpToDate(world) {
   }
 }
 
-/** @param {number} most what is needed: connected, it listens for silence */
+/** @param {number} most what is needed: connected, it listens for silence, and over HTTP for two responses */
 function noTimerIsLeft(world, most) {
   for (const { page, name } of world.apps)
     if (page.timers > most) world.broken("noTimerIsLeft", `${name} has ${page.timers}`);
@@ -98,15 +101,20 @@ export class Simulation {
   #queue = [];
   #pages = 0;
 
-  /** @param {number} seed @param {Function} Sdk @param {(line: string) => void} [tell] */
+  /**
+   * @param {number} seed negative for pages that no WebSocket reaches
+   * @param {Function} Sdk @param {(line: string) => void} [tell]
+   */
   constructor(seed, Sdk, tell) {
     this.Sdk = Sdk;
     this.tell = tell;
+    this.isOverHttp = seed < 0;
     this.random = mulberry32(seed);
     this.paceMs = this.pick([3000, 8000, 20_000]);
     this.troubleMs = this.pick([4000, 15_000, 40_000]);
     this.ideas = this.#some(IDEAS);
     this.troubles = this.#some(TROUBLES);
+    this.proxyKind = this.isOverHttp && this.pick(["refuses", "swallows", "buffers", "cuts"]);
     this.server = new ModelServer(this);
   }
 
@@ -203,7 +211,8 @@ export class Simulation {
       await this.advance(TROUBLED_MS);
       this.#heal();
       await this.advance(HEALING_MS);
-      this.#end([nothingIsLeftBehind, everyPromiseSettles, everySubscriberIsUpToDate, (world) => noTimerIsLeft(world, 1)]);
+      const timers = this.isOverHttp ? 3 : 1;
+      this.#end([nothingIsLeftBehind, everyPromiseSettles, everySubscriberIsUpToDate, (world) => noTimerIsLeft(world, timers)]);
       for (const app of this.apps) (app.isLeaving = true), app.page.run(() => app.logout());
       await this.advance(30_000);
       this.#end([everyPromiseSettles, (world) => noTimerIsLeft(world, 0)]);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadSdk } from "./simulated-tab.js";
-import { Simulation } from "./simulation.js";
+import { Simulation, freshSeed } from "./simulation.js";
 
 /**
  * Whatever the network, the machines, the service and the users do, the SDK keeps its promises. Every build runs the same seeds.
@@ -10,7 +10,7 @@ import { Simulation } from "./simulation.js";
  */
 const { RTM_JS_SEED, RTM_JS_SECONDS, RTM_JS_TRACE } = process.env;
 
-const SEEDS_THAT_FOUND_A_DEFECT = [135, 176, 1019, 1044, 6227, 6335, 10137, 11011, 40378, 1549129824];
+const SEEDS_THAT_FOUND_A_DEFECT = [-23, 135, 176, 1019, 1044, 6227, 6335, 10137, 11011, 40378, 1549129824];
 
 /** Each a mistake that was made in the SDK, what is broken by it, and the first seed that finds it soon, if that is not 1. */
 const FAULTS = {
@@ -29,8 +29,6 @@ const FAULTS = {
 
 /** So many run in every build, and find each of the faults. */
 const SEEDS_MAX = 60;
-
-const freshSeed = () => Math.floor(Math.random() * 2 ** 32);
 
 async function run(seed, Sdk, tell = RTM_JS_TRACE && console.log) {
   const simulation = new Simulation(seed, Sdk, tell);
@@ -54,6 +52,11 @@ else {
       while (++runs && seconds() < RTM_JS_SECONDS);
     } else while (runs < SEEDS_MAX) await run(++runs, Sdk);
     console.log(`simulation: ${runs} seeds in ${seconds().toFixed(1)} s`);
+  });
+
+  test("noTroubleOverHttp_breaksAPromise", async () => {
+    const Sdk = loadSdk();
+    for (let seed = 1; seed <= SEEDS_MAX / 3; seed++) await run(-seed, Sdk);
   });
 
   for (const seed of SEEDS_THAT_FOUND_A_DEFECT) test(`seed${seed}_thatFoundADefect_findsNone`, () => run(seed, loadSdk()));

@@ -13,10 +13,21 @@ import org.jspecify.annotations.Nullable;
  * @param sent how many frames the client sent before those of this request
  * @param received how many frames the client has got: the response goes on behind them. Null when it has no use for frames in the response
  * @param isStreamed whether the response goes on after its first frames
+ * @param timeoutMillis after which the response ends at the latest
+ * @param isPong whether the browser sends the request for a page whose code may stand still
  * @param closeCode with which the client closes the connection, 0 if it does not
  */
 public record Envelope(
-        @Nullable String connection, long sent, @Nullable Long received, boolean isStreamed, short closeCode) {
+        @Nullable String connection,
+        long sent,
+        @Nullable Long received,
+        boolean isStreamed,
+        long timeoutMillis,
+        boolean isPong,
+        short closeCode) {
+
+    /** Proxies cut responses that take longer. */
+    private static final int TIMEOUT_MILLIS_MAX = 25_000;
 
     /** Longer than every id of a connection. */
     private static final int CONNECTION_LENGTH_MAX = 256;
@@ -37,6 +48,8 @@ public record Envelope(
                 fields.number("sent", 0, RequestFrame.SAFE_INTEGER_MAX),
                 fields.has("received") ? (Long) fields.number("received", 0, RequestFrame.SAFE_INTEGER_MAX) : null,
                 fields.flag("stream", false),
+                fields.has("timeoutMs") ? fields.number("timeoutMs", 1, TIMEOUT_MILLIS_MAX) : TIMEOUT_MILLIS_MAX,
+                fields.flag("pong", false),
                 (short) fields.number("close", CLOSE_CODE_MIN, CLOSE_CODE_MAX));
     }
 

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages and the SDK work through nginx as {@code conf/nginx.conf} configures it: with TLS, and under a path of their own. */
 class ProxyTest {
@@ -38,6 +40,7 @@ class ProxyTest {
     private Path directory;
 
     private final int port = FreePorts.one();
+    private final int http1Port = FreePorts.one();
     private RunningNode node;
     private Process nginx;
     private BrowserContext window;
@@ -51,7 +54,7 @@ class ProxyTest {
         node = RunningNode.with();
         TestCertificate certificate = new TestCertificate(directory, "example");
         String example = Files.readString(Path.of("conf/nginx.conf"))
-                .replace("listen 443 ", "listen 127.0.0.1:" + port + " ")
+                .replace("listen 443 ", "listen 127.0.0.1:" + http1Port + " ssl; listen 127.0.0.1:" + port + " ")
                 .replace("127.0.0.1:8080", "127.0.0.1:" + node.port())
                 .replace("127.0.0.1:9080", "127.0.0.1:" + node.node().managementPort())
                 .replace(
@@ -116,25 +119,28 @@ class ProxyTest {
         Assertions.assertThat(states).isEqualTo("CONNECTED,CONNECTED");
     }
 
-    @Test
-    void framesOverHttp_getThrough() {
+    /** Over HTTP/1.1 the clients of a browser have six connections together. */
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "http/1.1"})
+    void tenClientsOverHttp_getTheLockInTurnAndStayConnected(String protocol) {
         Page page = window.newPage();
-        page.navigate("https://localhost:" + port + "/locks/sdk/package.json");
+        page.navigate("https://localhost:" + (protocol.equals("h2") ? port : http1Port) + "/locks/sdk/package.json");
 
-        Object owner = page.evaluate("""
+        Object result = page.evaluate("""
                 async () => {
                   const { RTM } = await import("/locks/sdk/rtm-locks.js");
                   const { HttpSocket } = await import("/locks/sdk/http.js");
-                  const [alice, bob] = ["alice", "bob"].map((userId) => new RTM({ userId, WebSocket: HttpSocket }));
-                  await Promise.all([alice.login(), bob.login()]);
-                  await bob.subscribe("room");
-                  const owner = new Promise((resolve) =>
-                    bob.addEventListener("lock", ({ eventType, owner }) => eventType === "ACQUIRED" && resolve(owner)));
-                  const start = performance.now();
-                  await alice.lock.acquireLock("room", "MESSAGE", "seat", { create: true });
-                  return `${await owner} ${performance.now() - start < 5000}`;
+                  const clients = Array.from({ length: 10 }, (_, i) => new RTM({ userId: `user ${i}`, WebSocket: HttpSocket }));
+                  let [turns, interruptions] = [0, 0];
+                  await Promise.all(clients.map(async (rtm) => {
+                    await rtm.login();
+                    rtm.addEventListener("linkState", ({ currentState }) => currentState === "CONNECTED" || interruptions++);
+                    await rtm.lock.withLock({ channel: "room", lockName: "seat", create: true }, () => turns++);
+                  }));
+                  const { nextHopProtocol } = performance.getEntriesByType("resource").find(({ name }) => name.endsWith("/rtm"));
+                  return `${turns} turns, ${interruptions} interruptions, ${nextHopProtocol}`;
                 }""");
 
-        Assertions.assertThat(owner).isEqualTo("alice true");
+        Assertions.assertThat(result).isEqualTo("10 turns, 0 interruptions, " + protocol);
     }
 }

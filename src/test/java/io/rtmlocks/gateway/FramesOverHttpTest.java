@@ -20,6 +20,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Frames over HTTP have the limits and the end of those over a WebSocket (PROTOCOL.md §1). */
 class FramesOverHttpTest {
@@ -83,6 +85,37 @@ class FramesOverHttpTest {
         String pongs = post(envelope(connection, "\"received\":1")).body();
 
         assertThat(pongs.lines().filter(line -> line.contains("\"id\":2"))).hasSize(1);
+    }
+
+    @Test
+    void timeoutMs_endsAResponseWithoutFrames() {
+        String connection = connectionOf(post("{\"received\":0}\n" + LOGIN));
+
+        String response =
+                post(envelope(connection, "\"received\":1,\"timeoutMs\":1")).body();
+
+        assertThat(response.lines()).as("not even a heartbeat").hasSize(1);
+        assertThat(post(envelope(connection, "\"received\":1,\"timeoutMs\":25001"))
+                        .body())
+                .contains("from 1 to 25000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void pong_countsOnlyForAVisiblePage(boolean isVisible) {
+        restartWith("session.heartbeatMs", "200", "session.offlineAfterMs", "1500");
+        TestClient bob = node.login("bob");
+        bob.callLock("setLock", "l", "ttl", 100);
+        String connection = connectionOf(post("{\"received\":0}\n" + LOGIN));
+        post(envelope(connection, "\"sent\":1") + """
+                {"op":"heartbeat","n":0,"visible":%s}
+                {"id":2,"op":"acquireLock","channel":"c","lockName":"l"}
+                """.formatted(isVisible));
+        bob.awaitLock("l", lock -> lock.getString("owner").equals("alice") && !lock.getBoolean("ownerOnline"));
+
+        assertThat(post(envelope(connection, "\"pong\":true")).body()).isEmpty();
+
+        assertThat(bob.lockView("l").getBoolean("ownerOnline")).isEqualTo(isVisible);
     }
 
     @Test

@@ -73,7 +73,7 @@ class BundleSizeTest {
                 exports.useViewers = useViewers;
                 """),
         /** Loaded by the core when no WebSocket gets through: a module, as each way to load the core has {@code import()}. */
-        NO_WEBSOCKET("no-websocket.js", 2 * 1024, """
+        NO_WEBSOCKET("no-websocket.js", 3 * 1024, """
                 import { ONLY_HTTP, SubstituteSocket, explore } from "%s/no-websocket.js";
                 Object.assign(exports, { ONLY_HTTP, SubstituteSocket, explore });
                 """),

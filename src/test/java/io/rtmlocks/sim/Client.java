@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A client that follows the protocol: it resumes its session, repeats unanswered requests, renews subscriptions, and knows which grants are
  * valid.
  */
-final class Client implements SimulatedWebSocket.ClientHandler {
+final class Client implements SimulatedConnection.ClientHandler {
     /** A reloaded page does not know which channels the previous one left, so it trusts no lock there before it has subscribed. */
     private static final long NO_SUBSCRIPTION_MILLIS = 0;
 
@@ -35,7 +35,7 @@ final class Client implements SimulatedWebSocket.ClientHandler {
     private final Map<Long, Long> heartbeatMillis = new HashMap<>();
     private String sessionId = "";
     private @Nullable String resumeToken;
-    private @Nullable SimulatedWebSocket connection;
+    private @Nullable SimulatedConnection connection;
     private boolean isLoggedIn;
 
     /** Whether this is a reloaded page, which knows only its resume token and the ids of former requests. */
@@ -103,7 +103,7 @@ final class Client implements SimulatedWebSocket.ClientHandler {
     }
 
     @Nullable
-    SimulatedWebSocket connection() {
+    SimulatedConnection connection() {
         return connection;
     }
 
@@ -126,9 +126,7 @@ final class Client implements SimulatedWebSocket.ClientHandler {
 
     void connect(SimulatedNode node) {
         simulation.trace(() -> user + " connects to " + node.process().processId());
-        connection = new SimulatedWebSocket(scheduler, node.process(), random.split(), this);
-        SimulatedWebSocket newConnection = connection;
-        node.process().run(() -> node.platform().accept(newConnection.serverSocket()));
+        connection = open(node);
         heartbeatMillis.clear();
         lastAcknowledged = 0;
         lastReceivedMillis = scheduler.nowMillis();
@@ -142,7 +140,16 @@ final class Client implements SimulatedWebSocket.ClientHandler {
         if (random.nextBoolean()) {
             login.put("reloadMs", random.nextInt(RELOAD_MILLIS_MAX));
         }
-        newConnection.send(login.encode());
+        connection.send(login.encode());
+    }
+
+    private SimulatedConnection open(SimulatedNode node) {
+        if (simulation.hasClientsOverHttp() && random.nextBoolean()) {
+            return new SimulatedHttpConnection(simulation, scheduler, node, random.split(), this);
+        }
+        SimulatedWebSocket webSocket = new SimulatedWebSocket(scheduler, node.process(), random.split(), this);
+        node.process().run(() -> node.platform().accept(webSocket.serverSocket()));
+        return webSocket;
     }
 
     /** The connection breaks without a close frame. */
@@ -191,7 +198,7 @@ final class Client implements SimulatedWebSocket.ClientHandler {
 
     /** Stops reading for a while, as a frozen tab does. The frames queue at the server. */
     void stopReading(long millis) {
-        SimulatedWebSocket currentConnection = connection;
+        SimulatedConnection currentConnection = connection;
         if (currentConnection != null) {
             currentConnection.setReading(false);
             scheduler.after(millis, () -> {

@@ -113,12 +113,15 @@ final class EventInvariants {
         }
     }
 
-    /** A client that lost a lock is told so before any client sees the next owner, on all nodes. */
+    /**
+     * A client that lost a lock is told so before any client sees the next owner, on all nodes. A gateway cannot write to a client over
+     * HTTP between two of its requests, so this is about WebSockets.
+     */
     static final class LockLostBeforeNextGrant implements Invariant {
         private static final String LOCK_LOST = "LOCK_LOST";
         private static final long STABLE_MILLIS = SimulatedNode.OFFLINE_AFTER_MILLIS + SimulatedNode.HEARTBEAT_MILLIS;
 
-        private record Loser(Client client, @Nullable SimulatedWebSocket connection) {}
+        private record Loser(Client client, @Nullable SimulatedConnection connection) {}
 
         private final Simulation simulation;
         private final Map<Grant, Loser> unreportedLosses = new HashMap<>();
@@ -150,6 +153,7 @@ final class EventInvariants {
 
         private boolean isStable(Client client) {
             return client.isLoggedIn()
+                    && client.connection() instanceof SimulatedWebSocket
                     && client.isReading()
                     && simulation.nowMillis() - client.stableSinceMillis() > STABLE_MILLIS;
         }

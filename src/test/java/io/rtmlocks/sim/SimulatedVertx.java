@@ -12,6 +12,7 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,6 +40,7 @@ final class SimulatedVertx {
     /** Those of the servers that listen, the next one to get a connection first. */
     private final Deque<Handler<ServerWebSocket>> webSocketHandlers = new ArrayDeque<>();
 
+    private final Deque<Handler<HttpServerRequest>> requestHandlers = new ArrayDeque<>();
     private long lastTimerId;
 
     SimulatedVertx(SimulatedProcess process, MessageRouter router) {
@@ -63,11 +65,21 @@ final class SimulatedVertx {
         }
     }
 
-    /** A client has opened a WebSocket. The servers of the node take turns. */
     void accept(ServerWebSocket socket) {
-        Handler<ServerWebSocket> next = webSocketHandlers.remove();
-        webSocketHandlers.add(next);
-        next.handle(socket);
+        handOn(socket, webSocketHandlers);
+    }
+
+    void accept(HttpServerRequest request) {
+        handOn(request, requestHandlers);
+    }
+
+    /** The servers of the node take turns. The client gets no response before one of them listens. */
+    private static <T> void handOn(T incoming, Deque<Handler<T>> handlers) {
+        Handler<T> next = handlers.poll();
+        if (next != null) {
+            handlers.add(next);
+            next.handle(incoming);
+        }
     }
 
     boolean hasConsumer(String address) {
@@ -122,7 +134,7 @@ final class SimulatedVertx {
     }
 
     @SuppressWarnings("unchecked")
-    private static Handler<Object> handler(Object[] given) {
+    static Handler<Object> handler(Object[] given) {
         return (Handler<Object>) given[given.length - 1];
     }
 
@@ -167,7 +179,7 @@ final class SimulatedVertx {
                 .run("webSocketHandler", given -> webSocketHandlers.add((Handler<ServerWebSocket>) given[0]))
                 .run("webSocketHandshakeHandler", given -> {})
                 .run("connectionHandler", given -> {})
-                .run("requestHandler", given -> {})
+                .run("requestHandler", given -> requestHandlers.add((Handler<HttpServerRequest>) given[0]))
                 .answer("listen", given -> Future.succeededFuture())
                 .answer("shutdown", none -> Future.succeededFuture())
                 .as(HttpServer.class);

@@ -24,21 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server's end is what the gateway gets. A client that does not read lets frames pile up there.
  */
-final class SimulatedWebSocket {
+final class SimulatedWebSocket implements SimulatedConnection {
 
-    /** Receives the events of the client's end. */
-    interface ClientHandler {
-        /** The server has written a frame, which arrives later or never. */
-        void onFrameSent(String text);
-
-        void onText(String text);
-
-        void onClose(int code);
-    }
-
-    private static final int DELAY_MILLIS_MAX = 20;
     private static final int WRITE_QUEUE_FRAMES = 8;
-    private static final int ABNORMAL_CLOSURE = 1006;
 
     /** Of every client, for the log. */
     private static final SocketAddress ADDRESS = SocketAddress.inetSocketAddress(0, "127.0.0.1");
@@ -71,12 +59,13 @@ final class SimulatedWebSocket {
 
     // --- the client's end
 
-    void send(String text) {
+    @Override
+    public void send(String text) {
         toServer(WebSocketFrame.textFrame(text, true));
     }
 
-    /** Closes with a code. The server gets it if the connection works. */
-    void close(int code) {
+    @Override
+    public void close(int code) {
         deliverLater(true, () -> {
             if (!isClosedAtServer) {
                 deliverCloseFrame(code);
@@ -86,18 +75,19 @@ final class SimulatedWebSocket {
         isClosedAtClient = true;
     }
 
-    /** Drops everything from now on without closing. */
-    void blackhole() {
+    @Override
+    public void blackhole() {
         isBlackholed = true;
     }
 
-    /** Breaks the connection. Both ends notice. */
-    void disconnect() {
+    @Override
+    public void disconnect() {
         deliverLater(true, this::onClosedAtServer);
         onClosedAtClient(ABNORMAL_CLOSURE);
     }
 
-    void setReading(boolean shouldRead) {
+    @Override
+    public void setReading(boolean shouldRead) {
         isReading = shouldRead;
         while (isReading && !isBlackholed && !isClosedAtClient && !unreadArrivals.isEmpty()) {
             unreadArrivals.remove().run();
@@ -107,11 +97,13 @@ final class SimulatedWebSocket {
         }
     }
 
-    boolean isClientReading() {
+    @Override
+    public boolean isClientReading() {
         return isReading;
     }
 
-    boolean isConnectedTo(SimulatedProcess other) {
+    @Override
+    public boolean isConnectedTo(SimulatedProcess other) {
         return serverProcess == other;
     }
 
@@ -184,7 +176,6 @@ final class SimulatedWebSocket {
                 .run("drainHandler", given -> drainHandler = handler(given))
                 .run("closeHandler", given -> closeHandler = handler(given))
                 .answer("authority", none -> null)
-                .answer("remoteAddress", none -> SocketAddress.inetSocketAddress(1, "127.0.0.1"))
                 .answer("headers", none -> MultiMap.caseInsensitiveMultiMap())
                 .answer("remoteAddress", none -> ADDRESS)
                 .answer("isSsl", none -> false)

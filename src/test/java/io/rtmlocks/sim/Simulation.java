@@ -65,7 +65,10 @@ final class Simulation {
     private static final int SNAPSHOT_EVERY_ENTRIES = 200;
     private static final long RECOVERY_MILLIS = 30_000;
     private static final long STABILIZATION_MILLIS = 12_000;
-    private static final int LAST_ENTRY_SECONDS_MAX = 5;
+    private static final int LAST_ENTRY_MILLIS_MAX = 5_000;
+
+    /** Followers apply an entry a heartbeat after its leader, and entries may come each second. */
+    private static final int LAST_ENTRY_STEP_MILLIS = 100;
 
     /** For the replica that a node gets when it returns shortly before the end. */
     private static final int LAST_MOVE_SECONDS_MAX = 15;
@@ -84,6 +87,9 @@ final class Simulation {
 
     /** In one seed of three, each node has several gateways. */
     private final boolean hasSeveralGateways;
+
+    /** In one seed of four, half of the connections are over HTTP. */
+    private final boolean hasClientsOverHttp;
 
     private final boolean hasDisks;
     private final boolean isElastic;
@@ -121,6 +127,7 @@ final class Simulation {
         this.isLongRun = Math.floorMod(seed, 8) == 1;
         this.isUpgrade = Math.floorMod(seed, 4) == 2;
         this.hasSeveralGateways = Math.floorMod(seed, 3) == 0;
+        this.hasClientsOverHttp = Math.floorMod(seed, 4) == 3;
         this.random = new SplittableRandom(seed);
         this.network = new Network(scheduler, random.split());
         for (int i = 0; i < SHARDS; i++) {
@@ -168,8 +175,8 @@ final class Simulation {
         for (int second = 0; second < LAST_MOVE_SECONDS_MAX && !isHealthy(); second++) {
             scheduler.runUntil(nowMillis() + 1_000);
         }
-        for (int second = 0; second < LAST_ENTRY_SECONDS_MAX && !isAllReceived(); second++) {
-            scheduler.runUntil(nowMillis() + 1_000);
+        for (int millis = 0; millis < LAST_ENTRY_MILLIS_MAX && !isAllReceived(); millis += LAST_ENTRY_STEP_MILLIS) {
+            scheduler.runUntil(nowMillis() + LAST_ENTRY_STEP_MILLIS);
         }
         notifyInvariants(Invariant::checkAtEnd);
         ConsensusFailures.check();
@@ -193,6 +200,10 @@ final class Simulation {
     private boolean needsRestart(String name) {
         SimulatedNode node = nodesByName.get(name);
         return node != null && (versionOf(name) < FormatVersion.CURRENT || node.isDraining());
+    }
+
+    boolean hasClientsOverHttp() {
+        return hasClientsOverHttp;
     }
 
     boolean isUpgrade() {
@@ -318,7 +329,7 @@ final class Simulation {
         clients.stream()
                 .map(Client::connection)
                 .filter(each -> each != null && each.isConnectedTo(process))
-                .forEach(SimulatedWebSocket::disconnect);
+                .forEach(SimulatedConnection::disconnect);
     }
 
     /** Whether this run of a node has not ended: the node was neither killed nor removed since. */

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  * a request with `received`               | the earlier response ends; this one goes on behind the frames that the client has
  * a request that a later one has overtaken| an empty response
  * frames are written                      | they follow in the response, which ends behind them unless it is streamed
- * the response is {@value #RESPONSE_MILLIS} ms old or long  | it ends, so that no proxy cuts it; the client asks for the next one
+ * the response is old or long             | it ends, so that no proxy cuts it; the client asks for the next one
  * a request with frames                   | those that came before are skipped; an empty response when the others are read
+ * a pong                                  | an empty response
  * reading is paused                       | frames wait, and so does the response to their request
  * the gateway closes                      | the remaining frames, then a line with the code
  * </pre>
  */
 final class HttpTransport implements Transport {
 
-    private static final int RESPONSE_MILLIS = 25_000;
     private static final int RESPONSE_LENGTH_MAX = 64 * 1_024;
 
     private static final short PROTOCOL_ERROR = 1002;
@@ -78,10 +78,15 @@ final class HttpTransport implements Transport {
 
     /** @param frames valid also after the call */
     void onRequest(Envelope envelope, List<Buffer> frames, HttpConnections.Response newResponse) {
+        if (envelope.isPong()) {
+            receiver.onPong();
+            newResponse.write("", true);
+            return;
+        }
         receiver.onDataReceived();
         Long received = envelope.received();
         if (received != null) {
-            continueResponse(received, envelope.isStreamed(), newResponse);
+            continueResponse(received, envelope, newResponse);
         }
         read(envelope, frames);
         if (received == null) {
@@ -124,16 +129,16 @@ final class HttpTransport implements Transport {
         }
     }
 
-    private void continueResponse(long received, boolean newIsStreamed, HttpConnections.Response newResponse) {
+    private void continueResponse(long received, Envelope envelope, HttpConnections.Response newResponse) {
         if (received < outbound.confirmed()) {
             newResponse.write("", true);
             return;
         }
         endResponse();
         response = newResponse;
-        isStreamed = newIsStreamed;
+        isStreamed = envelope.isStreamed();
         responseLength = 0;
-        responseTimer = timers.after(RESPONSE_MILLIS, this::endResponse);
+        responseTimer = timers.after(envelope.timeoutMillis(), this::endResponse);
         boolean wasFull = isWriteQueueFull();
         if (received <= outbound.total()) {
             outbound.restartBehind(received);
@@ -227,7 +232,7 @@ final class HttpTransport implements Transport {
     @Override
     public void flushFirst() {}
 
-    /** HTTP has no pings: the requests of the client show that it is there. */
+    /** HTTP has no pings: a client sends its pongs unasked. */
     @Override
     public void ping() {}
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
@@ -42,18 +43,27 @@ abstract class ReturningPageTests {
     private static final String LONG_TTL = "&ttl=200";
 
     private static final String CHANNEL = "room";
-    private static final String LOCK = "seat";
+    private static final String LOCK_OF_FRAME = "seat";
 
     private final WebBrowser kind;
     private RemoteWebDriver browser;
     private String firstWindow;
     private RunningNode node;
+    private int port;
     private AppSite site;
     private LocksClient bob;
     private CompletableFuture<Grant> bobsWait;
 
+    /** Each test has its own: a lock keeps the ttl with which a page has made it. */
+    private String lock;
+
     ReturningPageTests(WebBrowser kind) {
         this.kind = kind;
+    }
+
+    /** The port at which pages reach the node. */
+    int portForPages(RunningNode node) {
+        return node.port();
     }
 
     @BeforeAll
@@ -66,7 +76,8 @@ abstract class ReturningPageTests {
                 "http.allowedOrigins", "loopback",
                 "session.heartbeatMs", "1000",
                 "session.offlineAfterMs", "3000");
-        site = new AppSite(node.vertx(), node.port());
+        port = portForPages(node);
+        site = new AppSite(node.vertx(), port);
     }
 
     @AfterAll
@@ -81,7 +92,8 @@ abstract class ReturningPageTests {
 
     /** A new tab may be in the background, where the user does not see its page. */
     @BeforeEach
-    void openWindow() {
+    void openWindow(TestInfo test) {
+        lock = test.getTestMethod().orElseThrow().getName();
         browser.switchTo().newWindow(WindowType.WINDOW);
         bob = LocksClient.connect("ws://127.0.0.1:" + node.port(), "bob", AppSite.loginToken("bob"));
     }
@@ -101,7 +113,7 @@ abstract class ReturningPageTests {
     // What Alice's page shows, and Bob gets
 
     private String urlOf(int sitePort, String parameters) {
-        return "http://localhost:" + sitePort + "/page/one?lock=" + LOCK + parameters;
+        return "http://localhost:" + sitePort + "/page/one?lock=" + lock + parameters;
     }
 
     /** Opens Alice's page, and lets Bob wait for its lock. Returns what the page shows. */
@@ -119,7 +131,7 @@ abstract class ReturningPageTests {
     /** Returns when Bob is in the queue, or has the lock. */
     private void letBobWait() {
         CompletableFuture<QueuePlace> place = new CompletableFuture<>();
-        bobsWait = bob.acquireAsync(CHANNEL, LOCK, AcquireOptions.CREATE.onWaiting(place::complete));
+        bobsWait = bob.acquireAsync(CHANNEL, lock, AcquireOptions.CREATE.onWaiting(place::complete));
         CompletableFuture.anyOf(place, bobsWait).join();
     }
 
@@ -142,7 +154,7 @@ abstract class ReturningPageTests {
 
     private void assertGivesLockUp() throws Exception {
         assertThat(bobsWait.get(STEP_MAX.toMillis(), TimeUnit.MILLISECONDS).lockName())
-                .isEqualTo(LOCK);
+                .isEqualTo(lock);
     }
 
     // Pages that come back
@@ -158,7 +170,7 @@ abstract class ReturningPageTests {
 
     @Test
     void reloadOnSlowLine_keepsLock() {
-        NetworkLine lineToNode = NetworkLine.to(node.port(), node.vertx(), 400).open();
+        NetworkLine lineToNode = NetworkLine.to(port, node.vertx(), 400).open();
         AppSite distantSite = new AppSite(node.vertx(), lineToNode.port());
         NetworkLine lineToSite =
                 NetworkLine.to(distantSite.port(), node.vertx(), 400).open();
@@ -193,6 +205,7 @@ abstract class ReturningPageTests {
 
     @Test
     void reloadInFrameOfOtherSite_keepsLock() {
+        lock = LOCK_OF_FRAME;
         browser.get("http://127.0.0.1:" + site.port() + "/frame");
         browser.switchTo().frame(0);
         String state = awaitLockAndRival();
@@ -203,9 +216,11 @@ abstract class ReturningPageTests {
         assertKeepsLock("one", state);
     }
 
+    /** Over HTTP, WebKit needs the longer ttl that APP.md advises. */
     @Test
     void openDialog_keepsLock() throws Exception {
-        String state = openOwner(urlOf(site.port(), ""));
+        boolean sendsNoPongs = kind == WebBrowser.WEBKIT && port != node.port();
+        String state = openOwner(urlOf(site.port(), sendsNoPongs ? LONG_TTL : ""));
         bobsWait.cancel(true);
 
         browser.executeScript("setTimeout(() => alert('Saved'))");
@@ -268,13 +283,13 @@ abstract class ReturningPageTests {
 
     @Test
     void pageOpenedBeforeNode_getsLock() {
-        NetworkLine line = NetworkLine.to(node.port(), node.vertx(), 0);
+        NetworkLine line = NetworkLine.to(port, node.vertx(), 0);
         AppSite earlySite = AppSite.withOwnSdk(node.vertx(), List.of(line.port()));
         line.openAfter(12_000);
 
         openOwner(urlOf(earlySite.port(), ""));
 
         await().untilAsserted(() ->
-                assertThat(browser.findElement(By.id("owners")).getText()).contains("\"seat\":\"alice\""));
+                assertThat(browser.findElement(By.id("owners")).getText()).contains("\"" + lock + "\":\"alice\""));
     }
 }

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The network of a simulated page that no WebSocket reaches: its `fetch`, a proxy, and the service's end of frames over HTTP. */
+
+const TIMEOUT_MS_MAX = 25_000;
+const CLOSING_MS = 2000;
+const CUT_MS = 8000;
+const BROKEN = 1006;
+const BAD_REQUEST = 400;
+
+/** One request and its response, whose parts reach the page in order. */
+class Exchange {
+  #arrivalAt = 0;
+  #heldBack = [];
+  /** What the page has not read: bytes, an error, or null for the end. */
+  #parts = [];
+  #wake = () => {};
+
+  constructor(page, connection) {
+    Object.assign(this, { page, connection });
+  }
+
+  /** As `fetch` settles. */
+  async response(status) {
+    await this.#firstPart();
+    const read = async () => ({ done: !(await this.#firstPart()), value: this.#parts.shift() });
+    return { status, ok: status < BAD_REQUEST, body: { getReader: () => ({ read }) } };
+  }
+
+  async #firstPart() {
+    if (!this.#parts.length) await new Promise((resolve) => (this.#wake = resolve));
+    if (this.#parts[0] instanceof Error) throw this.#parts[0];
+    return this.#parts[0];
+  }
+
+  abort() {
+    this.#parts = [new Error("aborted")];
+    this.#wake();
+  }
+
+  fail() {
+    this.#send(new TypeError("Failed to fetch"));
+  }
+
+  write(lines, isLast) {
+    this.#heldBack.push(...lines);
+    if (!isLast && this.page.world.proxyKind === "buffers") return;
+    const text = this.#heldBack.splice(0).map((line) => `${line}\n`).join("");
+    this.#send(Buffer.from(text), ...(isLast ? [null] : []));
+  }
+
+  #send(...parts) {
+    this.travel(() => this.page.run(() => (this.#parts.push(...parts), this.#wake())));
+  }
+
+  /** One way over the line. */
+  travel(arrive) {
+    const { page, connection } = this;
+    this.#arrivalAt = Math.max(this.#arrivalAt, page.world.now + page.delayMs(), connection?.stalledUntil ?? 0);
+    page.world.at(this.#arrivalAt, () => connection?.isHung || page.reach === "nobody" || arrive());
+  }
+}
+
+/** The service's end of one connection, with the methods of `Connection` that the service and the network call. */
+class HttpConnection {
+  isHung = false;
+  stalledUntil = 0;
+  #frames = [];
+  #confirmed = 0;
+  #received = 0;
+  #response;
+  #closeCode;
+  #isGone = false;
+
+  constructor(page, node, connectionId) {
+    Object.assign(this, { page, world: page.world, node, connectionId });
+    page.connections.add(this);
+    if (node.isOpen) this.world.server.accept(this);
+    else this.endFromServer(1001);
+  }
+
+  onRequest({ received, sent = 0, stream, timeoutMs = TIMEOUT_MS_MAX, close }, frames, exchange) {
+    const { world } = this;
+    if (this.#isGone) return exchange.write([JSON.stringify({ close: BROKEN })], true);
+    if (sent > this.#received || received > this.#frames.length) world.broken("everyFrameIsWellMade", `sent ${sent}, got ${received}`);
+    if (received >= this.#confirmed) {
+      this.#flush(true);
+      this.#confirmed = received;
+      const response = (this.#response = { exchange, stream, next: received, lines: [JSON.stringify({ connectionId: this.connectionId })] });
+      world.after(timeoutMs, () => this.#response === response && this.#flush(true));
+      this.#flush();
+    } else exchange.write([], true);
+    for (const frame of frames.slice(this.#received - sent)) {
+      this.#received++;
+      world.server.receive(this, frame);
+    }
+    if (!close) return;
+    world.server.ended(this, close);
+    this.#forget();
+  }
+
+  #flush(isDue = false) {
+    if (!this.#response) return;
+    const { exchange, stream, next, lines } = this.#response;
+    const frames = this.#frames.slice(next);
+    const closing = this.#closeCode ? [JSON.stringify({ close: this.#closeCode })] : [];
+    const isLast = isDue || closing.length > 0 || (!stream && frames.length > 0);
+    this.#response.next = this.#frames.length;
+    if (isLast) this.#response = undefined;
+    if (isLast || stream) exchange.write([...lines.splice(0), ...frames, ...closing], isLast);
+  }
+
+  #forget() {
+    this.#flush(true);
+    this.#isGone = true;
+    this.page.connections.delete(this);
+  }
+
+  deliver(frame) {
+    this.#frames.push(JSON.stringify(frame));
+    this.world.trace(`${this.page.name} is sent ${this.#frames.at(-1)}`);
+    this.world.after(0, () => this.#flush());
+  }
+
+  ping() {}
+
+  endFromServer(code) {
+    this.#closeCode ??= code;
+    this.#flush();
+    this.world.after(CLOSING_MS, () => this.#forget());
+  }
+
+  cut() {
+    this.#response?.exchange.fail();
+  }
+
+  stall(ms) {
+    this.stalledUntil = this.world.now + ms;
+  }
+}
+
+/** Refuses or swallows WebSockets, and buffers or cuts responses, as `world.proxyKind` says. */
+export class SimulatedProxy {
+  #connections = new Map();
+
+  constructor(page) {
+    const { world } = page;
+    this.page = page;
+    class WebSocket {
+      constructor() {
+        const respond = () => (world.proxyKind === "swallows" ? this.onopen?.({}) : this.onclose?.({ code: BROKEN }));
+        world.after(2 * page.delayMs(), () => page.run(respond));
+      }
+      send() {}
+      close() {}
+    }
+    this.globals = { WebSocket, location: { href: "http://one/", protocol: "http:" }, navigator: {} };
+  }
+
+  fetch = (url, { body, signal }) => {
+    const { page } = this;
+    const [first, ...frames] = body.split("\n");
+    const envelope = JSON.parse(first);
+    const known = this.#connections.get(envelope.connectionId);
+    const isBad = !known && !("received" in envelope);
+    const exchange = new Exchange(page, known);
+    page.note(known ? "posts" : "connects", first);
+    signal?.addEventListener("abort", () => exchange.abort());
+    exchange.travel(() => {
+      if (page.reach === "refused") exchange.fail();
+      else if (isBad) exchange.write([], true);
+      else (exchange.connection ??= this.#open(url)).onRequest(envelope, frames, exchange);
+    });
+    if (page.world.proxyKind === "cuts") page.world.after(CUT_MS, () => exchange.fail());
+    return exchange.response(isBad ? BAD_REQUEST : 200);
+  };
+
+  #open(url) {
+    const id = `connection ${this.#connections.size}`;
+    const node = this.page.world.server.nodes[url.includes("two") ? 1 : 0];
+    return this.#connections.set(id, new HttpConnection(this.page, node, id)).get(id);
+  }
+}
