@@ -56,7 +56,7 @@ export function createInheritedLocks({ giveBack }) {
   const onClaimReply = (/** @type {any} */ reply) => {
     const key = keyOf(reply);
     if (reply.detail?.cause === "OTHER_MODE" && claimed.has(key)) unclaimed.set(key, claimed.get(key));
-    else if (reply.fencingToken && claimed.delete(key)) unclaimed.delete(key);
+    else if ("waitedMs" in reply && claimed.delete(key)) unclaimed.delete(key);
   };
 
   return {

@@ -37,6 +37,29 @@ test("reload_neverUsesARequestIdAgain", inWorld(async (world) => {
   }
 }));
 
+for (const isAcquiredAfterAll of [false, true])
+  test(`reload_acquiringInTheOtherMode_${isAcquiredAfterAll ? "thenInItsOwn_keepsTheLock" : "givesTheLockBack"}`, inWorld(async (world) => {
+    const page = await world.page();
+    await page.loggedIn();
+    const rtm = (await page.reload()).client();
+    rtm.login();
+    await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }] });
+    const refused = assert.rejects(rtm.lock.acquireLock({ ...LOCK, mode: "shared" }));
+    await turn();
+    await world.last.refuse(world.last.expect("acquireLock"), -14007, { ...LOCK, detail: { cause: "OTHER_MODE" } });
+    await refused;
+    await world.last.reply({ id: 1 }, { ...LOCK, locks: [{ ...LOCK, fencingToken: 7 }] });
+    if (isAcquiredAfterAll) {
+      rtm.lock.acquireLock(LOCK);
+      await turn();
+      await world.last.grant(world.last.expect("acquireLock"), 7, { ttl: 300 });
+    }
+
+    await world.time.advance(10_000);
+
+    assert.equal(world.last.received.some(({ op }) => op === "releaseLock"), !isAcquiredAfterAll);
+  }));
+
 test("reload_acquiringAgain_takesTheOldPlaceInTheQueue", inWorld(async (world) => {
   const page = await world.page();
   const first = await page.loggedIn();

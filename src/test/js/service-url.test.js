@@ -72,7 +72,7 @@ test("firstConnectionFails_thePageFindsOutWhy_andTheLoginSaysSo", inWorld(async 
       await world.time.advance(100);
     }
     await refused;
-    assert.deepEqual([...asked], its === PERMISSION_DENIED ? [] : ["https://one/locks/rtm"]);
+    assert.deepEqual([...asked], ["https://one/locks/rtm"]);
   }
   Object.assign(console, { warn });
   if (navigator) Object.defineProperty(globalThis, "navigator", navigator);

@@ -85,7 +85,8 @@ class HttpConnection {
     if (received >= this.#confirmed) {
       this.#flush(true);
       this.#confirmed = received;
-      const response = (this.#response = { exchange, stream, next: received, lines: [JSON.stringify({ connectionId: this.connectionId })] });
+      const lines = [JSON.stringify({ connectionId: this.connectionId })];
+      const response = (this.#response = { exchange, stream, next: received, lines });
       world.after(timeoutMs, () => this.#response === response && this.#flush(true));
       this.#flush();
     } else exchange.write([], true);

@@ -4,8 +4,11 @@ import { join } from "node:path";
 import { SDK, TabStorage } from "./page.js";
 import { SimulatedProxy } from "./simulated-proxy.js";
 
-/** After a sleep the SDK asks the service which locks it still has; until then whoever looks at a signal finds it aborted. */
-const QUESTION_MS = 1600;
+/**
+ * After a sleep the SDK asks the service which locks it still has, for `ANSWER_MS` and up to one `CHECK_MS` of grants.js; until then
+ * whoever looks at a signal finds it aborted.
+ */
+const QUESTION_MS = 2600;
 const GLOBALS = ["globalThis", "setTimeout", "clearTimeout", "performance", "Date", "Math", "sessionStorage", "localStorage", "console"];
 const NETWORK = ["fetch", "WebSocket"];
 const IMPORT = /^import (\{.*\}) from "\.\/(.*)";$/gm;

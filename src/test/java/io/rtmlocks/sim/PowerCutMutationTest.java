@@ -35,7 +35,7 @@ class PowerCutMutationTest {
         VOTE_NOT_STORED(
                 "raft/RaftStateStore.java", "        saveState(TERM_KEY, new BinaryWriter().value(term, TERM));\n", ""),
 
-        VOTE_BEFORE_SYNC("raft/DurableTransport.java", "|| message instanceof VoteResponse", ""),
+        VOTE_BEFORE_SYNC("raft/DurableTransport.java", "            VoteResponse.class,\n", ""),
 
         SNAPSHOT_WITHOUT_RENAME(
                 "storage/SnapshotSaver.java", "        log.disk.rename(unfinished, snapshot.fileName());\n", "");
