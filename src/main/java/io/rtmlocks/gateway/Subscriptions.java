@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.lock.Operation;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.TextFrame;
@@ -93,7 +94,7 @@ final class Subscriptions {
     /** A request to subscribe or unsubscribe has its reply. Until then, and when it is refused, the former subscription goes on. */
     void onReply(ClientSession session, PendingRequest pending, boolean isRefused) {
         Request request = pending.request();
-        if (!(request instanceof Request.Subscribe || request instanceof Request.Unsubscribe)) {
+        if (request.operation() != Operation.SUBSCRIBE && request.operation() != Operation.UNSUBSCRIBE) {
             return;
         }
         ChannelSubscription successor = null;

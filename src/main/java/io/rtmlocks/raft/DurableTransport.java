@@ -11,6 +11,7 @@ import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.microraft.transport.Transport;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +24,12 @@ import java.util.function.Supplier;
  * travels with the next entry or heartbeat. Only the leader replies to clients, and a new leader first commits all that it has.
  */
 final class DurableTransport implements Transport {
+
+    private static final List<Class<? extends RaftMessage>> DURABLE_MESSAGES = List.of(
+            VoteRequest.class,
+            VoteResponse.class,
+            AppendEntriesSuccessResponse.class,
+            AppendEntriesFailureResponse.class);
 
     /** A fifth of the heartbeat period, on the clock of MicroRaft: by so much a follower's silence can grow. */
     private static final int RECENT_MILLIS = 200;
@@ -47,18 +54,11 @@ final class DurableTransport implements Transport {
             return;
         }
         byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
-        if (isPromise(message)) {
+        if (DURABLE_MESSAGES.stream().anyMatch(type -> type.isInstance(message))) {
             whenDurable.accept(() -> transport.send((ReplicaEndpoint) target, bytes));
         } else {
             transport.send((ReplicaEndpoint) target, bytes);
         }
-    }
-
-    private static boolean isPromise(RaftMessage message) {
-        return message instanceof AppendEntriesSuccessResponse
-                || message instanceof AppendEntriesFailureResponse
-                || message instanceof VoteResponse
-                || message instanceof VoteRequest;
     }
 
     /** An empty request soon after entries is omitted, unless the leader waits for its response or it commits a change of the group. */
