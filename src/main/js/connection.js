@@ -88,6 +88,7 @@ export function createConnection(options) {
   let failures = 0;
   /** Why no WebSocket gets through, as far as it is known. */
   let knownCause = "";
+  let lastRefusal = "";
 
   const setTimer = (/** @type {number} */ delayMs, /** @type {() => void} */ run) => {
     clearTimeout(timer);
@@ -159,7 +160,7 @@ export function createConnection(options) {
   const explore = async (/** @type {string} */ url) => {
     if (SubstituteSocket) return;
     const module = /** @type {any} */ (await import("./no-websocket.js").catch(ignore));
-    const cause = await module?.explore(url);
+    const cause = await module?.explore(url, isChosen);
     if (!cause) return;
     knownCause = `: ${cause}`;
     if (isChosen || SubstituteSocket || cause !== module.ONLY_HTTP) return;
@@ -227,6 +228,8 @@ export function createConnection(options) {
 
   const onLoginRefused = (/** @type {any} */ error) => {
     const code = TOKEN_REFUSED.includes(error.code) ? TOKEN_EXPIRED : error.retryable ? COMES_BACK : BAD_FRAMES;
+    // `keepLock` and the hooks go on trying, so no caller may ever see the error.
+    if (hooks.isTokenFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
     lose(code, error.reason, error);
   };
 

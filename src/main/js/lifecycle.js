@@ -36,17 +36,22 @@ const isInFrame = () => !!globalThis.window && globalThis.window !== globalThis.
 
 const scriptAtMs = performance.now();
 let loadedInMs = scriptAtMs;
+/** For how long the login waited for the user. */
+let idleMs = 0;
+
+const { navigator } = /** @type {any} */ (globalThis);
+/** Chromium carries `hasBeenActive` over from the page before: then only a recent action says that the user has caused the login. */
+const userSign = navigator?.userActivation?.hasBeenActive ? "isActive" : "hasBeenActive";
 
 /**
- * How many milliseconds the page may take to be back after a reload, judged by this load: until the first login that is answered, or
- * until this script if the login waited for the user.
+ * How many milliseconds the page may take to be back after a reload, judged by this load: until the first login that is answered, less
+ * the time in which it waited for the user.
  * @param {boolean} isFirst no login has been answered
  */
 export const reloadMs = (isFirst) => {
-  const { document, navigator } = /** @type {any} */ (globalThis);
-  if (!document) return undefined;
-  const isAtLoad = !navigator?.userActivation?.hasBeenActive && performance.now() < LOADING_MS_MAX;
-  if (isFirst) loadedInMs = isAtLoad ? performance.now() : scriptAtMs;
+  if (!globalThis.document) return undefined;
+  const busyMs = performance.now() - idleMs;
+  if (isFirst) loadedInMs = busyMs < LOADING_MS_MAX ? busyMs : scriptAtMs;
   return loadedInMs < LOADING_MS_MAX ? Math.round(loadedInMs * SLOWER_LOAD) : undefined;
 };
 
@@ -110,6 +115,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidd
   return {
     /** The client logs in: from now on it has a session to look after. */
     enter() {
+      if (state === "OUT" && navigator?.userActivation?.[userSign]) idleMs = performance.now() - scriptAtMs;
       state = "ACTIVE";
       watchPage(addEventListener);
       storedSession.open();

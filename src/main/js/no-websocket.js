@@ -64,9 +64,10 @@ const findCause = async (/** @type {string} */ url) => {
 };
 
 /** Why no WebSocket gets through to this URL, as far as the page can find out; empty if one does. */
-export const explore = async (/** @type {string} */ url) => {
+export const explore = async (/** @type {string} */ url, needsWebSocket = false) => {
   const cause = await findCause(url);
-  if (cause && !explained.has(url)) console.warn(`rtm-locks: cannot connect to ${url}: ${cause}`);
+  const outcome = cause === ONLY_HTTP && !needsWebSocket ? "goes on over HTTP with" : "cannot connect to";
+  if (cause && !explained.has(url)) console.warn(`rtm-locks: ${outcome} ${url}: ${cause}`);
   explained.add(url);
   return cause;
 };

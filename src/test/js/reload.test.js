@@ -37,6 +37,32 @@ test("reload_neverUsesARequestIdAgain", inWorld(async (world) => {
   }
 }));
 
+const UNTOUCHED = { hasBeenActive: false, isActive: false };
+const TOUCHED = { hasBeenActive: true, isActive: false };
+const CLICKED = { hasBeenActive: true, isActive: true };
+
+/** The script runs after 1 s, the app logs in 2 s later, and the connection takes 4 s. */
+for (const [name, atScript, atLogin, loadMs] of [
+  ["loginAtLoad", UNTOUCHED, UNTOUCHED, 7000],
+  ["loginAtLoadAfterAClickOnThePageBefore", TOUCHED, TOUCHED, 7000],
+  ["loginAfterAClick", UNTOUCHED, TOUCHED, 5000],
+  ["loginAfterClicksOnBothPages", TOUCHED, CLICKED, 5000],
+])
+  test(`reloadMs_${name}_countsAllButTheWaitForTheUser`, (context) => inWorld(async (world) => {
+    const own = Object.getOwnPropertyDescriptor(globalThis, "navigator") ?? { value: undefined };
+    context.after(() => Object.defineProperty(globalThis, "navigator", own));
+    const userActivation = { ...atScript };
+    Object.defineProperty(globalThis, "navigator", { value: { userActivation }, configurable: true });
+    globalThis.document = {};
+    const page = await world.page();
+    world.time.freeze(2000);
+    Object.assign(userActivation, atLogin);
+    page.client().login();
+    world.time.freeze(4000);
+
+    assert.equal((await world.last.comeBack()).reloadMs, 1.5 * loadMs);
+  })());
+
 for (const isAcquiredAfterAll of [false, true])
   test(`reload_acquiringInTheOtherMode_${isAcquiredAfterAll ? "thenInItsOwn_keepsTheLock" : "givesTheLockBack"}`, inWorld(async (world) => {
     const page = await world.page();

@@ -19,7 +19,7 @@ const LOST = "ownersThatReturnKeepTheirLocks";
 
 /** What is broken in the SDK, and the promise that breaks by it. */
 const FAULTS = {
-  aPageDoesNotSayHowSlowItIs: ["loadedInMs = isAtLoad ? performance.now() : scriptAtMs;", "loadedInMs = 0;", LOST],
+  aPageDoesNotSayHowSlowItIs: ["loadedInMs = busyMs < LOADING_MS_MAX ? busyMs : scriptAtMs;", "loadedInMs = 0;", LOST],
   aPageThatReturnsBeginsAnew: ["takingUp = storedSession.takeUpAgain();", "", LOST],
   ownersTryAgainSeldom: ["isUrgent ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX, RETRY_MS", "60_000, 60_000", "everybodyIsBack"],
   aRefusedTokenIsTheEnd: ["needsToken = !!getToken;\n    return needsToken;", "return false;", "everybodyIsBack"],

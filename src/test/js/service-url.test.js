@@ -48,6 +48,17 @@ test("firstConnectionFails_isExplainedInTheConsole_once", inWorld(async (world) 
   console.warn = warn;
 }));
 
+test("freshTokensAreRefused_theConsoleSaysWhyOnce", (context) => inWorld(async (world) => {
+  const { mock } = context.mock.method(console, "warn", () => {});
+  (await world.page()).client({ getToken: async () => "wrong" }).login().catch(() => {});
+  for (let attempt = 0; attempt < 3; attempt++) {
+    await world.last.accept();
+    await world.last.refuse(world.last.expect("login"), -10005, { reason: "no key matches the token" });
+    await world.time.advance(1000);
+  }
+  assert.deepEqual(mock.calls.map((call) => call.arguments), [["rtm-locks: no key matches the token"]]);
+})());
+
 const query = async ({ name }) => (name === "local-network" ? { state: "denied" } : Promise.reject(new TypeError(name)));
 const PERMISSION_DENIED = { permissions: { query } };
 
