@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.lock.Operation;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.TextFrame;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.HashMap;

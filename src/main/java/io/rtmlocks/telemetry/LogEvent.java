@@ -61,7 +61,7 @@ public enum LogEvent {
     SHARDS_LOST(Level.WARN, "these shards have lost most of their replicas: they start again without their locks"),
     SHARDS_RECOVERED(
             Level.WARN,
-            "these shards had lost most of their disks: they go on from the copy of one node, as from a backup"),
+            "these shards had lost most of their disks: they go on from the copy of one node, and grant no lock for lock.ttlMaxSeconds"),
     REPORT_UNREADABLE(Level.DEBUG, "a report of another node cannot be decoded"),
     MESSAGE_UNREADABLE(Level.DEBUG, "a message of another node cannot be decoded"),
     MESSAGE_LOST(Level.DEBUG, "a message to another node was lost because the connection ended"),

@@ -86,7 +86,9 @@ final class GroupFaults {
     private void kill(String name) {
         boolean isKnown = simulation.nodes().stream()
                 .anyMatch(each -> each.process().name().equals(name));
-        if (isKnown && (simulation.hasDisks() || (isNextDeathDue(name) && !isReplicaRestarting() && simulation.canLose(name)))) {
+        if (isKnown
+                && (simulation.hasDisks()
+                        || (isNextDeathDue(name) && !isReplicaRestarting() && simulation.canLose(name)))) {
             lastKilled = name;
             lastDeathMillis = shard.scheduler().nowMillis();
             simulation.kill(name);
