@@ -14,7 +14,6 @@ import io.rtmlocks.wire.BadMessageException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +49,6 @@ public final class Cluster extends VerticleBase {
 
     private final Member self;
     private final int shardCount;
-    private final int ttlMaxSeconds;
     private final Membership membership;
     private final NodeBus bus;
     private final Supplier<Map<Integer, ReplicaStatus>> replicas;
@@ -88,7 +86,6 @@ public final class Cluster extends VerticleBase {
             BiConsumer<ShardBootstrap, BitSet> bootstrapHandler) {
         this.self = self;
         this.shardCount = config.cluster().shards();
-        this.ttlMaxSeconds = config.lockTable().ttlMaxSeconds();
         this.membership = membership;
         this.bus = bus;
         this.replicas = replicas;
@@ -296,16 +293,8 @@ public final class Cluster extends VerticleBase {
 
     private void startShards(ShardBootstrap bootstrap, BitSet startedShards) {
         if (bootstrap.isRecovered()) {
-            LogEvent.SHARDS_RECOVERED
-                    .on(LOG)
-                    .addKeyValue("shards", startedShards.stream().boxed().toList())
-                    .addKeyValue("from", initialMemberNames(bootstrap))
-                    .addKeyValue(
-                            "grantsFrom",
-                            Instant.ofEpochMilli(bootstrap.recoveredUtcMillis())
-                                    .plusSeconds(ttlMaxSeconds)
-                                    .toString())
-                    .log();
+            LogEvent.SHARDS_RECOVERED.log(
+                    LOG, "shards", startedShards.stream().boxed().toList(), "from", initialMemberNames(bootstrap));
         } else if (startedShards.cardinality() == shardCount) {
             LogEvent.CLUSTER_BEGAN.log(LOG, "nodes", initialMemberNames(bootstrap));
         } else {

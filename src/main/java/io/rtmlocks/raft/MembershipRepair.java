@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * found                                                                 | step
  * ----------------------------------------------------------------------+-----------------------------------
  * a learner that will never vote                                        | remove it
- * a planned node without a member, or with one of an earlier incarnation| add its endpoint as a learner
+ * a planned node without a member, or with one of an earlier incarnation| add its endpoint as a learner, if there is room
  * a member of an earlier incarnation, its successor caught up           | remove the earlier one
  * a learner that has caught up and responds, no other voter on its node | promote it
  * a member on a node that is not planned, and all planned nodes vote    | remove it, or hand leadership over
@@ -137,7 +137,11 @@ final class MembershipRepair {
             return members.stream().anyMatch(each -> each.node().equals(member.node()) && !each.equals(member));
         }
 
+        /** Without room it takes no step, so that a learner is promoted first. */
         private boolean addMissing() {
+            if (members.size() - voters.size() >= LEARNERS_MAX) {
+                return false;
+            }
             return change(
                     MembershipChangeMode.ADD_LEARNER,
                     planned.stream()

@@ -228,6 +228,26 @@ class ReplicatedLogTest {
     }
 
     @Test
+    void moreNewReplicasThanRoomForLearners_allVoteInTheEnd() {
+        ReplicaNode leader = startAndElect();
+        Map<String, ReplicaEndpoint> endpoints = new HashMap<>();
+        initialMembers(6).forEach(each -> endpoints.put(each.node(), each));
+        initialMembers(6).stream().skip(3).forEach(ReplicaNode::new);
+        leader.log.updateEndpoints(endpoints);
+        partitioned.addAll(initialMembers(6).subList(3, 6));
+
+        for (int second = 0; second < 20; second++) {
+            if (second == 5) {
+                partitioned.clear();
+            }
+            leader.log.plan(leader.log.group(), endpoints.keySet());
+            runFor(1_000);
+        }
+
+        assertThat(leader.log.voters()).hasSize(6);
+    }
+
+    @Test
     void newReplica_catchesUpWithLongLog() {
         settings = snapshotsEvery(2 * ENTRIES);
         ReplicaNode leader = startAndElect();
