@@ -53,7 +53,7 @@ final class SessionShards {
     /** A new stream to this shard begins: it has to confirm the epoch again. */
     void onStreamStarted(int shard) {
         onlineShards.clear(shard);
-        resyncingShards.set(shard);
+        resyncingShards.set(shard, isRegistered(shard));
     }
 
     boolean isResyncing(int shard) {

@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +95,7 @@ class SeveralGatewaysTest {
         assertThat(node.connect().closeCode()).isEqualTo(1013);
 
         clients.get(0).close(1000);
+        Awaitility.await().until(() -> RunningNode.await(node.node().counts()).connections() < CLIENTS);
         JsonObject refused = node.login("bob").callRefused(-14001, "subscribe", "channel", "c");
         assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("TOO_MANY_SUBSCRIPTIONS");
     }

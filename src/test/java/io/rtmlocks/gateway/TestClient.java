@@ -14,12 +14,16 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** A client that sends and receives JSON frames, and keeps the received ones in order. */
 public final class TestClient {
 
     private static final long TIMEOUT_MILLIS = 30_000;
+
+    /** Keeps a client that polls within the burst of its rate limit for many seconds. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ClientLink link;
     private final List<JsonObject> inbox = new ArrayList<>();
@@ -208,6 +212,7 @@ public final class TestClient {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("the lock is still " + view);
             }
+            LockSupport.parkNanos(POLL_NANOS);
             view = lockView(lockName);
         }
         return view;
