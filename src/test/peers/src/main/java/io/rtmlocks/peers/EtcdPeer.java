@@ -17,7 +17,9 @@ import java.util.stream.IntStream;
 
 /** etcd's lock API. Each user has a lease that is kept alive; the users are spread over the nodes. */
 final class EtcdPeer implements Peer {
-    private static final int LEASE_SECONDS = 30;
+    /** Longer than a run: a lease that expires under load would void every later window. */
+    private static final int LEASE_SECONDS = 86_400;
+
 
     private final List<ServerProcess> nodes = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
