@@ -9,13 +9,14 @@ import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 
 /** A client that sends and receives JSON frames, and keeps the received ones in order. */
 public final class TestClient {
@@ -23,7 +24,7 @@ public final class TestClient {
     private static final long TIMEOUT_MILLIS = 30_000;
 
     /** Keeps a client that polls within the burst of its rate limit for many seconds. */
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final ClientLink link;
     private final List<JsonObject> inbox = new ArrayList<>();
@@ -206,16 +207,13 @@ public final class TestClient {
 
     /** Repeats getLock until the lock matches. */
     public JsonObject awaitLock(String lockName, Predicate<JsonObject> fits) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
-        JsonObject view = lockView(lockName);
-        while (!fits.test(view)) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("the lock is still " + view);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-            view = lockView(lockName);
-        }
-        return view;
+        return Awaitility.await(lockName)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL_INTERVAL)
+                .atMost(Duration.ofMillis(TIMEOUT_MILLIS))
+                .until(() -> lockView(lockName), fits);
     }
 
     /**
