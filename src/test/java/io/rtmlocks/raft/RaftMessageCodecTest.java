@@ -7,6 +7,9 @@ import io.microraft.model.message.RaftMessage;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.DecoderFuzzer;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /** Every Raft message survives encoding and decoding; invalid bytes are rejected. */
@@ -28,6 +31,36 @@ class RaftMessageCodecTest {
                     .as("seed %d", seed)
                     .isEqualTo(bytes);
         }
+    }
+
+    /** Nodes of the last release write and read these bytes. */
+    @Test
+    void anyMessage_hasTheBytesOfTheLastRelease() {
+        List<Long> checksums = IntStream.range(0, KINDS)
+                .mapToObj(RaftMessageCodecTest::checksumOf)
+                .toList();
+
+        assertThat(checksums)
+                .containsExactly(
+                        3830120550L,
+                        2968473449L,
+                        975196030L,
+                        2036995893L,
+                        1343256553L,
+                        1491119605L,
+                        3714595151L,
+                        1804901171L,
+                        2291086385L,
+                        2412666478L);
+    }
+
+    private static long checksumOf(int kind) {
+        CRC32C checksum = new CRC32C();
+        for (long seed = 0; seed < ROUNDS / KINDS; seed++) {
+            checksum.update(
+                    RaftMessageCodec.encode(RandomRaftMessages.stable(seed).message(kind), FormatVersion.OLDEST));
+        }
+        return checksum.getValue();
     }
 
     private static RaftMessage message(long seed) {

@@ -38,10 +38,21 @@ final class RandomRaftMessages {
 
     private final SplittableRandom random;
     private final RandomValues values;
+    private final boolean isStable;
 
     RandomRaftMessages(long seed) {
+        this(seed, false);
+    }
+
+    private RandomRaftMessages(long seed, boolean isStable) {
         this.random = new SplittableRandom(seed);
         this.values = new RandomValues(seed);
+        this.isStable = isStable;
+    }
+
+    /** Messages with plain commands and names, which stay the same when commands get new components. */
+    static RandomRaftMessages stable(long seed) {
+        return new RandomRaftMessages(seed, true);
     }
 
     static int kindCount() {
@@ -129,6 +140,10 @@ final class RandomRaftMessages {
                     .build();
         }
         ShardLogEntry.Builder builder = new ShardLogEntry.Builder();
+        if (isStable) {
+            builder.add("gateway", new Command.Tick(), FormatVersion.OLDEST);
+            return builder.build(new Moment(random.nextLong(), random.nextLong()));
+        }
         for (int i = random.nextInt(LENGTH_MAX); i > 0; i--) {
             builder.add(values.of(String.class), values.of(Command.class), FormatVersion.CURRENT);
         }
@@ -136,7 +151,9 @@ final class RandomRaftMessages {
     }
 
     ReplicaEndpoint endpoint() {
-        return values.of(ReplicaEndpoint.class);
+        return isStable
+                ? new ReplicaEndpoint("n" + random.nextInt(), "i" + random.nextInt())
+                : values.of(ReplicaEndpoint.class);
     }
 
     private List<RaftEndpoint> endpoints() {
