@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.microraft.RaftEndpoint;
-import io.microraft.model.message.AppendEntriesFailureResponse;
+import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+import static io.rtmlocks.raft.RaftModelCodec.endpoint;
+import static io.rtmlocks.raft.RaftModelCodec.membersView;
+import static io.rtmlocks.raft.RaftModelCodec.nonNegativeInt;
+import static io.rtmlocks.raft.RaftModelCodec.nonNegativeLong;
+
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
@@ -29,37 +33,173 @@ final class RaftMessageCodec {
     /** Limit for the number of chunks that a message may announce. */
     private static final int SNAPSHOT_CHUNKS_MAX = 1_000_000;
 
+    /** Each type of message: its number, how it is written, and how it is read. */
     private static final TaggedCodec<RaftMessage> MESSAGES = new TaggedCodec<RaftMessage>()
-            .with(1, AppendEntriesRequest.class, RaftMessageCodec::appendRequest, RaftMessageCodec::appendRequest)
+            .with(
+                    1,
+                    AppendEntriesRequest.class,
+                    (out, message) -> header(out, message)
+                            .number(message.getPreviousLogTerm())
+                            .number(message.getPreviousLogIndex())
+                            .number(message.getCommitIndex())
+                            .list(message.getLogEntries(), RaftModelCodec::logEntry)
+                            .number(message.getQuerySequenceNumber())
+                            .number(message.getFlowControlSequenceNumber()),
+                    in -> MODEL.createAppendEntriesRequestBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setPreviousLogTerm(nonNegativeInt(in))
+                            .setPreviousLogIndex(nonNegativeLong(in))
+                            .setCommitIndex(nonNegativeLong(in))
+                            .setLogEntries(in.list(RaftModelCodec::logEntry))
+                            .setQuerySequenceNumber(nonNegativeLong(in))
+                            .setFlowControlSequenceNumber(nonNegativeLong(in))
+                            .build())
             .with(
                     2,
                     AppendEntriesSuccessResponse.class,
-                    RaftMessageCodec::appendSuccess,
-                    RaftMessageCodec::appendSuccess)
-            .with(3, AppendRejection.class, RaftMessageCodec::appendRejection, RaftMessageCodec::appendRejection)
-            .with(4, InstallSnapshotRequest.class, RaftMessageCodec::installRequest, RaftMessageCodec::installRequest)
+                    (out, message) -> header(out, message)
+                            .number(message.getLastLogIndex())
+                            .number(message.getQuerySequenceNumber())
+                            .number(message.getFlowControlSequenceNumber()),
+                    in -> MODEL.createAppendEntriesSuccessResponseBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setLastLogIndex(nonNegativeLong(in))
+                            .setQuerySequenceNumber(nonNegativeLong(in))
+                            .setFlowControlSequenceNumber(nonNegativeLong(in))
+                            .build())
+            .with(
+                    3,
+                    AppendRejection.class,
+                    (out, message) -> header(out, message)
+                            .number(message.response().getExpectedNextIndex())
+                            .number(message.response().getQuerySequenceNumber())
+                            .number(message.response().getFlowControlSequenceNumber())
+                            .number(message.commitIndex()),
+                    in -> new AppendRejection(
+                            MODEL.createAppendEntriesFailureResponseBuilder()
+                                    .setGroupId(nonNegativeInt(in))
+                                    .setSender(endpoint(in))
+                                    .setTerm(nonNegativeInt(in))
+                                    .setExpectedNextIndex(nonNegativeLong(in))
+                                    .setQuerySequenceNumber(nonNegativeLong(in))
+                                    .setFlowControlSequenceNumber(nonNegativeLong(in))
+                                    .build(),
+                            nonNegativeLong(in)))
+            .with(
+                    4,
+                    InstallSnapshotRequest.class,
+                    (out, message) -> header(out, message)
+                            .flag(message.isSenderLeader())
+                            .number(message.getSnapshotTerm())
+                            .number(message.getSnapshotIndex())
+                            .number(message.getTotalSnapshotChunkCount())
+                            .optional(message.getSnapshotChunk(), RaftModelCodec::snapshotChunk)
+                            .list(message.getSnapshottedMembers(), RaftModelCodec::endpoint)
+                            .value(message.getGroupMembersView(), RaftModelCodec::membersView)
+                            .number(message.getQuerySequenceNumber())
+                            .number(message.getFlowControlSequenceNumber()),
+                    in -> MODEL.createInstallSnapshotRequestBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setSenderLeader(in.flag())
+                            .setSnapshotTerm(nonNegativeInt(in))
+                            .setSnapshotIndex(nonNegativeLong(in))
+                            .setTotalSnapshotChunkCount(in.number(0, SNAPSHOT_CHUNKS_MAX))
+                            .setSnapshotChunk(in.optional(RaftModelCodec::snapshotChunk))
+                            .setSnapshottedMembers(in.list(RaftModelCodec::endpoint))
+                            .setGroupMembersView(membersView(in))
+                            .setQuerySequenceNumber(nonNegativeLong(in))
+                            .setFlowControlSequenceNumber(nonNegativeLong(in))
+                            .build())
             .with(
                     5,
                     InstallSnapshotResponse.class,
-                    RaftMessageCodec::installResponse,
-                    RaftMessageCodec::installResponse)
-            .with(6, PreVoteRequest.class, RaftMessageCodec::preVoteRequest, RaftMessageCodec::preVoteRequest)
-            .with(7, PreVoteResponse.class, RaftMessageCodec::preVoteResponse, RaftMessageCodec::preVoteResponse)
-            .with(8, VoteRequest.class, RaftMessageCodec::voteRequest, RaftMessageCodec::voteRequest)
-            .with(9, VoteResponse.class, RaftMessageCodec::voteResponse, RaftMessageCodec::voteResponse)
+                    (out, message) -> header(out, message)
+                            .number(message.getSnapshotIndex())
+                            .number(message.getRequestedSnapshotChunkIndex())
+                            .number(message.getQuerySequenceNumber())
+                            .number(message.getFlowControlSequenceNumber()),
+                    in -> MODEL.createInstallSnapshotResponseBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setSnapshotIndex(nonNegativeLong(in))
+                            .setRequestedSnapshotChunkIndex(nonNegativeInt(in))
+                            .setQuerySequenceNumber(nonNegativeLong(in))
+                            .setFlowControlSequenceNumber(nonNegativeLong(in))
+                            .build())
+            .with(
+                    6,
+                    PreVoteRequest.class,
+                    (out, message) -> header(out, message)
+                            .number(message.getLastLogTerm())
+                            .number(message.getLastLogIndex()),
+                    in -> MODEL.createPreVoteRequestBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setLastLogTerm(nonNegativeInt(in))
+                            .setLastLogIndex(nonNegativeLong(in))
+                            .build())
+            .with(
+                    7,
+                    PreVoteResponse.class,
+                    (out, message) -> header(out, message).flag(message.isGranted()),
+                    in -> MODEL.createPreVoteResponseBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setGranted(in.flag())
+                            .build())
+            .with(
+                    8,
+                    VoteRequest.class,
+                    (out, message) -> header(out, message)
+                            .number(message.getLastLogTerm())
+                            .number(message.getLastLogIndex())
+                            .flag(message.isSticky()),
+                    in -> MODEL.createVoteRequestBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setLastLogTerm(nonNegativeInt(in))
+                            .setLastLogIndex(nonNegativeLong(in))
+                            .setSticky(in.flag())
+                            .build())
+            .with(
+                    9,
+                    VoteResponse.class,
+                    (out, message) -> header(out, message).flag(message.isGranted()),
+                    in -> MODEL.createVoteResponseBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setGranted(in.flag())
+                            .build())
             .with(
                     10,
                     TriggerLeaderElectionRequest.class,
-                    RaftMessageCodec::triggerElection,
-                    RaftMessageCodec::triggerElection);
+                    (out, message) -> header(out, message)
+                            .number(message.getLastLogTerm())
+                            .number(message.getLastLogIndex()),
+                    in -> MODEL.createTriggerLeaderElectionRequestBuilder()
+                            .setGroupId(nonNegativeInt(in))
+                            .setSender(endpoint(in))
+                            .setTerm(nonNegativeInt(in))
+                            .setLastLogTerm(nonNegativeInt(in))
+                            .setLastLogIndex(nonNegativeLong(in))
+                            .build());
 
     private RaftMessageCodec() {}
 
     /** @param version one that the receiver knows */
     static byte[] encode(RaftMessage message, int version) {
-        BinaryWriter out = new BinaryWriter(version);
-        MESSAGES.encode(out, message);
-        return out.toBytes();
+        return new BinaryWriter(version).value(message, MESSAGES).toBytes();
     }
 
     static RaftMessage decode(byte[] message) throws BadMessageException {
@@ -69,220 +209,9 @@ final class RaftMessageCodec {
         return decoded;
     }
 
-    /** The first fields of every message. */
-    private record Header(Object group, RaftEndpoint sender, int term) {
-        static BinaryWriter write(BinaryWriter out, RaftMessage message) {
-            out.number((Integer) message.getGroupId()).value(message.getSender(), RaftModelCodec::endpoint);
-            return out.number(message.getTerm());
-        }
-
-        static Header read(BinaryReader in) throws BadMessageException {
-            return new Header(
-                    RaftModelCodec.nonNegativeInt(in), RaftModelCodec.endpoint(in), RaftModelCodec.nonNegativeInt(in));
-        }
-    }
-
-    private static void appendRequest(BinaryWriter out, AppendEntriesRequest message) {
-        Header.write(out, message)
-                .number(message.getPreviousLogTerm())
-                .number(message.getPreviousLogIndex())
-                .number(message.getCommitIndex())
-                .list(message.getLogEntries(), RaftModelCodec::logEntry)
-                .number(message.getQuerySequenceNumber())
-                .number(message.getFlowControlSequenceNumber());
-    }
-
-    private static AppendEntriesRequest appendRequest(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createAppendEntriesRequestBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setPreviousLogTerm(RaftModelCodec.nonNegativeInt(in))
-                .setPreviousLogIndex(RaftModelCodec.nonNegativeLong(in))
-                .setCommitIndex(RaftModelCodec.nonNegativeLong(in))
-                .setLogEntries(in.list(RaftModelCodec::logEntry))
-                .setQuerySequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .setFlowControlSequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .build();
-    }
-
-    private static void appendSuccess(BinaryWriter out, AppendEntriesSuccessResponse message) {
-        Header.write(out, message)
-                .number(message.getLastLogIndex())
-                .number(message.getQuerySequenceNumber())
-                .number(message.getFlowControlSequenceNumber());
-    }
-
-    private static AppendEntriesSuccessResponse appendSuccess(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createAppendEntriesSuccessResponseBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setLastLogIndex(RaftModelCodec.nonNegativeLong(in))
-                .setQuerySequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .setFlowControlSequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .build();
-    }
-
-    private static void appendRejection(BinaryWriter out, AppendRejection message) {
-        Header.write(out, message)
-                .number(message.response().getExpectedNextIndex())
-                .number(message.response().getQuerySequenceNumber())
-                .number(message.response().getFlowControlSequenceNumber())
-                .number(message.commitIndex());
-    }
-
-    private static AppendRejection appendRejection(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        AppendEntriesFailureResponse response = RaftModelCodec.MODEL
-                .createAppendEntriesFailureResponseBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setExpectedNextIndex(RaftModelCodec.nonNegativeLong(in))
-                .setQuerySequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .setFlowControlSequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .build();
-        return new AppendRejection(response, RaftModelCodec.nonNegativeLong(in));
-    }
-
-    private static void installRequest(BinaryWriter out, InstallSnapshotRequest message) {
-        Header.write(out, message)
-                .flag(message.isSenderLeader())
-                .number(message.getSnapshotTerm())
-                .number(message.getSnapshotIndex())
-                .number(message.getTotalSnapshotChunkCount())
-                .optional(message.getSnapshotChunk(), RaftModelCodec::snapshotChunk)
-                .list(message.getSnapshottedMembers(), RaftModelCodec::endpoint)
-                .value(message.getGroupMembersView(), RaftModelCodec::membersView)
-                .number(message.getQuerySequenceNumber())
-                .number(message.getFlowControlSequenceNumber());
-    }
-
-    private static InstallSnapshotRequest installRequest(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createInstallSnapshotRequestBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setSenderLeader(in.flag())
-                .setSnapshotTerm(RaftModelCodec.nonNegativeInt(in))
-                .setSnapshotIndex(RaftModelCodec.nonNegativeLong(in))
-                .setTotalSnapshotChunkCount(in.number(0, SNAPSHOT_CHUNKS_MAX))
-                .setSnapshotChunk(in.optional(RaftModelCodec::snapshotChunk))
-                .setSnapshottedMembers(in.list(RaftModelCodec::endpoint))
-                .setGroupMembersView(RaftModelCodec.membersView(in))
-                .setQuerySequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .setFlowControlSequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .build();
-    }
-
-    private static void installResponse(BinaryWriter out, InstallSnapshotResponse message) {
-        Header.write(out, message)
-                .number(message.getSnapshotIndex())
-                .number(message.getRequestedSnapshotChunkIndex())
-                .number(message.getQuerySequenceNumber())
-                .number(message.getFlowControlSequenceNumber());
-    }
-
-    private static InstallSnapshotResponse installResponse(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createInstallSnapshotResponseBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setSnapshotIndex(RaftModelCodec.nonNegativeLong(in))
-                .setRequestedSnapshotChunkIndex(RaftModelCodec.nonNegativeInt(in))
-                .setQuerySequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .setFlowControlSequenceNumber(RaftModelCodec.nonNegativeLong(in))
-                .build();
-    }
-
-    private static void preVoteRequest(BinaryWriter out, PreVoteRequest message) {
-        Header.write(out, message).number(message.getLastLogTerm()).number(message.getLastLogIndex());
-    }
-
-    private static PreVoteRequest preVoteRequest(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createPreVoteRequestBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setLastLogTerm(RaftModelCodec.nonNegativeInt(in))
-                .setLastLogIndex(RaftModelCodec.nonNegativeLong(in))
-                .build();
-    }
-
-    private static void preVoteResponse(BinaryWriter out, PreVoteResponse message) {
-        Header.write(out, message).flag(message.isGranted());
-    }
-
-    private static PreVoteResponse preVoteResponse(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createPreVoteResponseBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setGranted(in.flag())
-                .build();
-    }
-
-    private static void voteRequest(BinaryWriter out, VoteRequest message) {
-        Header.write(out, message)
-                .number(message.getLastLogTerm())
-                .number(message.getLastLogIndex())
-                .flag(message.isSticky());
-    }
-
-    private static VoteRequest voteRequest(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createVoteRequestBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setLastLogTerm(RaftModelCodec.nonNegativeInt(in))
-                .setLastLogIndex(RaftModelCodec.nonNegativeLong(in))
-                .setSticky(in.flag())
-                .build();
-    }
-
-    private static void voteResponse(BinaryWriter out, VoteResponse message) {
-        Header.write(out, message).flag(message.isGranted());
-    }
-
-    private static VoteResponse voteResponse(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createVoteResponseBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setGranted(in.flag())
-                .build();
-    }
-
-    private static void triggerElection(BinaryWriter out, TriggerLeaderElectionRequest message) {
-        Header.write(out, message).number(message.getLastLogTerm()).number(message.getLastLogIndex());
-    }
-
-    private static TriggerLeaderElectionRequest triggerElection(BinaryReader in) throws BadMessageException {
-        Header head = Header.read(in);
-        return RaftModelCodec.MODEL
-                .createTriggerLeaderElectionRequestBuilder()
-                .setGroupId(head.group)
-                .setSender(head.sender)
-                .setTerm(head.term)
-                .setLastLogTerm(RaftModelCodec.nonNegativeInt(in))
-                .setLastLogIndex(RaftModelCodec.nonNegativeLong(in))
-                .build();
+    /** Writes the first fields of every message. */
+    private static BinaryWriter header(BinaryWriter out, RaftMessage message) {
+        out.number((Integer) message.getGroupId()).value(message.getSender(), RaftModelCodec::endpoint);
+        return out.number(message.getTerm());
     }
 }
