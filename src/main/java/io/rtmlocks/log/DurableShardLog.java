@@ -4,6 +4,7 @@ package io.rtmlocks.log;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.Times;
+import io.rtmlocks.log.ShardLogEntry.Proposal;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.LogEntry;
@@ -166,19 +167,12 @@ public final class DurableShardLog implements ShardLog {
         try {
             storage.append(new LogEntry(term, lastEntryIndex + 1, payload));
         } catch (LogUnavailableException e) {
-            drop(entry);
+            Proposal.gatewaysOf(entry.proposals()).forEach(stateMachine::onCommandsDropped);
             return;
         }
         long index = ++lastEntryIndex;
         pendingCommands += entry.proposals().size();
         storage.whenDurable(() -> onDurable(index, entry, payload.length));
-    }
-
-    private void drop(ShardLogEntry entry) {
-        entry.proposals().stream()
-                .map(ShardLogEntry.Proposal::gateway)
-                .distinct()
-                .forEach(stateMachine::onCommandsDropped);
     }
 
     private void onDurable(long index, ShardLogEntry entry, int payloadBytes) {
@@ -195,7 +189,7 @@ public final class DurableShardLog implements ShardLog {
 
     /** A command that fails changes the table up to the same point when it is restored, so the ones after it are applied. */
     private void apply(ShardLogEntry entry) {
-        for (ShardLogEntry.Proposal each : entry.proposals()) {
+        for (Proposal each : entry.proposals()) {
             try {
                 stateMachine.apply(++lastCommandIndex, entry.moment(), each.gateway(), each.command());
             } catch (RuntimeException e) {

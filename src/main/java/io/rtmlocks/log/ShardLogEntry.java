@@ -9,6 +9,7 @@ import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An entry of a shard's log: commands that are applied one after the other at one moment, and the same in bytes. After it is applied, only
@@ -34,7 +35,13 @@ public final class ShardLogEntry {
     private record Content(Moment moment, byte[] commands) {}
 
     /** A command, and the address of the gateway that sent it. */
-    public record Proposal(String gateway, Command command) {}
+    public record Proposal(String gateway, Command command) {
+
+        /** The gateways that sent these commands, each once. */
+        public static Stream<String> gatewaysOf(List<Proposal> proposals) {
+            return proposals.stream().map(Proposal::gateway).distinct();
+        }
+    }
 
     public Moment moment() {
         return moment;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.log.RaftLog;
 import io.microraft.model.log.LogEntry;
@@ -30,7 +32,7 @@ final class AppendAfterSnapshot {
         }
         List<LogEntry> newEntries = request.getLogEntries().stream()
                 .filter(each -> each.getIndex() > commitIndex)
-                .dropWhile(each -> contains(log, each))
+                .dropWhile(each -> contains(log, each.getIndex(), each.getTerm()))
                 .toList();
         long lastKnownIndex = newEntries.isEmpty()
                 ? Math.max(commitIndex, previousIndex + request.getLogEntries().size())
@@ -40,9 +42,9 @@ final class AppendAfterSnapshot {
     }
 
     /** Raft's log matching: logs that agree on the index and term of an entry are equal up to it. */
-    private static boolean contains(RaftLog log, LogEntry entry) {
-        LogEntry ownEntry = log.getLogEntry(entry.getIndex());
-        return ownEntry != null && ownEntry.getTerm() == entry.getTerm();
+    static boolean contains(RaftLog log, long index, int term) {
+        LogEntry ownEntry = log.getLogEntry(index);
+        return ownEntry != null && ownEntry.getTerm() == term;
     }
 
     /**
@@ -51,8 +53,7 @@ final class AppendAfterSnapshot {
      */
     private static AppendEntriesRequest requestAfter(
             @Nullable LogEntry previousEntry, AppendEntriesRequest request, List<LogEntry> newEntries) {
-        return RaftModelCodec.MODEL
-                .createAppendEntriesRequestBuilder()
+        return MODEL.createAppendEntriesRequestBuilder()
                 .setGroupId(request.getGroupId())
                 .setSender(request.getSender())
                 .setTerm(request.getTerm())
@@ -70,8 +71,7 @@ final class AppendAfterSnapshot {
         long commitIndex = node.state().commitIndex();
         return response.getLastLogIndex() >= commitIndex
                 ? response
-                : RaftModelCodec.MODEL
-                        .createAppendEntriesSuccessResponseBuilder()
+                : MODEL.createAppendEntriesSuccessResponseBuilder()
                         .setGroupId(response.getGroupId())
                         .setSender(response.getSender())
                         .setTerm(response.getTerm())

@@ -13,6 +13,7 @@ import io.microraft.transport.Transport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,8 +32,8 @@ final class DurableTransport implements Transport {
             AppendEntriesSuccessResponse.class,
             AppendEntriesFailureResponse.class);
 
-    /** A fifth of the heartbeat period, on the clock of MicroRaft: by so much a follower's silence can grow. */
-    private static final int RECENT_MILLIS = 200;
+    /** An omitted request lengthens the time between two heartbeats by at most this, on the clock of MicroRaft. */
+    private static final long RECENT_MILLIS = TimeUnit.SECONDS.toMillis(RaftSettings.HEARTBEAT_PERIOD_SECONDS) / 5;
 
     private final RaftPorts.Transport transport;
     private final Supplier<RaftNodeImpl> node;

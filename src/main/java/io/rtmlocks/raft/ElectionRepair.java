@@ -40,15 +40,14 @@ record ElectionRepair(RaftNodeImpl node) {
     }
 
     private boolean hasLostQuorum() {
-        return node.state().leaderState() != null
-                && node.state().votingMembers().stream()
-                                .filter(this::isResponding)
-                                .count()
-                        < node.state().leaderElectionQuorumSize();
+        long responding = node.state().votingMembers().stream()
+                .filter(each -> isResponding(node, each))
+                .count();
+        return node.state().leaderState() != null && responding < node.state().leaderElectionQuorumSize();
     }
 
-    /** Whether this leader has heard from the member within the heartbeat timeout. */
-    boolean isResponding(RaftEndpoint member) {
+    /** Whether the member has responded to this leader within the heartbeat timeout. */
+    static boolean isResponding(RaftNodeImpl node, RaftEndpoint member) {
         LeaderState leader = node.state().leaderState();
         FollowerState follower = leader == null ? null : leader.getFollowerStateOrNull(member);
         long timeoutMillis = TimeUnit.SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs());

@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.log.RaftLog;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotEntry;
+import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
+import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces applied log entries by a snapshot when there are many or large ones, or when the last snapshot has as many replies that nobody
- * can ask for any more. The log keeps some entries before the
- * snapshot for followers that are slightly behind. All replicas take their snapshots at the same indexes.
+ * Replaces applied log entries by a snapshot when there are many or large ones, or when the last snapshot keeps many replies in memory that
+ * the table has forgotten. The log keeps some entries before the snapshot for followers that are slightly behind. All replicas take their
+ * snapshots at the same indexes.
  *
  * <p>This replaces the snapshots of MicroRaft 0.7, which counts entries but not their size. MicroRaft takes none of its
  * own, because it always finds one at the index where it would. Two snapshots closer to each other than the number of
@@ -28,29 +30,19 @@ final class LogCompaction {
 
     private final RaftNodeImpl node;
     private final RaftSettings settings;
-    private final Supplier<List<SnapshotPart>> snapshotSupplier;
-    private final LongSupplier forgottenReplies;
-    private final Consumer<SnapshotEntry> snapshotHandler;
+    private final ShardStateMachine stateMachine;
+    private final @Nullable RaftStateStore store;
     private final int retainedEntriesMax;
     private long bytesSinceSnapshot;
     private long forgottenAtSnapshot;
 
-    /**
-     * @param snapshotSupplier encodes the current state in parts
-     * @param forgottenReplies how many replies the present state has forgotten since it began
-     * @param snapshotHandler receives each snapshot that replaces entries
-     */
+    /** @param store null if the replica keeps everything in memory */
     LogCompaction(
-            RaftNodeImpl node,
-            RaftSettings settings,
-            Supplier<List<SnapshotPart>> snapshotSupplier,
-            LongSupplier forgottenReplies,
-            Consumer<SnapshotEntry> snapshotHandler) {
+            RaftNodeImpl node, RaftSettings settings, ShardStateMachine stateMachine, @Nullable RaftStateStore store) {
         this.node = node;
         this.settings = settings;
-        this.snapshotSupplier = snapshotSupplier;
-        this.forgottenReplies = forgottenReplies;
-        this.snapshotHandler = snapshotHandler;
+        this.stateMachine = stateMachine;
+        this.store = store;
         this.retainedEntriesMax = RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(settings.snapshotEveryEntries());
     }
 
@@ -59,11 +51,13 @@ final class LogCompaction {
         bytesSinceSnapshot += entryBytes;
         if (bytesSinceSnapshot >= settings.snapshotEveryBytes()
                 || index % settings.snapshotEveryEntries() == 0
-                || forgottenReplies.getAsLong() - forgottenAtSnapshot >= settings.snapshotEveryEntries()) {
+                || stateMachine.forgottenReplies() - forgottenAtSnapshot >= settings.snapshotEveryEntries()) {
             RaftLog log = node.state().log();
             SnapshotEntry snapshot = createSnapshot(log.getLogEntry(index));
             log.setSnapshot(snapshot, lastDiscardedIndex(log, index));
-            snapshotHandler.accept(snapshot);
+            if (store != null) {
+                store.saveSnapshot(snapshot);
+            }
             onSnapshotInstalled();
         }
     }
@@ -71,13 +65,18 @@ final class LogCompaction {
     /** The log begins with a new snapshot, of this replica or of the leader. */
     void onSnapshotInstalled() {
         bytesSinceSnapshot = 0;
-        forgottenAtSnapshot = forgottenReplies.getAsLong();
+        forgottenAtSnapshot = stateMachine.forgottenReplies();
+    }
+
+    /** The current state, in the chunks of a snapshot. */
+    List<SnapshotPart> encodeState() {
+        return SnapshotCodec.encode(stateMachine.snapshot(), settings.snapshotChunkBytes());
     }
 
     private SnapshotEntry createSnapshot(LogEntry lastEntry) {
         RaftGroupMembersView members =
-                node.state().committedGroupMembers().populate(RaftModelCodec.MODEL.createRaftGroupMembersViewBuilder());
-        return RaftModelCodec.snapshotEntry(lastEntry.getTerm(), lastEntry.getIndex(), snapshotSupplier.get(), members);
+                node.state().committedGroupMembers().populate(MODEL.createRaftGroupMembersViewBuilder());
+        return RaftModelCodec.snapshotEntry(lastEntry.getTerm(), lastEntry.getIndex(), encodeState(), members);
     }
 
     /** @return index of the last entry to discard */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import static io.rtmlocks.raft.ElectionRepair.isResponding;
+
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
@@ -12,9 +14,9 @@ import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.rtmlocks.log.ReplicaGroup;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,16 +54,13 @@ final class MembershipRepair {
 
     private final RaftNodeImpl node;
     private final int lagEntriesMax;
-    private final Predicate<ReplicaEndpoint> isResponding;
     private Map<String, ReplicaEndpoint> endpointsByNode = Map.of();
     private long plannedIndex;
     private Set<String> plannedNodes = Set.of();
 
-    /** @param isResponding whether the leader has heard from a member lately */
-    MembershipRepair(RaftNodeImpl node, int lagEntriesMax, Predicate<ReplicaEndpoint> isResponding) {
+    MembershipRepair(RaftNodeImpl node, int lagEntriesMax) {
         this.node = node;
         this.lagEntriesMax = lagEntriesMax;
-        this.isResponding = isResponding;
     }
 
     void updateEndpoints(Map<String, ReplicaEndpoint> currentEndpoints) {
@@ -71,8 +70,8 @@ final class MembershipRepair {
     /**
      * Sets the nodes that are to have a replica.
      *
-     * @param group from which the plan follows. When the group has changed, no replica comes or goes before the next plan, which may be
-     *     another one: replicas would come and go for ever
+     * @param group the group for which the plan was made. After a change of the group, the leader waits for the next plan: with an outdated
+     *     one it could add and remove replicas for ever
      */
     void plan(ReplicaGroup group, Set<String> nodes) {
         plannedIndex = group.index();
@@ -92,6 +91,7 @@ final class MembershipRepair {
     /** The group as the leader sees it at one moment. */
     private final class Group {
         private final RaftNodeReport report;
+        private final long membersIndex;
         private final List<ReplicaEndpoint> members;
         private final List<ReplicaEndpoint> voters;
         private final Set<String> planned;
@@ -99,11 +99,11 @@ final class MembershipRepair {
 
         Group(RaftNodeReport report) {
             this.report = report;
+            this.membersIndex = report.getCommittedMembers().getLogIndex();
             this.members = ReplicaEndpoint.listOf(report.getCommittedMembers().getMembers());
             this.voters = ReplicaEndpoint.listOf(report.getCommittedMembers().getVotingMembers());
             this.planned = plannedNodes.isEmpty() ? nodesOf(members) : plannedNodes;
-            this.isPlanCurrent = plannedNodes.isEmpty()
-                    || plannedIndex == report.getCommittedMembers().getLogIndex();
+            this.isPlanCurrent = plannedNodes.isEmpty() || plannedIndex == membersIndex;
         }
 
         void repairNext() {
@@ -166,7 +166,7 @@ final class MembershipRepair {
                                     && planned.contains(each.node())
                                     && isCurrent(each)
                                     && hasCaughtUp(each)
-                                    && isResponding.test(each)
+                                    && isResponding(node, each)
                                     && !nodesOf(voters).contains(each.node())));
         }
 
@@ -200,7 +200,7 @@ final class MembershipRepair {
         /** Whether the member has accepted entries of this leader, and still responds. */
         private boolean isUp(ReplicaEndpoint member) {
             return !isEarlier(member)
-                    && (member.equals(report.getEndpoint()) || (matchIndex(member) > 0 && isResponding.test(member)));
+                    && (member.equals(report.getEndpoint()) || (matchIndex(member) > 0 && isResponding(node, member)));
         }
 
         /**
@@ -210,7 +210,7 @@ final class MembershipRepair {
         private boolean hasCaughtUp(@Nullable ReplicaEndpoint member) {
             long matchIndex = matchIndex(member);
             return matchIndex > 0
-                    && matchIndex >= report.getCommittedMembers().getLogIndex()
+                    && matchIndex >= membersIndex
                     && matchIndex + lagEntriesMax >= report.getLog().getCommitIndex();
         }
 
@@ -224,19 +224,13 @@ final class MembershipRepair {
          * @return whether there is one
          */
         private boolean change(MembershipChangeMode mode, Stream<ReplicaEndpoint> endpoints) {
-            long membersIndex = report.getCommittedMembers().getLogIndex();
-            return endpoints
-                    .findFirst()
-                    .map(endpoint -> {
-                        node.getExecutor().execute(() -> {
-                            if (node.state().leadershipTransferState() == null) {
-                                new MembershipChangeTask(node, new OrderedFuture<>(), endpoint, mode, membersIndex)
-                                        .run();
-                            }
-                        });
-                        return true;
-                    })
-                    .orElse(false);
+            Optional<ReplicaEndpoint> first = endpoints.findFirst();
+            first.ifPresent(endpoint -> node.getExecutor().execute(() -> {
+                if (node.state().leadershipTransferState() == null) {
+                    new MembershipChangeTask(node, new OrderedFuture<>(), endpoint, mode, membersIndex).run();
+                }
+            }));
+            return first.isPresent();
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
@@ -105,7 +107,9 @@ record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
         if (!offer.isSenderLeader()) {
             return;
         }
-        if (offer.getSnapshotIndex() <= node.state().commitIndex() || containsLastEntry(offer)) {
+        long index = offer.getSnapshotIndex();
+        if (index <= node.state().commitIndex()
+                || AppendAfterSnapshot.contains(node.state().log(), index, offer.getSnapshotTerm())) {
             handle(requestAfter(offer));
         } else if (hasLostVoteIn(offer)) {
             onRemoved.run();
@@ -113,12 +117,6 @@ record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
             revertChangeMissingIn(offer);
             new InstallSnapshotRequestHandler(node, offer).run();
         }
-    }
-
-    /** Raft's log matching: logs that agree on the index and term of an entry are equal up to it. */
-    private boolean containsLastEntry(InstallSnapshotRequest offer) {
-        LogEntry ownEntry = node.state().log().getLogEntry(offer.getSnapshotIndex());
-        return ownEntry != null && ownEntry.getTerm() == offer.getSnapshotTerm();
     }
 
     private boolean hasLostVoteIn(InstallSnapshotRequest offer) {
@@ -140,8 +138,7 @@ record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
 
     /** The leader's message without entries, after the last one in the snapshot. It commits all up to this one. */
     private static AppendEntriesRequest requestAfter(InstallSnapshotRequest offer) {
-        return RaftModelCodec.MODEL
-                .createAppendEntriesRequestBuilder()
+        return MODEL.createAppendEntriesRequestBuilder()
                 .setGroupId(offer.getGroupId())
                 .setSender(offer.getSender())
                 .setTerm(offer.getTerm())

@@ -32,8 +32,9 @@ public record RaftSettings(
     public static final RaftSettings STANDARD =
             new RaftSettings(4, 20_000, 500, 64 * 1024, 64, 8_000, 2 * 1024 * 1024, 128 * 1024, 100);
 
+    static final int HEARTBEAT_PERIOD_SECONDS = 1;
+
     private static final int ELECTION_TIMEOUT_MILLIS = 1_000;
-    private static final int HEARTBEAT_PERIOD_SECONDS = 1;
     private static final int HEARTBEAT_TIMEOUT_SECONDS = 3;
     private static final int REPORT_PERIOD_SECONDS = 2;
 

@@ -17,15 +17,16 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // opened, and never compared
 record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoint receiver, byte[] content) {
 
+    /** The content of a message that only announces its sender. */
+    static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
+
     private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodec.of(ReplicaEnvelope.class);
     private static final int KIND = 5;
-    private static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
     private static final int CHECKSUM_BYTES = 4;
 
-    static byte[] encode(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoint receiver, byte[] content) {
-        ReplicaEnvelope envelope = new ReplicaEnvelope(bootstrapId, sender, receiver, content);
+    byte[] encode() {
         return withChecksum(MessageHeader.writerFor(KIND, FormatVersion.OLDEST)
-                .value(envelope, CODEC)
+                .value(this, CODEC)
                 .toBytes());
     }
 
@@ -40,10 +41,6 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
         CRC32C checksum = new CRC32C();
         checksum.update(bytes, 0, length);
         return (int) checksum.getValue();
-    }
-
-    static byte[] endpointAnnouncement(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoint receiver) {
-        return encode(bootstrapId, sender, receiver, ENDPOINT_ANNOUNCEMENT);
     }
 
     /** @return null for a damaged or foreign message */

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.time.ShardClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
  * <p>The incarnation of an endpoint consists of the node's incarnation and the number of restarts; every message
  * carries it. Confined to the shard's context.
  */
-final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
+final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts.Transport {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSupervisor.class);
 
+    /** So many plans in a row must show a later group without this node, see {@link #onPlan}. */
     private static final int REMOVED_SIGHTINGS_MIN = 6;
 
+    private final ReplicatedLogFactory factory;
     private final int shard;
-    private final String bootstrapId;
+    private final RaftPorts ports;
     private final ShardStateMachine stateMachine;
-    private final Function<ReplicaEndpoint, ReplicatedLog> logFactory;
-    private final BiConsumer<ReplicaEndpoint, byte[]> envelopeSender;
     private final @Nullable ReplicaStorage storage;
 
     /** The latest known endpoint of each node. */
@@ -43,37 +43,39 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     private ReplicatedLog log;
     private int restarts;
     private int failures;
-    private long rejectedMessages;
+    private long droppedMessages;
     private int removedSightings;
 
-    /**
-     * @param self endpoint of the replica before any restart
-     * @param logFactory creates the log of an endpoint, given this object as its host
-     * @param envelopeSender sends other supervisors the messages that are not part of the Raft protocol
-     * @param storage attached to the shard's context; null to keep everything in memory
-     */
     @SuppressWarnings("NullAway.Init") // the log is made at the start, it calls back
     ReplicaSupervisor(
+            ReplicatedLogFactory factory,
             int shard,
-            String bootstrapId,
-            ReplicaEndpoint self,
-            ShardStateMachine stateMachine,
-            Function<ReplicaSupervisor, Function<ReplicaEndpoint, ReplicatedLog>> logFactory,
-            BiConsumer<ReplicaEndpoint, byte[]> envelopeSender,
-            @Nullable ReplicaStorage storage) {
+            RaftPorts.ShardExecutor executor,
+            ShardClock clock,
+            ShardStateMachine stateMachine) {
+        this.factory = factory;
         this.shard = shard;
-        this.bootstrapId = bootstrapId;
-        this.storage = storage;
-        this.restarts = storage == null ? 0 : storage.restarts();
-        this.self = restarts == 0 ? self : self.afterRestarts(restarts);
+        this.ports = new RaftPorts(
+                executor,
+                this,
+                clock,
+                factory.clocks()::monotonicMillis,
+                factory.clocks().random());
         this.stateMachine = stateMachine;
-        this.envelopeSender = envelopeSender;
-        this.logFactory = logFactory.apply(this);
+        this.storage = factory.storages().apply(shard);
+        if (storage != null) {
+            storage.attach(executor::execute, factory.bootstrap());
+            restarts = storage.restarts();
+        }
+        ReplicaEndpoint first = new ReplicaEndpoint(factory.node(), factory.incarnation());
+        this.self = restarts == 0 ? first : first.afterRestarts(restarts);
     }
 
     @Override
     public void start() {
-        log = logFactory.apply(self);
+        List<ReplicaEndpoint> initialMembers =
+                ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
+        log = new ReplicatedLog(shard, self, initialMembers, factory.settings(), ports, storage, stateMachine, this);
         log.start();
     }
 
@@ -90,7 +92,6 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     private void restart() {
         log.stop();
-        rejectedMessages += log.status().droppedMessages();
         restarts++;
         if (storage != null) {
             storage.restart();
@@ -125,27 +126,42 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     @Override
     public String bootstrapId() {
-        return bootstrapId;
+        return factory.bootstrapId();
     }
 
-    /** Adds the messages that earlier endpoints dropped. */
     @Override
     public LogStatus status() {
-        LogStatus current = log.status();
-        return new LogStatus(
-                current.pendingCommands(),
-                current.replicasBehind(),
-                current.lagEntriesMax(),
-                restarts,
-                failures,
-                rejectedMessages + current.droppedMessages());
+        List<Long> lags = log.followerLags();
+        long lagEntriesMax = lags.stream().reduce(0L, Math::max);
+        return new LogStatus(log.pendingCommands(), lags.size(), lagEntriesMax, restarts, failures, droppedMessages);
+    }
+
+    /** Sends a message of the current endpoint, once this endpoint is durable. */
+    @Override
+    public void send(ReplicaEndpoint target, byte[] content) {
+        String address = factory.addressLookup().apply(target.node(), target.nodeIncarnation());
+        if (address == null) {
+            return;
+        }
+        ReplicaMessage message =
+                new ReplicaMessage(shard, new ReplicaEnvelope(bootstrapId(), self, target, content).encode());
+        if (storage == null) {
+            factory.bus().send(address, message);
+        } else {
+            storage.whenEndpointDurable(() -> factory.bus().send(address, message));
+        }
+    }
+
+    @Override
+    public int version() {
+        return factory.bus().liveNodes().commonVersion();
     }
 
     @Override
     public void onMessage(byte[] message) {
         ReplicaEnvelope envelope = ReplicaEnvelope.decode(message);
-        if (envelope == null || !envelope.bootstrapId().equals(bootstrapId)) {
-            rejectedMessages++;
+        if (envelope == null || !envelope.bootstrapId().equals(bootstrapId())) {
+            droppedMessages++;
             return;
         }
         updateEndpoint(envelope.sender());
@@ -154,8 +170,8 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
         if (envelope.isRestartRequest()) {
             restartFailed();
-        } else if (!envelope.isEndpointAnnouncement()) {
-            log.onMessage(envelope.content());
+        } else if (!envelope.isEndpointAnnouncement() && !log.onMessage(envelope.content())) {
+            droppedMessages++;
         }
     }
 
@@ -217,14 +233,13 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     }
 
     /**
-     * Tells all nodes about this endpoint. They expect the first one of its node. It may know an earlier group only, in which it votes, and
-     * the leader that has to add it may be another node.
+     * Announces this endpoint to all nodes, which otherwise expect the first endpoint of this node. The replica may not know the leader
+     * that has to add it.
      */
     private void announceEndpoint() {
         endpointsByNode.values().stream()
                 .filter(each -> !each.equals(self))
-                .forEach(each ->
-                        envelopeSender.accept(each, ReplicaEnvelope.endpointAnnouncement(bootstrapId, self, each)));
+                .forEach(each -> send(each, ReplicaEnvelope.ENDPOINT_ANNOUNCEMENT));
     }
 
     @Override
@@ -245,11 +260,11 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
                 .addKeyValue("shard", shard)
                 .setCause(failure)
                 .log();
-        log.runLater(this::restartFailed);
+        ports.executor().execute(this::restartFailed);
     }
 
     @Override
     public void onRemoved() {
-        log.runLater(this::restart);
+        ports.executor().execute(this::restart);
     }
 }

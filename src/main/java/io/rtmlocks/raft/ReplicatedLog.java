@@ -4,7 +4,6 @@ package io.rtmlocks.raft;
 import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
-import io.microraft.exception.NotLeaderException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.statemachine.InternalCommitAware;
@@ -15,8 +14,10 @@ import io.microraft.statemachine.StateMachine;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.log.ShardLog.AppendResult;
+import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
+import io.rtmlocks.log.ShardLogEntry.Proposal;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;
@@ -28,7 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a shard with replicas on several nodes. Every replica applies the committed commands in the same order.
+ * One endpoint of a shard's Raft group, which {@link ReplicaSupervisor} runs. Every replica applies the committed commands in the same
+ * order.
  *
  * <pre>
  * state    | input                               | next state | effect
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Commands appended in one turn of the event loop share a log entry and a moment. Confined to the shard's context.
  */
-public final class ReplicatedLog implements ShardLog {
+public final class ReplicatedLog {
 
     private enum State {
         FOLLOWER,
@@ -81,9 +83,6 @@ public final class ReplicatedLog implements ShardLog {
     private @Nullable ShardLogEntry firstBatchOfTerm;
     private int pendingCommands;
     private long lastIndex;
-    private long droppedMessages;
-
-    /** How many committed entries each follower lacks, of those that lack any. Only a leader knows it. */
     private List<Long> followerLags = List.of();
 
     /**
@@ -108,7 +107,7 @@ public final class ReplicatedLog implements ShardLog {
         this.storage = storage;
         this.stateMachine = stateMachine;
         this.host = host;
-        this.executor = new ScaledExecutor(ports.executor(), settings.timeScale());
+        this.executor = new ScaledExecutor(ports.executor(), settings.timeScale(), this::flush);
         RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
         this.node = (RaftNodeImpl) newNodeBuilder(initialMembers, store)
                 .setGroupId(shard)
@@ -122,15 +121,8 @@ public final class ReplicatedLog implements ShardLog {
                 .build();
         this.messageHandler = new RaftMessageHandler(node, this::onRemoved);
         this.electionRepair = new ElectionRepair(node);
-        this.membershipRepair =
-                new MembershipRepair(node, settings.learnerLagEntriesMax(), electionRepair::isResponding);
-        this.logCompaction = new LogCompaction(
-                node,
-                settings,
-                this::snapshot,
-                stateMachine::forgottenReplies,
-                store == null ? snapshot -> {} : store::saveSnapshot);
-        executor.replaceFlush(this::flush);
+        this.membershipRepair = new MembershipRepair(node, settings.learnerLagEntriesMax());
+        this.logCompaction = new LogCompaction(node, settings, stateMachine, store);
     }
 
     private RaftNode.RaftNodeBuilder newNodeBuilder(
@@ -174,19 +166,16 @@ public final class ReplicatedLog implements ShardLog {
         }
     }
 
-    @Override
-    public void start() {
+    void start() {
         var unused = node.start();
     }
 
     /** Stops at once. To the other replicas it looks like a crash. */
-    @Override
-    public void stop() {
+    void stop() {
         executor.stop();
     }
 
-    @Override
-    public AppendResult append(String gateway, Command command) {
+    AppendResult append(String gateway, Command command) {
         if (state != State.LEADER) {
             return AppendResult.NOT_LEADER;
         }
@@ -210,33 +199,30 @@ public final class ReplicatedLog implements ShardLog {
         }
         ShardLogEntry batch = nextBatch.build(ports.clock().now());
         nextBatch = new ShardLogEntry.Builder();
-        List<ShardLogEntry.Proposal> proposals = batch.proposals();
-        var unused = node.replicate(batch).whenComplete((result, failure) -> onProposalsCompleted(proposals, failure));
+        List<Proposal> proposals = batch.proposals();
+        var unused = node.replicate(batch).whenComplete((result, failure) -> complete(proposals, failure == null));
     }
 
     /** Called when the commands have been applied, or when this leader cannot commit them. */
-    private void onProposalsCompleted(List<ShardLogEntry.Proposal> proposals, @Nullable Throwable failure) {
+    private void complete(List<Proposal> proposals, boolean isApplied) {
         pendingCommands -= proposals.size();
-        if (failure != null) {
-            proposals.stream().map(ShardLogEntry.Proposal::gateway).distinct().forEach(stateMachine::onCommandsDropped);
+        if (!isApplied) {
+            Proposal.gatewaysOf(proposals).forEach(stateMachine::onCommandsDropped);
         }
     }
 
-    /** Drops and counts a message that cannot be decoded or belongs to another shard. */
-    @Override
-    public void onMessage(byte[] bytes) {
-        RaftMessage message;
+    /** @return false for a message that cannot be decoded or belongs to another shard */
+    boolean onMessage(byte[] bytes) {
         try {
-            message = RaftMessageCodec.decode(bytes);
+            RaftMessage message = RaftMessageCodec.decode(bytes);
+            boolean isOfShard = message.getGroupId().equals(node.getGroupId());
+            if (isOfShard) {
+                executor.execute(() -> messageHandler.handle(message));
+            }
+            return isOfShard;
         } catch (BadMessageException e) {
-            droppedMessages++;
-            return;
+            return false;
         }
-        if (!message.getGroupId().equals(node.getGroupId())) {
-            droppedMessages++;
-            return;
-        }
-        executor.execute(() -> messageHandler.handle(message));
     }
 
     /** Sets the current endpoint of every reachable node. */
@@ -249,13 +235,8 @@ public final class ReplicatedLog implements ShardLog {
         membershipRepair.plan(group, nodes);
     }
 
-    /** Runs a task on the shard's context after the current one. */
-    void runLater(Runnable task) {
-        ports.executor().execute(task);
-    }
-
     /** Transfers leadership to another voter, if possible. Commands are dropped during the transfer. */
-    public void transferLeadership(ReplicaEndpoint target) {
+    void transferLeadership(ReplicaEndpoint target) {
         var unused = node.transferLeadership(target);
     }
 
@@ -287,55 +268,48 @@ public final class ReplicatedLog implements ShardLog {
         boolean wasLeading = state == State.LEADER;
         state = State.FOLLOWER;
         firstBatchOfTerm = null;
-        List<ShardLogEntry.Proposal> unproposed = nextBatch.proposals();
+        List<Proposal> unproposed = nextBatch.proposals();
         nextBatch = new ShardLogEntry.Builder();
-        onProposalsCompleted(unproposed, new NotLeaderException(self, null));
+        complete(unproposed, false);
         if (wasLeading) {
             stateMachine.onFollower();
         }
     }
 
-    @Override
-    public boolean isLeader() {
+    boolean isLeader() {
         return state != State.FOLLOWER;
     }
 
-    public ReplicaEndpoint self() {
-        return self;
-    }
-
-    public int term() {
+    int term() {
         return node.getTerm().getTerm();
     }
 
     /** @return all members known to this replica, learners included */
-    public List<ReplicaEndpoint> members() {
+    List<ReplicaEndpoint> members() {
         return ReplicaEndpoint.listOf(node.getCommittedMembers().getMembers());
     }
 
     /** @return the voting members */
-    public List<ReplicaEndpoint> voters() {
+    List<ReplicaEndpoint> voters() {
         return ReplicaEndpoint.listOf(node.getCommittedMembers().getVotingMembers());
     }
 
-    @Override
-    public boolean isVoter() {
+    boolean isVoter() {
         return voters().contains(self);
     }
 
-    @Override
-    public ReplicaGroup group() {
+    ReplicaGroup group() {
         return ReplicaEndpoint.groupOf(node.getCommittedMembers());
     }
 
-    @Override
-    public LogStatus status() {
-        long lagEntriesMax = followerLags.stream().reduce(0L, Math::max);
-        return new LogStatus(pendingCommands, followerLags.size(), lagEntriesMax, 0, 0, droppedMessages);
+    /** The number of accepted commands that are not applied yet. */
+    int pendingCommands() {
+        return pendingCommands;
     }
 
-    private List<SnapshotPart> snapshot() {
-        return SnapshotCodec.encode(stateMachine.snapshot(), settings.snapshotChunkBytes());
+    /** How many committed entries each follower lacks, of those that lack any. Only a leader knows it. */
+    List<Long> followerLags() {
+        return followerLags;
     }
 
     /** Receives the committed entries in order. */
@@ -354,7 +328,7 @@ public final class ReplicatedLog implements ShardLog {
         /** Stops the replica if a command fails. Its state may differ from that of the others from then on. */
         private void applyAll(long commitIndex, ShardLogEntry batch) {
             try {
-                for (ShardLogEntry.Proposal each : batch.proposals()) {
+                for (Proposal each : batch.proposals()) {
                     stateMachine.apply(++lastIndex, batch.moment(), each.gateway(), each.command());
                 }
                 batch.discardProposals();
@@ -373,7 +347,7 @@ public final class ReplicatedLog implements ShardLog {
 
         @Override
         public void takeSnapshot(long commitIndex, Consumer<Object> chunks) {
-            snapshot().forEach(chunks);
+            logCompaction.encodeState().forEach(chunks);
         }
 
         @Override

@@ -2,14 +2,12 @@
 package io.rtmlocks.raft;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.ShardClock;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
@@ -43,39 +41,8 @@ public record ReplicatedLogFactory(
     @Override
     public ShardLog open(
             int shard, Vertx vertx, Context context, ShardClock clock, ShardLog.ShardStateMachine stateMachine) {
-        List<ReplicaEndpoint> initialEndpoints = ReplicaEndpoint.listOf(initialMembers.apply(shard));
         ContextExecutor executor = new ContextExecutor(context, new AlignedTimers(vertx, clock::nanos));
-        ReplicaStorage storage = storages.apply(shard);
-        if (storage != null) {
-            storage.attach(executor::execute, bootstrap);
-        }
-        return new ReplicaSupervisor(
-                shard,
-                bootstrapId,
-                new ReplicaEndpoint(node, incarnation),
-                stateMachine,
-                host -> endpoint -> new ReplicatedLog(
-                        shard,
-                        endpoint,
-                        initialEndpoints,
-                        settings,
-                        new RaftPorts(
-                                executor, transport(shard, endpoint), clock, clocks::monotonicMillis, clocks.random()),
-                        storage,
-                        stateMachine,
-                        host),
-                (target, message) -> send(shard, target, message),
-                storage);
-    }
-
-    private void send(int shard, ReplicaEndpoint target, byte[] message) {
-        String address = addressLookup.apply(target.node(), target.nodeIncarnation());
-        ReplicaStorage storage = storages.apply(shard);
-        if (address != null && storage != null) {
-            storage.whenEndpointDurable(() -> bus.send(address, new ReplicaMessage(shard, message)));
-        } else if (address != null) {
-            bus.send(address, new ReplicaMessage(shard, message));
-        }
+        return new ReplicaSupervisor(this, shard, executor, clock, stateMachine);
     }
 
     /** Runs the tasks of a shard on the context of its verticle. */
@@ -96,20 +63,5 @@ public record ReplicatedLogFactory(
         public void schedule(long delayMillis, Runnable task) {
             timers.vertx().setTimer(Math.max(1, delayMillis), id -> execute(task));
         }
-    }
-
-    private RaftPorts.Transport transport(int shard, ReplicaEndpoint sender) {
-        return new RaftPorts.Transport() {
-            @Override
-            public void send(ReplicaEndpoint target, byte[] message) {
-                ReplicatedLogFactory.this.send(
-                        shard, target, ReplicaEnvelope.encode(bootstrapId, sender, target, message));
-            }
-
-            @Override
-            public int version() {
-                return bus.liveNodes().commonVersion();
-            }
-        };
     }
 }

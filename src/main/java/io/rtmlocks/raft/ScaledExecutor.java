@@ -22,19 +22,16 @@ final class ScaledExecutor implements RaftNodeExecutor {
 
     private final RaftPorts.ShardExecutor executor;
     private final int timeScale;
+    private final Runnable flushTask;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private Runnable flushTask = () -> {};
     private boolean isRunScheduled;
     private boolean isStopped;
 
-    ScaledExecutor(RaftPorts.ShardExecutor executor, int timeScale) {
+    /** @param flushTask replaces MicroRaft's {@link FlushTask}, which assumes that everything written is durable */
+    ScaledExecutor(RaftPorts.ShardExecutor executor, int timeScale, Runnable flushTask) {
         this.executor = executor;
         this.timeScale = timeScale;
-    }
-
-    /** Replaces MicroRaft's {@link FlushTask}, which takes everything written for durable. */
-    void replaceFlush(Runnable task) {
-        flushTask = task;
+        this.flushTask = flushTask;
     }
 
     /** A clock that runs as much faster than real time as the tasks. It does not tell the time of day. */

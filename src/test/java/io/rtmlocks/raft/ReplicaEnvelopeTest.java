@@ -15,7 +15,7 @@ class ReplicaEnvelopeTest {
     private static final int CHECKSUM_BYTES = 4;
     private static final ReplicaEndpoint SENDER = new ReplicaEndpoint("n1", "5");
     private static final ReplicaEndpoint RECEIVER = new ReplicaEndpoint("n2", "8");
-    private static final byte[] ENCODED = ReplicaEnvelope.encode("c", SENDER, RECEIVER, new byte[] {1, 2, 3});
+    private static final byte[] ENCODED = new ReplicaEnvelope("c", SENDER, RECEIVER, new byte[] {1, 2, 3}).encode();
 
     @Test
     void anyMessage_carriesSenderAndReceiver() {
@@ -32,9 +32,9 @@ class ReplicaEnvelopeTest {
     @Test
     void restartRequestAndAnnouncement_areDistinguished() {
         ReplicaEnvelope restartRequest = Objects.requireNonNull(
-                ReplicaEnvelope.decode(ReplicaEnvelope.encode("c", SENDER, RECEIVER, new byte[0])));
-        ReplicaEnvelope announcement = Objects.requireNonNull(
-                ReplicaEnvelope.decode(ReplicaEnvelope.endpointAnnouncement("c", SENDER, RECEIVER)));
+                ReplicaEnvelope.decode(new ReplicaEnvelope("c", SENDER, RECEIVER, new byte[0]).encode()));
+        ReplicaEnvelope announcement = Objects.requireNonNull(ReplicaEnvelope.decode(
+                new ReplicaEnvelope("c", SENDER, RECEIVER, ReplicaEnvelope.ENDPOINT_ANNOUNCEMENT).encode()));
 
         assertThat(restartRequest.isRestartRequest()).isTrue();
         assertThat(restartRequest.isEndpointAnnouncement()).isFalse();

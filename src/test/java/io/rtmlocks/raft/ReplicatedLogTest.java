@@ -71,6 +71,7 @@ class ReplicatedLogTest {
     /** A replica that applies its commands to a lock table. */
     private final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicatedLog.Host {
         private final LockTable table = new LockTable(TableLimits.STANDARD);
+        private final ReplicaEndpoint self;
         private final ReplicatedLog log;
         private final Set<String> droppedGateways = new HashSet<>();
         private int appliedCount;
@@ -79,6 +80,7 @@ class ReplicatedLogTest {
         private long forgottenReplies;
 
         ReplicaNode(ReplicaEndpoint self) {
+            this.self = self;
             nodes.put(self, this);
             log = new ReplicatedLog(
                     0,
@@ -95,9 +97,7 @@ class ReplicatedLogTest {
         private void send(ReplicaEndpoint target, byte[] message) {
             sentMessages++;
             scheduler.after(1, () -> {
-                if (partitioned.contains(target)
-                        || partitioned.contains(log.self())
-                        || outboundPartitioned.contains(log.self())) {
+                if (partitioned.contains(target) || partitioned.contains(self) || outboundPartitioned.contains(self)) {
                     undelivered.put(target, message);
                 } else if (nodes.containsKey(target)) {
                     nodes.get(target).log.onMessage(message);
@@ -170,9 +170,7 @@ class ReplicatedLogTest {
     }
 
     private List<ReplicaEndpoint> followersOf(ReplicaNode leader) {
-        return initialMembers.stream()
-                .filter(each -> !each.equals(leader.log.self()))
-                .toList();
+        return initialMembers.stream().filter(each -> !each.equals(leader.self)).toList();
     }
 
     private void append(ReplicaNode leader) {
@@ -217,7 +215,7 @@ class ReplicatedLogTest {
     void leaderDiesBeforeFollowersKnowOfACommit_nextLeaderAppliesTheEntry() {
         ReplicaNode leader = startAndElect();
         append(leader);
-        nodes.remove(leader.log.self()).log.stop();
+        nodes.remove(leader.self).log.stop();
         assertThat(nodes.values()).allMatch(each -> each.appliedCount < leader.appliedCount);
 
         runFor(5_000);
@@ -289,14 +287,14 @@ class ReplicatedLogTest {
         ReplicaNode laggingFollower = partitionUntilSnapshot(leader);
         append(leader);
 
-        partitioned.remove(laggingFollower.log.self());
+        partitioned.remove(laggingFollower.self);
         partitioned.add(followersOf(leader).get(1));
         int appliedBefore = laggingFollower.appliedCount;
         runUntil(() -> laggingFollower.appliedCount > appliedBefore);
         assertThat(laggingFollower.installedCount).isEqualTo(1);
-        partitioned.add(laggingFollower.log.self());
+        partitioned.add(laggingFollower.self);
         runFor(1);
-        partitioned.remove(laggingFollower.log.self());
+        partitioned.remove(laggingFollower.self);
 
         runUntil(leader.log::isLeader);
         append(leader);
@@ -310,7 +308,7 @@ class ReplicatedLogTest {
         ReplicaNode leader = startAndElect();
         ReplicaNode late = nodes.get(followerOf(leader));
         ReplicaNode third = nodes.get(followersOf(leader).get(1));
-        partitioned.add(late.log.self());
+        partitioned.add(late.self);
         while (leader.appliedCount < SNAPSHOT_EVERY_ENTRIES - 10) {
             append(leader);
         }
@@ -320,14 +318,14 @@ class ReplicatedLogTest {
         runUntil(() -> late.installedCount == 1);
         runFor(500);
 
-        outboundPartitioned.add(late.log.self());
+        outboundPartitioned.add(late.self);
         while (leader.snapshotCount == 1) {
             append(leader);
         }
         runUntil(() -> late.snapshotCount == 1);
         runFor(5);
         outboundPartitioned.clear();
-        partitioned.add(third.log.self());
+        partitioned.add(third.self);
         int before = leader.appliedCount;
         append(leader);
         runUntil(() -> leader.appliedCount == before + 1);
@@ -358,7 +356,7 @@ class ReplicatedLogTest {
         runUntil(() -> isolatedLeader.installedCount > 0);
 
         transferLeadership(leader, isolatedLeader);
-        partitioned.add(isolatedLeader.log.self());
+        partitioned.add(isolatedLeader.self);
         runUntil(() -> !isolatedLeader.log.isLeader());
         runUntil(() -> nodes.values().stream().anyMatch(each -> each.log.isLeader()));
         int appliedBefore = isolatedLeader.appliedCount;
@@ -366,7 +364,7 @@ class ReplicatedLogTest {
         partitioned.clear();
         nodes.values().stream()
                 .filter(each -> each != isolatedLeader && !each.log.isLeader())
-                .forEach(each -> partitioned.add(each.log.self()));
+                .forEach(each -> partitioned.add(each.self));
         runUntil(() -> isolatedLeader.appliedCount > appliedBefore);
     }
 
@@ -390,7 +388,7 @@ class ReplicatedLogTest {
         ReplicaNode laggingFollower = nodes.get(followerOf(leader));
         ReplicaNode otherFollower = nodes.get(followersOf(leader).get(1));
         partitionAfterResponse(laggingFollower, leader);
-        byte[] staleResponse = undelivered.get(leader.log.self());
+        byte[] staleResponse = undelivered.get(leader.self);
         partitioned.clear();
         while (leader.snapshotCount == 0) {
             append(leader);
@@ -399,11 +397,11 @@ class ReplicatedLogTest {
 
         transferLeadership(leader, otherFollower);
         transferLeadership(otherFollower, leader);
-        partitioned.add(laggingFollower.log.self());
+        partitioned.add(laggingFollower.self);
         leader.log.onMessage(staleResponse);
         runFor(5);
         partitioned.clear();
-        partitioned.add(otherFollower.log.self());
+        partitioned.add(otherFollower.self);
 
         append(leader);
         int appliedBefore = laggingFollower.appliedCount;
@@ -422,14 +420,14 @@ class ReplicatedLogTest {
         }
         ReplicaNode laggingFollower = nodes.get(followerOf(leader));
         ReplicaNode otherFollower = nodes.get(followersOf(leader).get(1));
-        partitioned.add(otherFollower.log.self());
+        partitioned.add(otherFollower.self);
         while (leader.appliedCount < SNAPSHOT_EVERY_ENTRIES - 1) {
             append(leader);
         }
         assertThat(leader.log.append("", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
         runUntil(() -> leader.snapshotCount > 0);
-        partitioned.add(laggingFollower.log.self());
-        partitioned.remove(otherFollower.log.self());
+        partitioned.add(laggingFollower.self);
+        partitioned.remove(otherFollower.self);
         runUntil(() -> otherFollower.installedCount == 1);
         assertThat(laggingFollower.appliedCount).isEqualTo(SNAPSHOT_EVERY_ENTRIES - 1);
 
@@ -443,7 +441,7 @@ class ReplicatedLogTest {
     }
 
     private void transferLeadership(ReplicaNode leader, ReplicaNode nextLeader) {
-        leader.log.transferLeadership(nextLeader.log.self());
+        leader.log.transferLeadership(nextLeader.self);
         runUntil(nextLeader.log::isLeader);
     }
 
@@ -452,7 +450,7 @@ class ReplicatedLogTest {
         int appliedBefore = follower.appliedCount;
         assertThat(leader.log.append("", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
         runUntil(() -> follower.appliedCount > appliedBefore);
-        partitioned.add(follower.log.self());
+        partitioned.add(follower.self);
         runFor(1);
     }
 
@@ -501,7 +499,7 @@ class ReplicatedLogTest {
         ReplicaEndpoint added = new ReplicaEndpoint("n3", "first");
         ReplicaNode unused = new ReplicaNode(added);
         Set<String> planned =
-                Set.of(leader.log.self().node(), followersOf(leader).get(1).node(), added.node());
+                Set.of(leader.self.node(), followersOf(leader).get(1).node(), added.node());
         ReplicaGroup earlierGroup = leader.log.group();
         leader.log.updateEndpoints(Stream.concat(Stream.of(added), initialMembers.stream())
                 .collect(Collectors.toMap(ReplicaEndpoint::node, each -> each)));
@@ -533,13 +531,13 @@ class ReplicatedLogTest {
         ReplicaNode laggingFollower = nodes.get(followersOf(leader).get(1));
         assertThat(laggingFollower.appliedCount).isEqualTo(1);
 
-        partitioned.add(laggingFollower.log.self());
+        partitioned.add(laggingFollower.self);
         appendLarge(leader, 100);
         assertThat(leader.snapshotCount).isEqualTo(5);
         partitioned.clear();
         runUntil(() -> laggingFollower.installedCount == 1);
 
-        partitioned.add(laggingFollower.log.self());
+        partitioned.add(laggingFollower.self);
         appendLarge(leader, 100);
         runUntil(() -> follower.appliedCount == leader.appliedCount);
         transferLeadership(leader, follower);
@@ -561,7 +559,7 @@ class ReplicatedLogTest {
         runFor(500);
 
         int installedBefore = laggingFollower.installedCount;
-        partitioned.add(laggingFollower.log.self());
+        partitioned.add(laggingFollower.self);
         appendLarge(leader, 8);
         assertThat(leader.appliedCount).isGreaterThan(SNAPSHOT_EVERY_ENTRIES);
         transferLeadership(leader, follower);

@@ -49,8 +49,8 @@ final class RestartRequest {
                 node.busAddress(),
                 new ReplicaMessage(
                         message.shard(),
-                        ReplicaEnvelope.encode(
-                                envelope.bootstrapId(), envelope.sender(), envelope.receiver(), new byte[0])));
+                        new ReplicaEnvelope(envelope.bootstrapId(), envelope.sender(), envelope.receiver(), new byte[0])
+                                .encode()));
     }
 
     void send() {
