@@ -107,7 +107,7 @@ public final class DurableShardLog implements ShardLog {
     private void restore(ShardContents contents) throws BadMessageException {
         StoredSnapshot stored = contents.snapshot();
         if (stored != null) {
-            Snapshot snapshot = StoredTable.decode(stored.pieces());
+            Snapshot snapshot = StoredTable.decode(contents.snapshotPieces());
             stateMachine.install(snapshot);
             term = stored.term();
             lastEntryIndex = stored.index();

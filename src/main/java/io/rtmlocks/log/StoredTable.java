@@ -6,16 +6,13 @@ import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.LogEntry;
-import io.rtmlocks.storage.ShardContents.StoredSnapshot;
 import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The table of a shard as the data folder of a single node holds it: read from a backup, and written to a new folder. */
 public final class StoredTable {
@@ -29,19 +26,17 @@ public final class StoredTable {
         for (LogEntry entry : contents.entries()) {
             entries.add(ShardLogEntry.read(new BinaryReader(entry.payload())));
         }
-        StoredSnapshot snapshot = contents.snapshot();
-        return replay(snapshot == null ? null : snapshot.pieces(), entries, limits);
+        return replay(contents.snapshotPieces(), entries, limits);
     }
 
     /**
      * The state after these entries. A command that failed changed the table up to the same point.
      *
-     * @param snapshotPieces the state before them, null for an empty table
+     * @param snapshotPieces the state before them, none for an empty table
      */
-    public static Snapshot replay(
-            @Nullable Iterator<byte[]> snapshotPieces, List<ShardLogEntry> entries, TableLimits limits)
+    public static Snapshot replay(List<byte[]> snapshotPieces, List<ShardLogEntry> entries, TableLimits limits)
             throws BadMessageException {
-        LockTable table = snapshotPieces == null
+        LockTable table = snapshotPieces.isEmpty()
                 ? new LockTable(limits)
                 : decode(snapshotPieces).toTable();
         long index = table.lastIndex();
@@ -57,10 +52,13 @@ public final class StoredTable {
         return table.snapshot();
     }
 
-    static Snapshot decode(Iterator<byte[]> pieces) throws BadMessageException {
-        List<SnapshotPart> parts = new ArrayList<>();
-        pieces.forEachRemaining(piece -> parts.add(() -> piece));
-        return SnapshotCodec.decode(parts);
+    static Snapshot decode(List<byte[]> pieces) throws BadMessageException {
+        return SnapshotCodec.decode(partsOf(pieces));
+    }
+
+    /** The parts of a snapshot that was read from the disk. */
+    public static List<SnapshotPart> partsOf(List<byte[]> pieces) {
+        return pieces.stream().<SnapshotPart>map(piece -> () -> piece).toList();
     }
 
     /** Writes the first state of a shard. {@link ShardStorage#whenDurable} says when it is durable. */

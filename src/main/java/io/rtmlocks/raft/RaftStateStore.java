@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
@@ -8,11 +10,16 @@ import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
+import io.microraft.persistence.RestoredRaftState;
+import io.rtmlocks.log.StoredTable;
+import io.rtmlocks.storage.ShardContents;
+import io.rtmlocks.storage.ShardContents.StoredSnapshot;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.SnapshotPart;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +28,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the persistent state of a Raft endpoint: term, vote, log and snapshot.
+ * Writes and reads the persistent state of a Raft endpoint: term, vote, log and snapshot.
  *
  * <p>The methods return before the disk has synced, unlike the contract of {@link RaftStore}. {@link DurableTransport}
  * holds back each message that depends on unsynced state.
  */
 final class RaftStateStore implements RaftStore {
 
-    static final int ENDPOINT_KEY = 0;
-    static final int MEMBERS_KEY = 1;
-    static final int TERM_KEY = 2;
+    private static final int FIRST_TERM = 1;
+    private static final int ENDPOINT_KEY = 0;
+    private static final int MEMBERS_KEY = 1;
+    private static final int TERM_KEY = 2;
     private static final BinaryCodec<Endpoint> ENDPOINT = BinaryCodec.of(Endpoint.class);
     private static final BinaryCodec<Term> TERM = BinaryCodec.of(Term.class);
 
@@ -45,17 +53,82 @@ final class RaftStateStore implements RaftStore {
         this.storage = storage;
     }
 
-    static ReplicaEndpoint endpoint(byte[] value) throws BadMessageException {
-        return ENDPOINT.decode(new BinaryReader(value)).endpoint;
+    /** @return null if the contents are not the state of this endpoint */
+    static @Nullable RestoredRaftState read(ReplicaEndpoint self, ShardContents found) throws BadMessageException {
+        byte[] endpoint = found.state().get(ENDPOINT_KEY);
+        byte[] members = found.state().get(MEMBERS_KEY);
+        byte[] term = found.state().get(TERM_KEY);
+        if (endpoint == null
+                || members == null
+                || !ENDPOINT.decode(new BinaryReader(endpoint)).endpoint.equals(self)) {
+            return null;
+        }
+        return stateOf(
+                self,
+                RaftModelCodec.membersView(new BinaryReader(members)),
+                term == null ? new Term(0, null) : TERM.decode(new BinaryReader(term)),
+                readSnapshot(found),
+                readEntries(found));
     }
 
-    static RaftTermPersistentState term(byte @Nullable [] value) throws BadMessageException {
-        Term found = value == null ? new Term(0, null) : TERM.decode(new BinaryReader(value));
-        return RaftModelCodec.MODEL
-                .createRaftTermPersistentStateBuilder()
-                .setTerm(found.term)
-                .setVotedFor(found.votedFor)
+    /** The state of an initial member of a new group, which begins with a snapshot. */
+    static RestoredRaftState firstState(ReplicaEndpoint self, List<ReplicaEndpoint> members, List<SnapshotPart> table) {
+        RaftGroupMembersView view = RaftModelCodec.membersView(0, members, members);
+        SnapshotEntry snapshot = RaftModelCodec.snapshotEntry(FIRST_TERM, 1, table, view);
+        return stateOf(self, view, new Term(FIRST_TERM, null), snapshot, List.of());
+    }
+
+    /**
+     * The endpoint votes if it did when the entries began; later entries promote it again. Its stored flag is not used: the node may have
+     * stopped between two writes of a promotion, and MicroRaft 0.7 does not start if the flag contradicts the snapshot.
+     */
+    private static RestoredRaftState stateOf(
+            ReplicaEndpoint self,
+            RaftGroupMembersView initialMembers,
+            Term term,
+            @Nullable SnapshotEntry snapshot,
+            List<LogEntry> entries) {
+        RaftGroupMembersView members = snapshot == null ? initialMembers : snapshot.getGroupMembersView();
+        RaftEndpointPersistentState endpoint = MODEL.createRaftEndpointPersistentStateBuilder()
+                .setLocalEndpoint(self)
+                .setVoting(members.getVotingMembers().contains(self))
                 .build();
+        RaftTermPersistentState vote = MODEL.createRaftTermPersistentStateBuilder()
+                .setTerm(term.term)
+                .setVotedFor(term.votedFor)
+                .build();
+        return new RestoredRaftState(endpoint, initialMembers, vote, snapshot, entries);
+    }
+
+    private static @Nullable SnapshotEntry readSnapshot(ShardContents found) throws BadMessageException {
+        StoredSnapshot snapshot = found.snapshot();
+        if (snapshot == null) {
+            return null;
+        }
+        List<byte[]> pieces = found.snapshotPieces();
+        RaftGroupMembersView members = RaftModelCodec.membersView(new BinaryReader(pieces.get(0)));
+        List<SnapshotPart> parts = StoredTable.partsOf(pieces.subList(1, pieces.size()));
+        return RaftModelCodec.snapshotEntry((int) snapshot.term(), snapshot.index(), parts, members);
+    }
+
+    private static List<LogEntry> readEntries(ShardContents found) throws BadMessageException {
+        List<LogEntry> entries = new ArrayList<>();
+        for (ShardContents.LogEntry entry : found.entries()) {
+            entries.add(MODEL.createLogEntryBuilder()
+                    .setIndex(entry.index())
+                    .setTerm((int) entry.term())
+                    .setOperation(RaftModelCodec.operation(entry.payload()))
+                    .build());
+        }
+        return entries;
+    }
+
+    /** Stores a {@link #firstState}. */
+    void save(RestoredRaftState first) {
+        persistAndFlushLocalEndpoint(first.getLocalEndpointPersistentState());
+        persistAndFlushInitialGroupMembers(first.getInitialGroupMembers());
+        persistAndFlushTerm(first.getTermPersistentState());
+        chunksOf(first.getSnapshotEntry()).forEach(this::persistSnapshotChunk);
     }
 
     private void saveState(int key, BinaryWriter value) {
@@ -85,8 +158,7 @@ final class RaftStateStore implements RaftStore {
     public void persistLogEntries(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             byte[] operation = RaftModelCodec.operation(entry.getOperation());
-            storage.write(log -> log.append(
-                    new io.rtmlocks.storage.ShardContents.LogEntry(entry.getTerm(), entry.getIndex(), operation)));
+            storage.write(log -> log.append(new ShardContents.LogEntry(entry.getTerm(), entry.getIndex(), operation)));
         }
     }
 
@@ -96,33 +168,27 @@ final class RaftStateStore implements RaftStore {
         receivedChunks.values().removeIf(each -> each.getIndex() != chunk.getIndex());
         receivedChunks.put(chunk.getSnapshotChunkIndex(), chunk);
         if (receivedChunks.size() == chunk.getSnapshotChunkCount()) {
-            installSnapshot(
-                    chunk.getTerm(), chunk.getIndex(), chunk.getGroupMembersView(), partsOf(receivedChunks.values()));
+            Iterable<byte[]> pieces = pieces(chunk.getGroupMembersView(), receivedChunks.values());
+            storage.write(log -> log.installSnapshot(chunk.getTerm(), chunk.getIndex(), pieces));
             receivedChunks.clear();
         }
     }
 
     /** Stores a snapshot that this replica took. It replaces the entries before it. */
     void saveSnapshot(SnapshotEntry snapshot) {
-        List<SnapshotPart> parts = partsOf((List<?>) snapshot.getOperation());
-        Iterable<byte[]> pieces = pieces(snapshot.getGroupMembersView(), parts);
+        Iterable<byte[]> pieces = pieces(snapshot.getGroupMembersView(), chunksOf(snapshot));
         storage.write(log -> log.saveSnapshot(snapshot.getTerm(), snapshot.getIndex(), pieces));
     }
 
-    private static List<SnapshotPart> partsOf(Collection<?> chunks) {
-        return chunks.stream()
-                .map(each -> (SnapshotPart) ((SnapshotChunk) each).getOperation())
-                .toList();
-    }
-
-    /** Stores a snapshot that replaces everything: of the leader, or of the state with which a new group begins. */
-    void installSnapshot(long term, long index, RaftGroupMembersView members, List<SnapshotPart> parts) {
-        Iterable<byte[]> pieces = pieces(members, parts);
-        storage.write(log -> log.installSnapshot(term, index, pieces));
+    private static List<SnapshotChunk> chunksOf(SnapshotEntry snapshot) {
+        return ((List<?>) snapshot.getOperation())
+                .stream().map(SnapshotChunk.class::cast).toList();
     }
 
     /** The group members come first. Each part is encoded when it is written. */
-    private static Iterable<byte[]> pieces(RaftGroupMembersView members, List<SnapshotPart> parts) {
+    private static Iterable<byte[]> pieces(RaftGroupMembersView members, Collection<SnapshotChunk> chunks) {
+        List<SnapshotPart> parts =
+                chunks.stream().map(each -> (SnapshotPart) each.getOperation()).toList();
         byte[] first =
                 new BinaryWriter().value(members, RaftModelCodec::membersView).toBytes();
         return () -> Stream.concat(Stream.of(first), parts.stream().map(SnapshotPart::bytes))

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.RaftGroupMembersView;
-import io.microraft.model.log.SnapshotEntry;
-import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.persistence.RestoredRaftState;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.ShardContents;
-import io.rtmlocks.storage.ShardContents.StoredSnapshot;
 import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageException.DamagedShardException;
@@ -19,12 +14,7 @@ import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
-import io.rtmlocks.wire.SnapshotPart;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +57,7 @@ public final class ReplicaStorage {
     private ReplicaGroup group = ReplicaGroup.NONE;
     private @Nullable ShardContents contents;
 
-    /** Of a replica that has begun with a state and has not started yet. */
+    /** The state with which a new group begins, until the replica starts. */
     private @Nullable RestoredRaftState firstState;
 
     private boolean isEndpointDurable = true;
@@ -150,11 +140,9 @@ public final class ReplicaStorage {
     void attach(Executor newExecutor, byte[] currentBootstrap) {
         executor = newExecutor;
         if (!Arrays.equals(bootstrap, currentBootstrap)) {
-            bootstrap = currentBootstrap.clone();
-            group = ReplicaGroup.NONE;
-            begin(0);
+            beginBootstrap(currentBootstrap);
         } else if (contents == null && firstState == null) {
-            begin(restarts + 1);
+            restart();
         }
     }
 
@@ -167,17 +155,18 @@ public final class ReplicaStorage {
         whenEndpointDurable(whenDurable);
     }
 
-    /**
-     * Replaces what is stored by the first state of a replica of a new group. It counts when {@link #whenDurable} says so.
-     *
-     * @param state also written to this storage by the caller
-     */
+    /** Replaces what is stored by the first state of a replica of a new group. It counts when {@link #whenDurable} says so. */
     void begin(byte[] newBootstrap, RestoredRaftState state) {
         executor = Runnable::run;
+        beginBootstrap(newBootstrap);
+        firstState = state;
+        new RaftStateStore(this).save(state);
+    }
+
+    private void beginBootstrap(byte[] newBootstrap) {
         bootstrap = newBootstrap.clone();
         group = ReplicaGroup.NONE;
         begin(0);
-        firstState = state;
     }
 
     /** Whether the disk has entries that a replica of another bootstrap wrote. */
@@ -206,7 +195,7 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Runs an action when the current endpoint is durable. Other replicas must not hear of it before: after a crash
+     * Runs an action when the current endpoint is durable. Other replicas must not learn of it before: after a crash
      * this node would be another endpoint, and they would wait for this one.
      */
     void whenEndpointDurable(Runnable action) {
@@ -248,7 +237,7 @@ public final class ReplicaStorage {
             return null;
         }
         try {
-            RestoredRaftState restored = restore(self, found);
+            RestoredRaftState restored = RaftStateStore.read(self, found);
             if (restored == null) {
                 log.clear();
             }
@@ -256,58 +245,6 @@ public final class ReplicaStorage {
         } catch (BadMessageException e) {
             throw new IllegalStateException("shard " + shard + " holds something that cannot be read", e);
         }
-    }
-
-    private static @Nullable RestoredRaftState restore(ReplicaEndpoint self, ShardContents found)
-            throws BadMessageException {
-        Map<Integer, byte[]> state = found.state();
-        byte[] endpoint = state.get(RaftStateStore.ENDPOINT_KEY);
-        byte[] members = state.get(RaftStateStore.MEMBERS_KEY);
-        if (endpoint == null
-                || members == null
-                || !RaftStateStore.endpoint(endpoint).equals(self)) {
-            return null;
-        }
-        List<LogEntry> entries = new ArrayList<>();
-        for (io.rtmlocks.storage.ShardContents.LogEntry entry : found.entries()) {
-            entries.add(RaftModelCodec.MODEL
-                    .createLogEntryBuilder()
-                    .setIndex(entry.index())
-                    .setTerm((int) entry.term())
-                    .setOperation(RaftModelCodec.operation(entry.payload()))
-                    .build());
-        }
-        StoredSnapshot stored = found.snapshot();
-        SnapshotEntry snapshot = stored == null ? null : snapshotEntry(stored);
-        RaftGroupMembersView initialMembers = RaftModelCodec.membersView(new BinaryReader(members));
-        return new RestoredRaftState(
-                endpointIn(snapshot == null ? initialMembers : snapshot.getGroupMembersView(), self),
-                initialMembers,
-                RaftStateStore.term(state.get(RaftStateStore.TERM_KEY)),
-                snapshot,
-                entries);
-    }
-
-    /**
-     * The endpoint as it was when the entries began. Later entries promote it again.
-     *
-     * <p>The node may have stopped between two writes of a promotion, so the stored endpoint can contradict the snapshot. MicroRaft 0.7
-     * does not start then.
-     */
-    private static RaftEndpointPersistentState endpointIn(RaftGroupMembersView members, ReplicaEndpoint self) {
-        return RaftModelCodec.MODEL
-                .createRaftEndpointPersistentStateBuilder()
-                .setLocalEndpoint(self)
-                .setVoting(members.getVotingMembers().contains(self))
-                .build();
-    }
-
-    private static SnapshotEntry snapshotEntry(StoredSnapshot snapshot) throws BadMessageException {
-        Iterator<byte[]> pieces = snapshot.pieces();
-        RaftGroupMembersView members = RaftModelCodec.membersView(new BinaryReader(pieces.next()));
-        List<SnapshotPart> parts = new ArrayList<>();
-        pieces.forEachRemaining(piece -> parts.add(() -> piece));
-        return RaftModelCodec.snapshotEntry((int) snapshot.term(), snapshot.index(), parts, members);
     }
 
     /** Writes to the replica's log. */

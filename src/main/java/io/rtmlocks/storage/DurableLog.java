@@ -4,8 +4,10 @@ package io.rtmlocks.storage;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ public final class DurableLog implements AutoCloseable {
     public static final long CHECK_INTERVAL_MILLIS = 500;
 
     private final LogContext log;
-    private final Map<Integer, ShardStorage> opened = new HashMap<>();
+    private final Set<Integer> openShards = new HashSet<>();
     private final Map<Integer, ShardContents> restored;
     private final @Nullable String hidden;
     private final SpaceKeeper space;
@@ -35,7 +37,7 @@ public final class DurableLog implements AutoCloseable {
     private DurableLog(LogContext log, LogOpening opening, StallDetector stalls) throws IOException {
         this.log = log;
         this.stalls = stalls;
-        this.restored = new HashMap<>(opening.shards);
+        this.restored = opening.found.contents;
         this.hidden = opening.found.hidden;
         this.space = new SpaceKeeper(log, opening.found.nextNumber, opening.next());
         this.writer = new LogWriter(log, space, opening);
@@ -75,25 +77,18 @@ public final class DurableLog implements AutoCloseable {
     }
 
     /**
-     * The log of one shard, empty if the shard is new here. One caller owns it, until the process ends or the shard is
-     * cleared.
+     * The log of one shard, empty if the shard is new here. One caller owns it until the log is closed.
      *
      * @param shard 0 or more
      * @param executor runs the actions given to {@link ShardStorage#whenDurable}, for example the shard's event loop
-     * @throws IllegalStateException if the shard was given out already and not cleared since
+     * @throws IllegalStateException if the shard was given out already
      */
     public synchronized ShardStorage shard(int shard, Executor executor) {
-        ShardStorage before = opened.get(shard);
-        if (before != null && !before.isCleared()) {
-            throw new IllegalStateException("shard " + shard + " is open already: clear it first");
+        if (!openShards.add(shard)) {
+            throw new IllegalStateException("shard " + shard + " is open already");
         }
-        ShardContents found = restored.remove(shard);
-        if (found == null) {
-            found = ShardContents.nothing(before == null ? hidden : null);
-        }
-        ShardStorage next = new ShardStorage(shard, executor, log, writer, snapshots, found);
-        opened.put(shard, next);
-        return next;
+        ShardContents found = Objects.requireNonNullElse(restored.remove(shard), ShardContents.nothing(hidden));
+        return new ShardStorage(shard, executor, log, writer, snapshots, found);
     }
 
     public StorageStatus status() {

@@ -50,8 +50,7 @@ public final class FolderAccess {
     /** The root of a file system has files that belong to others, such as {@code lost+found}. */
     private static boolean isOfLog(Path file) {
         String name = file.getFileName().toString();
-        return LogFile.segmentNumber(name) > 0
-                || LogFile.snapshotNumber(name) > 0
+        return LogFile.isNumbered(name)
                 || List.of(FolderDisk.LOCK, LogFile.RESERVE).contains(name);
     }
 

@@ -6,13 +6,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in the folder of a log that no process uses.
+ * The contents of a log folder that no process uses.
  *
- * @param owner whom the folder belongs to
+ * @param owner the node that the folder belongs to
  * @param files what was found in each segment, one or more lines a file
  * @param shards what was found of each shard, by its number
  * @param hidden damage that may hide shards of which nothing is left, null if there is none
@@ -34,7 +33,7 @@ public record FolderCheck(
      */
     public record FileReport(String file, Finding finding, String detail) {
 
-        /** What a file is like. */
+        /** The condition of a file. */
         public enum Finding {
             /** As it should be. */
             GOOD,
@@ -61,15 +60,14 @@ public record FolderCheck(
      * @throws StorageException if a process uses the folder, or if it is no folder of a log, or cannot be read
      */
     public static FolderCheck of(Path folder) throws StorageException {
-        return of(FolderDisk.readOnly(folder));
-    }
-
-    static FolderCheck of(Disk disk) throws StorageException {
+        Disk disk = FolderDisk.readOnly(folder);
         try {
             if (disk.list().contains(FolderDisk.LOCK)) {
                 disk.lock();
             }
-            return check(disk, owner(disk));
+            LogOwner owner = owner(disk);
+            LogReader found = new LogReader(disk, owner);
+            return new FolderCheck(owner, List.copyOf(found.reports), found.contents, found.hidden);
         } catch (IOException e) {
             throw StorageException.of(disk, e);
         } finally {
@@ -77,18 +75,9 @@ public record FolderCheck(
         }
     }
 
-    private static FolderCheck check(Disk disk, LogOwner owner) throws IOException {
-        LogReader reader = new LogReader(disk, owner);
-        reader.read();
-        Map<Integer, ShardContents> shards = new TreeMap<>();
-        reader.shards.forEach((shard, replay) -> shards.put(shard, ShardContents.of(disk, owner, replay)));
-        return new FolderCheck(owner, List.copyOf(reader.reports), shards, reader.hidden);
-    }
-
     private static LogOwner owner(Disk disk) throws IOException {
         for (String name : disk.list()) {
-            boolean isOfLog = LogFile.segmentNumber(name) > 0 || LogFile.snapshotNumber(name) > 0;
-            LogFile header = isOfLog ? LogFile.read(disk, name, LogReader.content(disk, name)) : null;
+            LogFile header = LogFile.isNumbered(name) ? LogFile.read(disk, name, LogReader.content(disk, name)) : null;
             if (header != null) {
                 return header.owner();
             }

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.rtmlocks.storage.StorageException.FolderInUseException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,8 +17,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -86,7 +91,7 @@ final class FolderDisk implements Disk {
     /** Renames a folder, whose files are synced, in one step. */
     static void renameFolder(Path from, Path to) throws IOException {
         sync(from);
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(from, to, ATOMIC_MOVE);
         syncName(to.toAbsolutePath());
     }
 
@@ -95,7 +100,7 @@ final class FolderDisk implements Disk {
         if (!isPosix(folder)) {
             return; // Windows cannot open a folder, and writes names at once.
         }
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+        try (FileChannel channel = FileChannel.open(folder, READ)) {
             channel.force(true);
         }
     }
@@ -118,8 +123,8 @@ final class FolderDisk implements Disk {
     @Override
     public void lock() throws IOException {
         FileChannel channel = isReadOnly
-                ? FileChannel.open(folder.resolve(LOCK), StandardOpenOption.READ)
-                : FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                ? FileChannel.open(folder.resolve(LOCK), READ)
+                : FileChannel.open(folder.resolve(LOCK), CREATE, WRITE);
         try {
             if (channel.tryLock(0, Long.MAX_VALUE, isReadOnly) != null) {
                 lock = channel;
@@ -143,32 +148,18 @@ final class FolderDisk implements Disk {
     @Override
     public File create(String name) throws IOException {
         Path path = folder.resolve(name);
-        return withSpace(
-                0,
-                () -> new OpenFile(FileChannel.open(
-                        path,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE)));
+        return withSpace(0, () -> new OpenFile(FileChannel.open(path, CREATE, TRUNCATE_EXISTING, READ, WRITE)));
     }
 
     @Override
     public File open(String name) throws IOException {
         Path path = folder.resolve(name);
-        return new OpenFile(
-                isReadOnly
-                        ? FileChannel.open(path, StandardOpenOption.READ)
-                        : FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return new OpenFile(isReadOnly ? FileChannel.open(path, READ) : FileChannel.open(path, READ, WRITE));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(
-                folder.resolve(from),
-                folder.resolve(to),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        Files.move(folder.resolve(from), folder.resolve(to), ATOMIC_MOVE, REPLACE_EXISTING);
     }
 
     @Override

@@ -77,9 +77,8 @@ final class LogContext {
     /** Counts bytes that wait for the disk. */
     void queue(int bytes) {
         if (ended != null || queuedBytes.get() + bytes > settings.queuedBytesMax()) {
-            StorageStatus status = status();
             throw new LogUnavailableException(
-                    "the log in %s takes no records: %s, %d bytes wait".formatted(disk, status, queuedBytes()));
+                    "the log in %s takes no records: %s, %d bytes wait".formatted(disk, status(), queuedBytes()));
         }
         queuedBytes.addAndGet(bytes);
     }
@@ -130,7 +129,7 @@ final class LogContext {
         }
     }
 
-    synchronized void fail(String message) {
+    private synchronized void fail(String message) {
         if (ended == null) {
             ended = StorageStatus.FAILED;
             listener.statusChanged(StorageStatus.FAILED, message);

@@ -51,6 +51,11 @@ record LogFile(long number, long bytes, LogOwner owner) {
         return number(SNAPSHOT, name);
     }
 
+    /** Whether this is the name of a segment or of a snapshot. */
+    static boolean isNumbered(String name) {
+        return segmentNumber(name) > 0 || snapshotNumber(name) > 0;
+    }
+
     private static long number(String kind, String name) {
         String digits = name.startsWith(kind) ? name.substring(kind.length()) : "";
         return NUMBER.matcher(digits).matches() ? Long.parseLong(digits) : 0;

@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogOpening {
     final LogReader found;
-    final Map<Integer, ShardContents> shards = new TreeMap<>();
     private final Disk disk;
     private final LogOwner owner;
 
@@ -35,8 +33,6 @@ final class LogOpening {
             throw new StorageException(disk + " is a backup: make a folder of it with `data restore`", null);
         }
         this.found = new LogReader(disk, owner);
-        found.read();
-        found.shards.forEach((shard, replay) -> shards.put(shard, ShardContents.of(disk, owner, replay)));
         found.reports.stream()
                 .filter(report -> report.finding() != Finding.GOOD)
                 .forEach(report -> listener.warned(disk + "/" + report));
@@ -61,7 +57,7 @@ final class LogOpening {
     }
 
     Set<Integer> damagedShards() {
-        return shards.entrySet().stream()
+        return found.contents.entrySet().stream()
                 .filter(each -> each.getValue().damage() != null)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(HashSet::new));

@@ -52,6 +52,7 @@ final class LogReader {
     final List<Segment> segments = new ArrayList<>();
 
     final Map<Integer, ShardReplay> shards = new TreeMap<>();
+    final Map<Integer, ShardContents> contents = new TreeMap<>();
     final List<FileReport> reports = new ArrayList<>();
 
     /** Damage that may hide a shard which has no other record; null if there is none. */
@@ -73,19 +74,21 @@ final class LogReader {
     private final Disk disk;
     private final LogOwner owner;
 
-    LogReader(Disk disk, LogOwner owner) {
+    /** @throws StorageException if the folder belongs to another node, or has the format of a later release */
+    LogReader(Disk disk, LogOwner owner) throws IOException {
         this.disk = disk;
         this.owner = owner;
+        readSegments();
+        shards.forEach((shard, replay) -> contents.put(shard, ShardContents.of(disk, owner, replay)));
     }
 
-    /** @throws StorageException if the folder belongs to another node, or has the format of a later release */
-    void read() throws IOException {
+    private void readSegments() throws IOException {
         List<Long> numbers = disk.list().stream()
                 .map(LogFile::segmentNumber)
                 .filter(number -> number > 0)
                 .sorted()
                 .toList();
-        if (numbers.isEmpty() && disk.list().stream().anyMatch(name -> LogFile.snapshotNumber(name) > 0)) {
+        if (numbers.isEmpty() && disk.list().stream().anyMatch(LogFile::isNumbered)) {
             damaged(LogFile.segmentName(1), "all segment files are missing");
         }
         long lastUsed = lastUsed(numbers);
@@ -289,7 +292,7 @@ final class LogReader {
             }
             suspected = null;
             missing = null;
-            state.restore(checkpoint.sequence(), checkpoint.snapshot(), checkpoint.lastIndex(), checkpoint.values());
+            state.restore(checkpoint);
         }
 
         private void recordsMissing(Place place) {
@@ -302,10 +305,10 @@ final class LogReader {
         /** What is wrong at the end of the log, null if the shard is whole. */
         @Nullable
         String damage() {
-            long missingIndex = state.entries.firstMissing();
             if (suspected != null || missing != null) {
                 return suspected != null ? suspected : missing;
             }
+            long missingIndex = state.entries.firstMissing();
             return missingIndex == 0 ? null : "%s (entry %d)".formatted(lastMissing, missingIndex);
         }
     }

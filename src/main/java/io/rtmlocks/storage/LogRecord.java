@@ -3,6 +3,7 @@ package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.ShardState.SnapshotMark;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -74,8 +75,8 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
      * 48      payload
      * </pre>
      *
-     * <p>The first checksum makes a record valid only in its place: one of an older file, or copied to another position, is
-     * none. Fields have a fixed size so that the next record can be found behind a damaged one.
+     * <p>The first checksum makes a record valid only in its place: a record of an older file, or one at another position, is
+     * invalid. Fields have a fixed size so that the next record can be found behind a damaged one.
      */
     static final class Codec {
         private static final int SEED_BYTES = 16;
@@ -128,7 +129,7 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
                     in.getInt(offset + 16),
                     in.getLong(offset + 32),
                     in.getLong(offset + 40),
-                    payload == null ? LogRecord.NO_PAYLOAD : payload);
+                    payload == null ? NO_PAYLOAD : payload);
             return new Found(
                     position,
                     position + HEADER_BYTES + length,
@@ -138,9 +139,22 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
                     record);
         }
 
-        /** Length of the payload of a record whose header was not checked yet. */
-        static int payloadBytes(ByteBuffer in, int offset) {
-            return in.getInt(offset + 8);
+        /**
+         * Reads one record of a file that may be too large for a buffer.
+         *
+         * @return null if no valid header begins there, or if the file ends within the record
+         */
+        @Nullable
+        Found read(Disk.File file, long position) throws IOException {
+            ByteBuffer start = ByteBuffer.allocate(HEADER_BYTES);
+            file.read(start, position);
+            int length = start.getInt(8);
+            if (length < 0 || position + HEADER_BYTES + length > file.size()) {
+                return null;
+            }
+            ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + length);
+            file.read(record, position);
+            return read(record.rewind(), 0, position);
         }
 
         private byte @Nullable [] payload(ByteBuffer in, int offset, int length) {
@@ -186,7 +200,7 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
             }
             ByteBuffer out = ByteBuffer.allocate(bytes).put((byte) (complete ? 1 : 0));
             shards.forEach(shard -> write(out, shard));
-            return new LogRecord(LogRecord.Kind.CHECKPOINT, LogRecord.ALL_SHARDS, 0, 0, out.array());
+            return new LogRecord(Kind.CHECKPOINT, ALL_SHARDS, 0, 0, out.array());
         }
 
         private static void write(ByteBuffer out, ShardState shard) {

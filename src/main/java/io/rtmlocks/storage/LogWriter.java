@@ -4,6 +4,7 @@ package io.rtmlocks.storage;
 import io.rtmlocks.storage.LogRecord.Checkpoint;
 import io.rtmlocks.storage.LogRecord.Kind;
 import io.rtmlocks.storage.Segment.OpenSegment;
+import io.rtmlocks.storage.ShardState.SnapshotMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +45,7 @@ final class LogWriter {
 
     private final Map<Integer, ShardState> shards = new TreeMap<>();
 
-    /** In no checkpoint. They keep all segments until they are cleared. */
+    /** Checkpoints leave these shards out, and no segment is deleted until they are cleared. */
     private final Set<Integer> damagedShards;
 
     private final boolean hidden;
@@ -90,7 +92,7 @@ final class LogWriter {
         }
     }
 
-    /** Runs what waits. */
+    /** Runs the steps that wait. */
     void run() {
         log.run(this::runSteps);
         boolean more;
@@ -146,13 +148,13 @@ final class LogWriter {
             damagedShards.remove(record.shard());
         }
         ShardState shard = shard(record.shard());
-        long snapshotFile = shard.snapshot().file();
-        OpenSegment segment = current();
+        SnapshotMark before = shard.snapshot();
+        OpenSegment segment = Objects.requireNonNull(current);
         long sequence = shard.sequence() + 1;
         segment.encode(group, sequence, record);
         shard.apply(sequence, record, segment.segment.place);
-        if (snapshotFile != 0 && snapshotFile != shard.snapshot().file()) {
-            afterSync(() -> space.delete(LogFile.snapshotName(snapshotFile)));
+        if (before.file() != 0 && before.file() != shard.snapshot().file()) {
+            afterSync(() -> space.delete(before.fileName()));
         }
         groupRecords++;
         return true;
@@ -175,7 +177,7 @@ final class LogWriter {
         if (group.position() > 0) {
             long startNanos = System.nanoTime();
             try {
-                current().sync(group);
+                Objects.requireNonNull(current).sync(group);
             } catch (Disk.NoSpaceException e) {
                 space.retryLater();
                 return false;
@@ -213,7 +215,7 @@ final class LogWriter {
         return segmentBytes;
     }
 
-    /** The oldest segment, if it is worth while to move what is needed of it: null if the others are as full. */
+    /** The oldest segment, if so much of the log is garbage that moving its live entries pays; else null. */
     @Nullable
     Segment sparseSegment(long sparseBytesMin) {
         long liveBytes = segments.stream().mapToLong(Segment::liveBytes).sum();
@@ -287,12 +289,5 @@ final class LogWriter {
 
     private void countSegments() {
         segmentBytes = segments.stream().mapToLong(segment -> segment.bytes).sum();
-    }
-
-    private OpenSegment current() {
-        if (current == null) {
-            throw new IllegalStateException("no segment is open");
-        }
-        return current;
     }
 }

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A segment file, as its log counts what is in it. Owned by the thread that writes the log. */
+/** A segment file, and the count of its entries that are still needed. Owned by the thread that writes the log. */
 final class Segment {
     final long number;
     final String name;

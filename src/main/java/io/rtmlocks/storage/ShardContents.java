@@ -8,12 +8,12 @@ import io.rtmlocks.storage.ShardState.SnapshotMark;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ public record ShardContents(
     /**
      * An entry of a shard's log.
      *
-     * @param payload not changed by anybody after it was handed over
+     * @param payload must not change after it was handed over
      */
     @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
     public record LogEntry(long term, long index, byte[] payload) {}
@@ -55,9 +55,8 @@ public record ShardContents(
         } catch (StorageException e) {
             return nothing(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            String file = LogFile.snapshotName(state.snapshot().file());
             String reason = e instanceof NoSuchFileException ? "the file is missing" : "cannot be read: " + e;
-            return nothing("%s/%s: %s".formatted(disk, file, reason));
+            return nothing("%s/%s: %s".formatted(disk, state.snapshot().fileName(), reason));
         }
     }
 
@@ -76,31 +75,38 @@ public record ShardContents(
         return snapshot == null && entries.isEmpty() && state.isEmpty() && damage == null;
     }
 
+    /**
+     * The pieces of the snapshot as they were given to {@link ShardStorage#saveSnapshot}; none if there is no snapshot. Reads the disk, so
+     * call it before the shard's next snapshot is complete.
+     *
+     * @throws UncheckedIOException if the file cannot be read any more
+     */
+    public List<byte[]> snapshotPieces() {
+        List<byte[]> pieces = new ArrayList<>();
+        try {
+            if (snapshot != null) {
+                snapshot.read(pieces::add);
+            }
+            return pieces;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** A complete snapshot on the disk, whose checksums were right when the log was opened. */
     public static final class StoredSnapshot {
+        private static final Set<Kind> KINDS = Set.of(Kind.SNAPSHOT_PIECE, Kind.SNAPSHOT_END);
+
         private final Disk disk;
         private final LogOwner owner;
         private final SnapshotMark mark;
-        private final int pieceCount;
 
         /** Reads the whole file, to check it. */
         StoredSnapshot(Disk disk, LogOwner owner, SnapshotMark mark) throws IOException {
             this.disk = disk;
             this.owner = owner;
             this.mark = mark;
-            LogRecord.Codec codec = codec();
-            int pieces = 0;
-            try (Disk.File file = disk.open(name())) {
-                Found found = read(file, codec, LogFile.HEADER_BYTES);
-                while (found.record().kind() == Kind.SNAPSHOT_PIECE && found.sequence() == pieces) {
-                    pieces++;
-                    found = read(file, codec, found.end());
-                }
-                if (found.record().kind() != Kind.SNAPSHOT_END || found.sequence() != pieces) {
-                    throw damaged(found.position());
-                }
-            }
-            this.pieceCount = pieces;
+            read(piece -> {});
         }
 
         /** Term of the last entry in the snapshot. */
@@ -113,70 +119,27 @@ public record ShardContents(
             return mark.index();
         }
 
-        /**
-         * The pieces as they were given to {@link ShardStorage#saveSnapshot}, read from the disk one at a time. Valid until the
-         * shard's next snapshot is complete. Throws {@link UncheckedIOException} if the file cannot be read any more.
-         */
-        public Iterator<byte[]> pieces() {
-            return new Iterator<>() {
-                private final LogRecord.Codec codec = codec();
-                private long position = LogFile.HEADER_BYTES;
-                private int next;
-
-                @Override
-                public boolean hasNext() {
-                    return next < pieceCount;
+        private void read(Consumer<byte[]> pieces) throws IOException {
+            LogRecord.Codec codec = new LogRecord.Codec(owner, mark.fileName());
+            try (Disk.File file = disk.open(mark.fileName())) {
+                Found found = next(file, codec, LogFile.HEADER_BYTES, 0);
+                while (found.record().kind() == Kind.SNAPSHOT_PIECE) {
+                    pieces.accept(found.record().payload());
+                    found = next(file, codec, found.end(), found.sequence() + 1);
                 }
-
-                @Override
-                public byte[] next() {
-                    if (!hasNext()) {
-                        throw new NoSuchElementException();
-                    }
-                    // Opened for each piece, so that there is nothing to close for who stops half-way.
-                    try (Disk.File file = disk.open(name())) {
-                        Found found = read(file, codec, position);
-                        position = found.end();
-                        next++;
-                        return found.record().payload();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                }
-            };
-        }
-
-        private String name() {
-            return LogFile.snapshotName(mark.file());
-        }
-
-        private LogRecord.Codec codec() {
-            return new LogRecord.Codec(owner, name());
-        }
-
-        private Found read(Disk.File file, LogRecord.Codec codec, long position) throws IOException {
-            long left = file.size() - position;
-            if (left < LogRecord.HEADER_BYTES) {
-                throw damaged(position);
             }
-            ByteBuffer header = ByteBuffer.allocate(LogRecord.HEADER_BYTES);
-            file.read(header, position);
-            int payloadBytes = LogRecord.Codec.payloadBytes(header, 0);
-            if (payloadBytes < 0 || payloadBytes > left - LogRecord.HEADER_BYTES) {
-                throw damaged(position);
-            }
-            ByteBuffer record = ByteBuffer.allocate(LogRecord.HEADER_BYTES + payloadBytes);
-            file.read(record, position);
-            Found found = codec.read(record.rewind(), 0, position);
-            if (found == null || !found.intact()) {
-                throw damaged(position);
+        }
+
+        private Found next(Disk.File file, LogRecord.Codec codec, long position, long sequence) throws IOException {
+            Found found = codec.read(file, position);
+            if (found == null
+                    || !found.intact()
+                    || found.sequence() != sequence
+                    || !KINDS.contains(found.record().kind())) {
+                throw new StorageException(
+                        "%s/%s at byte %d: the snapshot is damaged".formatted(disk, mark.fileName(), position), null);
             }
             return found;
-        }
-
-        private StorageException damaged(long position) {
-            return new StorageException(
-                    "%s/%s at byte %d: the snapshot is damaged".formatted(disk, name(), position), null);
         }
     }
 }

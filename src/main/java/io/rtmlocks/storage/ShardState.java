@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the records of a shard amount to. The writer and the opening of the log apply the same records to it.
+ * The state of a shard that follows from its records. {@link LogWriter} and {@link LogReader} apply the same records to it.
  *
  * <pre>
  * ENTRY        adds an entry behind the last
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardState {
     /** No snapshot yet. */
-    static final SnapshotMark NO_SNAPSHOT = new SnapshotMark(0, 0, 0);
+    private static final SnapshotMark NO_SNAPSHOT = new SnapshotMark(0, 0, 0);
 
     final int shard;
     final EntryPlaces entries = new EntryPlaces();
@@ -39,6 +39,10 @@ final class ShardState {
      * @param file number of its file, 0 if there is none
      */
     record SnapshotMark(long term, long index, long file) {
+        String fileName() {
+            return LogFile.snapshotName(file);
+        }
+
         LogRecord toRecord(int shard) {
             byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(file).array();
             return new LogRecord(LogRecord.Kind.SNAPSHOT, shard, term, index, payload);
@@ -81,12 +85,12 @@ final class ShardState {
     }
 
     /** Takes over what a checkpoint says, and keeps the entries that it counts. */
-    void restore(long lastSequence, SnapshotMark mark, long lastIndex, Map<Integer, byte[]> checkpointValues) {
-        sequence = lastSequence;
-        snapshot = mark;
-        entries.setRange(mark.index() + 1, lastIndex);
+    void restore(LogRecord.Checkpoint.Shard checkpoint) {
+        sequence = checkpoint.sequence();
+        snapshot = checkpoint.snapshot();
+        entries.setRange(snapshot.index() + 1, checkpoint.lastIndex());
         values.clear();
-        values.putAll(checkpointValues);
+        values.putAll(checkpoint.values());
     }
 
     void clear() {

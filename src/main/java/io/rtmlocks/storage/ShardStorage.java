@@ -3,7 +3,6 @@ package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.LogRecord.Kind;
 import io.rtmlocks.storage.ShardContents.LogEntry;
-import io.rtmlocks.storage.ShardContents.StoredSnapshot;
 import io.rtmlocks.storage.StorageException.DamagedShardException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,9 +34,6 @@ public final class ShardStorage {
     private long snapshotIndex;
     private long lastIndex;
 
-    /** Whether nothing was written since {@link #clear}; read by who opens the shard again. */
-    private volatile boolean cleared;
-
     ShardStorage(
             int shard,
             Executor executor,
@@ -58,7 +54,7 @@ public final class ShardStorage {
 
     /**
      * What the disk held of this shard when the log was opened. Call it once, before anything else: the log then forgets
-     * the entries. Does not read the disk; {@link StoredSnapshot#pieces} does.
+     * the entries. Does not read the disk; {@link ShardContents#snapshotPieces} does.
      *
      * @throws DamagedShardException if something that may have been acknowledged is missing; only {@link #clear} is
      *     possible then
@@ -150,7 +146,6 @@ public final class ShardStorage {
                     "shard %d has a snapshot up to %d already".formatted(shard, snapshotIndex));
         }
         checkWhole();
-        cleared = false;
         log.queue(0);
         writer.add(shard, () -> {
             snapshots.save(shard, term, index, pieces, installed);
@@ -173,8 +168,8 @@ public final class ShardStorage {
     }
 
     /**
-     * Removes everything of this shard, also if it is damaged. The shard can begin anew at once, here or with another
-     * {@link DurableLog#shard}. A damaged shard keeps all segment files until it is cleared.
+     * Removes everything of this shard, also if it is damaged. The shard can begin anew at once. A damaged shard keeps all segment
+     * files until it is cleared.
      */
     public void clear() {
         damage = null;
@@ -182,7 +177,6 @@ public final class ShardStorage {
         write(Kind.CLEAR, 0, 0, LogRecord.NO_PAYLOAD);
         snapshotIndex = 0;
         lastIndex = 0;
-        cleared = true;
     }
 
     /** Whether it has neither entries nor a snapshot. */
@@ -190,13 +184,8 @@ public final class ShardStorage {
         return damage == null && lastIndex == 0;
     }
 
-    boolean isCleared() {
-        return cleared;
-    }
-
     private void write(Kind kind, long term, long index, byte[] payload) {
         checkWhole();
-        cleared = false;
         LogRecord record = new LogRecord(kind, shard, term, index, payload);
         log.queue(record.bytes());
         writer.add(shard, () -> writer.writeQueued(record));

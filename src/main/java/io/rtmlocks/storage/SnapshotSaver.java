@@ -21,11 +21,7 @@ final class SnapshotSaver {
 
     /** @param clears how often the shard had been cleared: a snapshot from before does not count */
     private record PendingSnapshot(
-            int shard, int clears, SnapshotMark mark, Iterable<byte[]> pieces, boolean replacesEntries) {
-        String fileName() {
-            return LogFile.snapshotName(mark.file());
-        }
-    }
+            int shard, int clears, SnapshotMark mark, Iterable<byte[]> pieces, boolean replacesEntries) {}
 
     /** @param lastFile highest number of a snapshot file that exists */
     SnapshotSaver(LogContext log, SpaceKeeper space, LogWriter writer, long lastFile) {
@@ -52,12 +48,16 @@ final class SnapshotSaver {
         if (!snapshot.equals(latest.get(snapshot.shard()))) {
             return;
         }
+        String name = snapshot.mark().fileName();
+        String unfinished = name + LogFile.UNFINISHED;
         try {
-            if (writeFile(snapshot)) {
+            if (writeFile(unfinished, snapshot)) {
+                log.disk.rename(unfinished, name);
+                log.disk.syncFolder();
                 writer.add(LogRecord.ALL_SHARDS, () -> finish(snapshot));
             }
         } catch (Disk.NoSpaceException e) {
-            deleteUnfinished(snapshot);
+            log.disk.delete(unfinished);
             if (space.freeReserve()) {
                 write(snapshot);
             } else {
@@ -69,22 +69,18 @@ final class SnapshotSaver {
             if (snapshot.replacesEntries()) {
                 throw e;
             }
-            deleteUnfinished(snapshot);
+            log.disk.delete(unfinished);
             log.listener.warned(
                     "shard %d keeps its last snapshot, a new one failed: %s".formatted(snapshot.shard(), e));
         }
     }
 
-    private void deleteUnfinished(PendingSnapshot snapshot) throws IOException {
-        log.disk.delete(snapshot.fileName() + LogFile.UNFINISHED);
-    }
-
     /** Returns false if the log was closed meanwhile. */
-    private boolean writeFile(PendingSnapshot snapshot) throws IOException {
-        String unfinished = snapshot.fileName() + LogFile.UNFINISHED;
+    private boolean writeFile(String unfinished, PendingSnapshot snapshot) throws IOException {
         try (Disk.File file = log.disk.create(unfinished)) {
             file.write(new LogFile(snapshot.mark().file(), 0, log.owner).header(), 0);
-            PieceWriter out = new PieceWriter(file, new LogRecord.Codec(log.owner, snapshot.fileName()));
+            PieceWriter out = new PieceWriter(
+                    file, new LogRecord.Codec(log.owner, snapshot.mark().fileName()));
             for (byte[] piece : snapshot.pieces()) {
                 if (log.isEnded()) {
                     return false;
@@ -94,10 +90,8 @@ final class SnapshotSaver {
             }
             out.write(Kind.SNAPSHOT_END, snapshot.shard(), LogRecord.NO_PAYLOAD);
             file.sync();
+            return true;
         }
-        log.disk.rename(unfinished, snapshot.fileName());
-        log.disk.syncFolder();
-        return true;
     }
 
     private boolean finish(PendingSnapshot snapshot) {
@@ -105,7 +99,7 @@ final class SnapshotSaver {
         boolean valid = state.clears() == snapshot.clears()
                 && snapshot.mark().index() > state.snapshot().index();
         if (!valid) {
-            space.delete(snapshot.fileName());
+            space.delete(snapshot.mark().fileName());
         } else if (!writer.write(snapshot.mark().toRecord(snapshot.shard()))) {
             return false;
         } else {

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Knows whether a disk answers. It watches the calls of {@link #disk}; {@link #check} asks in equal intervals whether the oldest one is
+ * Detects a disk that hangs. It watches the calls of {@link #disk}; {@link #check} asks in equal intervals whether the oldest one is
  * still the same.
  *
  * <pre>

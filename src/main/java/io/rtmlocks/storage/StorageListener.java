@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-/** Hears what the log does, for metrics and the node's log. Called on the log's threads: return at once, do not throw. */
+/** Receives the events of the log, for metrics and the node's log. Called on the log's threads: return at once, do not throw. */
 public interface StorageListener {
 
     /**

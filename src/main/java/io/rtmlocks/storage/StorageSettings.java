@@ -36,7 +36,7 @@ public record StorageSettings(
     }
 
     /**
-     * Whom a log belongs to. Every file names it, so that a folder of another node is refused.
+     * The node that a log belongs to. Every file names it, so that a folder of another node is refused.
      *
      * @param cluster name of the cluster, at most {@value #NAME_BYTES_MAX} bytes in UTF-8
      * @param node name of the node, which stays the same over restarts; at most {@value #NAME_BYTES_MAX} bytes

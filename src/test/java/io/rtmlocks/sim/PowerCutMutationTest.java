@@ -37,8 +37,7 @@ class PowerCutMutationTest {
 
         VOTE_BEFORE_SYNC("raft/DurableTransport.java", "            VoteResponse.class,\n", ""),
 
-        SNAPSHOT_WITHOUT_RENAME(
-                "storage/SnapshotSaver.java", "        log.disk.rename(unfinished, snapshot.fileName());\n", "");
+        SNAPSHOT_WITHOUT_RENAME("storage/SnapshotSaver.java", "log.disk.rename(unfinished, name);", "");
 
         private final Mutant.SourceChange change;
 

@@ -81,7 +81,7 @@ class DurableLogTest {
         ShardContents contents = new TestLog(disk).shard(0).restore();
 
         assertThat(contents.snapshot().index()).isEqualTo(1);
-        assertThat(pieces(contents.snapshot())).containsExactly("one", "two");
+        assertThat(pieces(contents)).containsExactly("one", "two");
         assertThat(texts(contents)).containsExactly("2=b", "3=c");
     }
 
@@ -262,7 +262,7 @@ class DurableLogTest {
     }
 
     @Test
-    void shardOpenedTwice_isRefusedUntilCleared() throws Exception {
+    void shardOpenedTwice_isRefused() throws Exception {
         TestLog test = new TestLog(disk);
         ShardStorage log = test.shard(0);
         log.append(entry(1, "a"));
@@ -270,9 +270,8 @@ class DurableLogTest {
 
         log.clear();
 
-        ShardStorage next = test.shard(0);
-        assertThat(next.restore().isEmpty()).isTrue();
-        next.append(entry(1, "b"));
+        assertThat(log.isEmpty()).isTrue();
+        log.append(entry(1, "b"));
         test.threads.runAll();
         assertThat(texts(new TestLog(disk.afterKill()).shard(0).restore())).containsExactly("1=b");
     }

@@ -60,7 +60,7 @@ class FolderTest {
 
         try (DurableLog log = open()) {
             ShardContents contents = log.shard(0, Runnable::run).restore();
-            assertThat(TestLog.pieces(contents.snapshot())).containsExactly("state");
+            assertThat(TestLog.pieces(contents)).containsExactly("state");
             assertThat(texts(contents)).containsExactly("201=last");
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder)))

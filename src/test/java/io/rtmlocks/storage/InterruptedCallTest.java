@@ -103,7 +103,7 @@ class InterruptedCallTest {
     private static List<String> contents(ShardContents contents) {
         List<String> all = new ArrayList<>();
         if (contents.snapshot() != null) {
-            all.addAll(pieces(contents.snapshot()));
+            all.addAll(pieces(contents));
         }
         contents.entries().forEach(entry -> all.add(TestLog.text(entry.payload())));
         return all;

@@ -152,7 +152,7 @@ final class ShardModel {
         List<String> entries = new ArrayList<>();
         snapshotIndex = 0;
         if (contents.snapshot() != null) {
-            entries.addAll(TestLog.pieces(contents.snapshot()));
+            entries.addAll(TestLog.pieces(contents));
             snapshotIndex = (int) contents.snapshot().index();
         }
         contents.entries().forEach(entry -> entries.add(text(entry.payload())));

@@ -2,7 +2,6 @@
 package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.ShardContents.LogEntry;
-import io.rtmlocks.storage.ShardContents.StoredSnapshot;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.nio.ByteBuffer;
@@ -71,10 +70,8 @@ final class TestLog {
                 .toList();
     }
 
-    static List<String> pieces(StoredSnapshot snapshot) {
-        List<String> pieces = new ArrayList<>();
-        snapshot.pieces().forEachRemaining(piece -> pieces.add(text(piece)));
-        return pieces;
+    static List<String> pieces(ShardContents contents) {
+        return contents.snapshotPieces().stream().map(TestLog::text).toList();
     }
 
     /** The header of a file, as a release with format 2 writes it. */
