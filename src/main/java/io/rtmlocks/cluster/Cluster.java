@@ -41,10 +41,10 @@ public final class Cluster extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long REPORT_PERIOD_MILLIS = 500;
 
-    /** An election needs the answers of a majority, and starts again after a quarter of a second. */
+    /** An election needs the replies of a majority, and starts again after a quarter of a second. */
     private static final int ROUND_TRIP_MILLIS_MAX = 100;
 
-    /** The answer of a node at the maximum distance can take longer while the node starts. */
+    /** The reply of a node at the maximum distance can take longer while the node starts. */
     private static final int REPLY_MILLIS_MAX = 150;
 
     private final Member self;
@@ -102,9 +102,8 @@ public final class Cluster extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        Context ownContext = context;
         bus.registerMember(context, this::onReport);
-        membership.listen(ownContext, this::onMembers);
+        membership.listen(context, this::onMembers);
         new AlignedTimers(vertx, BootClock.SYSTEM).schedulePeriodic(REPORT_PERIOD_MILLIS, this::tick);
         return Future.succeededFuture();
     }
@@ -224,7 +223,7 @@ public final class Cluster extends VerticleBase {
     }
 
     private void tick() {
-        membership.requireVersion(bus.usedVersion());
+        membership.authenticator().requireVersion(bus.usedVersion());
         updateBootstraps();
         broadcastReport();
         networkProblem = findNetworkProblem();
@@ -240,7 +239,7 @@ public final class Cluster extends VerticleBase {
             return "no message of " + silentNodes
                     + " has arrived yet: they must reach this node at its cluster.host and cluster.busPort";
         }
-        long replyMillis = membership.replyMillis();
+        long replyMillis = membership.authenticator().replyMillis();
         return replyMillis <= REPLY_MILLIS_MAX
                 ? ""
                 : "another node took " + replyMillis
@@ -292,20 +291,16 @@ public final class Cluster extends VerticleBase {
     }
 
     private void startShards(ShardBootstrap bootstrap, BitSet startedShards) {
+        List<Integer> shards = startedShards.stream().boxed().toList();
+        String nodes = bootstrap.initialMembers().stream().map(Member::name).collect(Collectors.joining(", "));
         if (bootstrap.isRecovered()) {
-            LogEvent.SHARDS_RECOVERED.log(
-                    LOG, "shards", startedShards.stream().boxed().toList(), "from", initialMemberNames(bootstrap));
-        } else if (startedShards.cardinality() == shardCount) {
-            LogEvent.CLUSTER_BEGAN.log(LOG, "nodes", initialMemberNames(bootstrap));
+            LogEvent.SHARDS_RECOVERED.log(LOG, "shards", shards, "from", nodes);
+        } else if (shards.size() == shardCount) {
+            LogEvent.CLUSTER_BEGAN.log(LOG, "nodes", nodes);
         } else {
-            LogEvent.SHARDS_BEGAN.log(
-                    LOG, "shards", startedShards.stream().boxed().toList(), "nodes", initialMemberNames(bootstrap));
+            LogEvent.SHARDS_BEGAN.log(LOG, "shards", shards, "nodes", nodes);
         }
         broadcastReport();
         bootstrapHandler.accept(bootstrap, startedShards);
-    }
-
-    private static String initialMemberNames(ShardBootstrap bootstrap) {
-        return bootstrap.initialMembers().stream().map(Member::name).collect(Collectors.joining(", "));
     }
 }

@@ -44,7 +44,7 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
         this.keys = ClusterKey.allOf(cluster, "join");
     }
 
-    /** How long the node of the latest handshake took to answer, 0 for none. */
+    /** How long the other node of the latest handshake took to reply: at least a round trip of the network. 0 without a handshake. */
     long replyMillis() {
         return replyMillis;
     }

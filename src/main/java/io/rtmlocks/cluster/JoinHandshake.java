@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * connector                             acceptor
- * HELLO, identity, versions, nonce →
- *                                  ←    identity, versions, nonce
+ * HELLO, greeting                  →
+ *                                  ←    greeting
  * proof                            →
  *                                  ←    WELCOME, proof                   (or REFUSED)
  * </pre>
  *
- * <p>The connector proves its own key. While the secret is changed the acceptor may know it as its second one, and then answers with it.
+ * <p>A greeting has the name, size and number of shards of the cluster, two format versions, and a nonce. The connector proves its own key.
+ * While the secret is changed the acceptor may know that key as its second one, and then replies with it.
  *
  * <p>A proof is a MAC over the role of its sender, the address at which the connector reached the acceptor, and all previous messages. It
  * is valid only for this connection and this direction, so nobody can pass it on to another node. Behind NAT the address is the
@@ -44,8 +45,8 @@ final class JoinHandshake {
     static final int NONCE_BYTES = 32;
     static final int VERSIONS_BYTES = 2 * Integer.BYTES;
     static final byte WELCOME = 1;
-    static final byte REFUSED = 0;
-    static final byte OTHER_ADDRESS = 2;
+    private static final byte REFUSED = 0;
+    private static final byte OTHER_ADDRESS = 2;
 
     /** Ends a reason for which nodes do not share a cluster. */
     private static final String SAME_EVERYWHERE = ": it must be the same on all nodes";
@@ -55,11 +56,12 @@ final class JoinHandshake {
 
     private static final byte[] CONNECTOR_ROLE = {'c'};
     private static final byte[] ACCEPTOR_ROLE = {'a'};
+    private static final int BYTES_AFTER_NAME = 2 * Integer.BYTES + VERSIONS_BYTES + NONCE_BYTES;
     private static final int PROOF_BYTES = 32;
     private static final String OTHER_SECRET = "it has another cluster.secret, or none" + SAME_EVERYWHERE;
 
     private final Socket socket;
-    private final DeadlineSocket deadlineSocket;
+    private final long deadlineNanos;
     private final ClusterSettings cluster;
     private final List<ClusterKey> keys;
     private final int requiredVersion;
@@ -70,10 +72,9 @@ final class JoinHandshake {
      * @param requiredVersion the {@link FormatVersion} that the cluster uses, as far as this node knows
      * @param timeoutMs the time for the whole handshake
      */
-    JoinHandshake(Socket socket, ClusterSettings cluster, List<ClusterKey> keys, int requiredVersion, int timeoutMs)
-            throws IOException {
+    JoinHandshake(Socket socket, ClusterSettings cluster, List<ClusterKey> keys, int requiredVersion, int timeoutMs) {
         this.socket = socket;
-        this.deadlineSocket = new DeadlineSocket(socket, timeoutMs);
+        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         this.cluster = cluster;
         this.keys = keys;
         this.requiredVersion = requiredVersion;
@@ -96,19 +97,11 @@ final class JoinHandshake {
     long handshakeAsConnector(SecureRandom random) throws IOException {
         InetSocketAddress address = (InetSocketAddress) socket.getRemoteSocketAddress();
         send(HELLO);
-        send(identity());
-        send(versions());
-        send(nonce(random));
-        String mismatch = receiveFirstMismatch();
-        ByteBuffer otherVersions = receiveVersions();
-        receive(NONCE_BYTES);
-        if (mismatch != null) {
-            throw new RefusedException(mismatch);
-        }
-        requireKnownVersions(otherVersions);
-        deadlineSocket.write(proof(CONNECTOR_ROLE, keys.get(0), address));
+        send(greeting(random));
+        refuseIf(receiveFirstGreeting());
+        write(proof(CONNECTOR_ROLE, keys.get(0), address));
         long sentNanos = System.nanoTime();
-        switch (deadlineSocket.read(1)[0]) {
+        switch (read(1)[0]) {
             case WELCOME -> {}
             case OTHER_ADDRESS ->
                 throw new RefusedException(
@@ -117,7 +110,7 @@ final class JoinHandshake {
         }
         long replyNanos = System.nanoTime() - sentNanos;
         byte[] expected = proof(ACCEPTOR_ROLE, keys.get(0), address);
-        if (!MessageDigest.isEqual(deadlineSocket.read(PROOF_BYTES), expected)) {
+        if (!MessageDigest.isEqual(read(PROOF_BYTES), expected)) {
             throw new RefusedException(OTHER_SECRET);
         }
         return TimeUnit.NANOSECONDS.toMillis(replyNanos);
@@ -129,33 +122,20 @@ final class JoinHandshake {
      * @return how many milliseconds the other node took to answer
      */
     long handshakeAsAcceptor(SecureRandom random) throws IOException {
-        byte[] hello = receive(HELLO.length);
-        if (!Arrays.equals(hello, HELLO)) {
-            throw new RefusedException(
-                    Arrays.equals(hello, 0, PROTOCOL_NAME_BYTES, HELLO, 0, PROTOCOL_NAME_BYTES)
-                            ? "its release cannot share a cluster with this one: install the same release on all nodes"
-                            : "it does not use the protocol of the nodes");
-        }
-        String mismatch = receiveMismatch();
-        ByteBuffer otherVersions = receiveVersions();
-        receive(NONCE_BYTES);
-        send(identity());
-        send(versions());
-        send(nonce(random));
-        if (mismatch != null) {
-            throw new RefusedException(mismatch);
-        }
-        requireKnownVersions(otherVersions);
+        refuseIf(receiveHello());
+        String mismatch = receiveGreeting();
+        send(greeting(random));
+        refuseIf(mismatch);
         long sentNanos = System.nanoTime();
-        byte[] proof = deadlineSocket.read(PROOF_BYTES);
+        byte[] proof = read(PROOF_BYTES);
         long replyNanos = System.nanoTime() - sentNanos;
         Optional<byte[]> ownProof = ownProof(proof, (InetSocketAddress) socket.getLocalSocketAddress())
                 .or(() -> ownProof(proof, HostAddress.withPort(cluster.host(), cluster.port())));
         if (ownProof.isEmpty()) {
             throw refusal(proof);
         }
-        deadlineSocket.write(new byte[] {WELCOME});
-        deadlineSocket.write(ownProof.get());
+        write(new byte[] {WELCOME});
+        write(ownProof.get());
         return TimeUnit.NANOSECONDS.toMillis(replyNanos);
     }
 
@@ -164,34 +144,75 @@ final class JoinHandshake {
         Optional<String> address = cluster.members().stream()
                 .filter(member -> ownProof(proof, member).isPresent())
                 .findFirst();
-        deadlineSocket.write(new byte[] {address.isEmpty() ? REFUSED : OTHER_ADDRESS});
+        write(new byte[] {address.isEmpty() ? REFUSED : OTHER_ADDRESS});
         return new RefusedException(address.map(member -> "it reached this node at " + member + ", and cluster.host is "
                         + cluster.host() + ": set cluster.host to that address")
                 .orElse(OTHER_SECRET));
     }
 
-    private byte[] versions() {
-        return ByteBuffer.allocate(VERSIONS_BYTES)
+    private static void refuseIf(@Nullable String reason) throws RefusedException {
+        if (reason != null) {
+            throw new RefusedException(reason);
+        }
+    }
+
+    /** @return why the other node has another handshake, null if it has this one */
+    private @Nullable String receiveHello() throws IOException {
+        int firstDifference = Arrays.mismatch(receive(HELLO.length), HELLO);
+        if (firstDifference < 0) {
+            return null;
+        }
+        return firstDifference >= PROTOCOL_NAME_BYTES
+                ? "its release cannot share a cluster with this one: install the same release on all nodes"
+                : "it does not use the protocol of the nodes";
+    }
+
+    private byte[] greeting(SecureRandom random) {
+        byte[] name = cluster.name().getBytes(StandardCharsets.US_ASCII);
+        byte[] nonce = new byte[NONCE_BYTES];
+        random.nextBytes(nonce);
+        return ByteBuffer.allocate(1 + name.length + BYTES_AFTER_NAME)
+                .put((byte) name.length)
+                .put(name)
+                .putInt(cluster.size())
+                .putInt(cluster.shards())
                 .putInt(FormatVersion.OWN)
                 .putInt(requiredVersion)
+                .put(nonce)
                 .array();
     }
 
-    private ByteBuffer receiveVersions() throws IOException {
-        return ByteBuffer.wrap(receive(VERSIONS_BYTES));
+    /** As {@link #receiveGreeting}, from the acceptor. One with another handshake closes the connection after {@link #HELLO}. */
+    private @Nullable String receiveFirstGreeting() throws IOException {
+        try {
+            return receiveGreeting();
+        } catch (EOFException e) {
+            throw new EOFException(
+                    "it closed the connection at once: its release may be one that cannot share a cluster with this one");
+        }
     }
 
-    private void requireKnownVersions(ByteBuffer other) throws RefusedException {
-        int otherVersion = other.getInt();
-        int otherRequiredVersion = other.getInt();
+    /** @return why the other node cannot share a cluster with this one, null if it can */
+    private @Nullable String receiveGreeting() throws IOException {
+        String name = new String(receive(receive(1)[0] & 0xff), StandardCharsets.US_ASCII);
+        // The size of the cluster may differ: it matters only when a cluster begins.
+        ByteBuffer rest = ByteBuffer.wrap(receive(BYTES_AFTER_NAME)).position(Integer.BYTES);
+        int shards = rest.getInt();
+        int otherVersion = rest.getInt();
+        int otherRequiredVersion = rest.getInt();
+        if (!name.equals(cluster.name())) {
+            return "its cluster.name is " + name.replaceAll("[^A-Za-z0-9._-]", "?") + " and not " + cluster.name()
+                    + SAME_EVERYWHERE;
+        }
+        if (shards != cluster.shards()) {
+            return "its cluster.shards is " + shards + " and not " + cluster.shards() + SAME_EVERYWHERE;
+        }
         if (otherVersion < Math.max(requiredVersion, FormatVersion.OLDEST)) {
-            throw new RefusedException(
-                    "its release is too old for this cluster: install the release of this node there");
+            return "its release is too old for this cluster: install the release of this node there";
         }
-        if (otherRequiredVersion > FormatVersion.OWN) {
-            throw new RefusedException(
-                    "its cluster uses what this release does not know: install the release of the other nodes");
-        }
+        return otherRequiredVersion > FormatVersion.OWN
+                ? "its cluster uses what this release does not know: install the release of the other nodes"
+                : null;
     }
 
     /** The acceptor's proof if the connector's is valid at one of the addresses of {@code host:port}. May look up a name. */
@@ -215,88 +236,36 @@ final class JoinHandshake {
         return key.computeMac(role, new byte[] {(byte) ip.length}, ip, port, transcript.toByteArray());
     }
 
+    /** Unlike {@link #write}, adds the bytes to the transcript that the proofs cover. So does {@link #receive}. */
     private void send(byte[] bytes) throws IOException {
         transcript.writeBytes(bytes);
-        deadlineSocket.write(bytes);
+        write(bytes);
     }
 
     private byte[] receive(int length) throws IOException {
-        byte[] bytes = deadlineSocket.read(length);
+        byte[] bytes = read(length);
         transcript.writeBytes(bytes);
         return bytes;
     }
 
-    /** The properties by which nodes recognize their cluster, and with how many nodes this one begins it. */
-    private byte[] identity() {
-        byte[] name = cluster.name().getBytes(StandardCharsets.US_ASCII);
-        return ByteBuffer.allocate(1 + name.length + 2 * Integer.BYTES)
-                .put((byte) name.length)
-                .put(name)
-                .putInt(cluster.size())
-                .putInt(cluster.shards())
-                .array();
+    private void write(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
+        socket.getOutputStream().flush();
     }
 
-    /** As {@link #receiveMismatch()}, from a node that has only seen {@link #HELLO}. One of another release closes the connection then. */
-    private @Nullable String receiveFirstMismatch() throws IOException {
-        try {
-            return receiveMismatch();
-        } catch (EOFException e) {
-            throw new EOFException(
-                    "it closed the connection at once: its release may be one that cannot share a cluster with this one");
-        }
-    }
-
-    /** @return why a node with the received identity is of another cluster, null if it is of this one */
-    private @Nullable String receiveMismatch() throws IOException {
-        String name = new String(receive(receive(1)[0] & 0xff), StandardCharsets.US_ASCII);
-        int shards = ByteBuffer.wrap(receive(2 * Integer.BYTES)).getInt(Integer.BYTES);
-        if (!name.equals(cluster.name())) {
-            return "its cluster.name is " + name.replaceAll("[^A-Za-z0-9._-]", "?") + " and not " + cluster.name()
-                    + SAME_EVERYWHERE;
-        }
-        return shards == cluster.shards()
-                ? null
-                : "its cluster.shards is " + shards + " and not " + cluster.shards() + SAME_EVERYWHERE;
-    }
-
-    private static byte[] nonce(SecureRandom random) {
-        byte[] nonce = new byte[NONCE_BYTES];
-        random.nextBytes(nonce);
-        return nonce;
-    }
-
-    /** Reads blocks of a fixed length from a socket until a deadline. */
-    private static final class DeadlineSocket {
-
-        private static final long NANOS_PER_MILLI = 1_000_000;
-
-        private final Socket socket;
-        private final long deadlineNanos;
-
-        DeadlineSocket(Socket socket, int timeoutMs) {
-            this.socket = socket;
-            this.deadlineNanos = System.nanoTime() + timeoutMs * NANOS_PER_MILLI;
-        }
-
-        void write(byte[] bytes) throws IOException {
-            socket.getOutputStream().write(bytes);
-            socket.getOutputStream().flush();
-        }
-
-        byte[] read(int length) throws IOException {
-            byte[] bytes = new byte[length];
-            int received = 0;
-            while (received < length) {
-                socket.setSoTimeout((int) Math.max(1, (deadlineNanos - System.nanoTime()) / NANOS_PER_MILLI));
-                int chunkLength = socket.getInputStream().read(bytes, received, length - received);
-                if (chunkLength < 0) {
-                    throw new EOFException("it closed the connection");
-                }
-                received += chunkLength;
+    /** Reads so many bytes, or fails at the deadline. */
+    private byte[] read(int length) throws IOException {
+        byte[] bytes = new byte[length];
+        int received = 0;
+        while (received < length) {
+            socket.setSoTimeout((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
+            int chunkLength = socket.getInputStream().read(bytes, received, length - received);
+            if (chunkLength < 0) {
+                throw new EOFException("it closed the connection");
             }
-            socket.setSoTimeout(0);
-            return bytes;
+            received += chunkLength;
         }
+        socket.setSoTimeout(0);
+        return bytes;
     }
 }

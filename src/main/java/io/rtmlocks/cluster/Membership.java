@@ -50,7 +50,7 @@ public final class Membership {
     private final HazelcastInstance hazelcast;
     private final JoinAuthenticator authenticator;
 
-    /** As the listener last got them. Hazelcast itself answers no more while the node stops. */
+    /** The members that the listener got last. Hazelcast cannot be asked while the node stops. */
     private volatile Set<com.hazelcast.cluster.Member> present = Set.of();
 
     private Membership(HazelcastInstance hazelcast, JoinAuthenticator authenticator) {
@@ -66,7 +66,7 @@ public final class Membership {
         String listenHost = listenHost(settings);
         int busPort;
         try {
-            BusTls.of(settings).applyTo(options.getEventBusOptions());
+            BusTls.configure(options.getEventBusOptions(), settings);
             busPort = settings.busPort() == 0 ? freePort(listenHost) : settings.busPort();
         } catch (IOException | UnusablePemException e) {
             return Future.failedFuture(e);
@@ -193,14 +193,8 @@ public final class Membership {
         return find(member).map(HazelcastConfig::versionOf).orElse(FormatVersion.OLDEST);
     }
 
-    /** How long another node took to answer while they connected: at least a round trip of the network. 0 without another node. */
-    long replyMillis() {
-        return authenticator.replyMillis();
-    }
-
-    /** Refuses nodes that know only earlier versions from now on. */
-    void requireVersion(int version) {
-        authenticator.requireVersion(version);
+    JoinAuthenticator authenticator() {
+        return authenticator;
     }
 
     private Optional<com.hazelcast.cluster.Member> find(Member member) {
