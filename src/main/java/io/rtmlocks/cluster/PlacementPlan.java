@@ -36,7 +36,10 @@ final class PlacementPlan {
 
     static final int REPLICAS_MAX = 3;
     static final int SHARDS_AT_ONCE = 4;
+
+    /** A replica moves to a node that has so many replicas fewer. */
     private static final int LOAD_DIFFERENCE = 2;
+
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final Map<String, ClusterNode> candidates = new TreeMap<>();
@@ -147,23 +150,13 @@ final class PlacementPlan {
 
     /** Moves the replica that helps most from one node to another, among the shards that have all they need. */
     private boolean exchangeOne() {
-        Exchange best = null;
-        for (int shard : groups.keySet()) {
-            if (isSettled(shard)) {
-                for (String added : targets(shard).toList()) {
-                    for (String removed : groupOf(shard).nodes()) {
-                        Exchange exchange = exchange(shard, removed, added);
-                        best = exchange.isWorthwhile() && (best == null || exchange.isBetterThan(best))
-                                ? exchange
-                                : best;
-                    }
-                }
-            }
-        }
-        if (best != null) {
-            change(best.shard, with(without(groupOf(best.shard).nodes(), Set.of(best.removed)), best.added));
-        }
-        return best != null;
+        Optional<Exchange> best = groups.keySet().stream()
+                .filter(this::isSettled)
+                .flatMap(this::exchanges)
+                .filter(Exchange::isWorthwhile)
+                .max(Exchange.BY_GAIN);
+        best.ifPresent(exchange -> change(exchange.shard, exchanged(exchange.shard, exchange.removed, exchange.added)));
+        return best.isPresent();
     }
 
     private boolean isSettled(int shard) {
@@ -173,25 +166,26 @@ final class PlacementPlan {
                 && group.nodes().stream().allMatch(this::isPresent);
     }
 
-    private Exchange exchange(int shard, String removed, String added) {
+    private Stream<Exchange> exchanges(int shard) {
         Set<String> nodes = groupOf(shard).nodes();
-        int zonesGained = hasZones ? zonesOf(with(without(nodes, Set.of(removed)), added)) - zonesOf(nodes) : 0;
-        return new Exchange(shard, removed, added, zonesGained, loadOf(removed) - loadOf(added));
+        return targets(shard)
+                .flatMap(added -> nodes.stream().map(removed -> {
+                    int zonesGained = hasZones ? zonesOf(exchanged(shard, removed, added)) - zonesOf(nodes) : 0;
+                    return new Exchange(shard, removed, added, zonesGained, loadOf(removed) - loadOf(added));
+                }));
+    }
+
+    private Set<String> exchanged(int shard, String removed, String added) {
+        return with(without(groupOf(shard).nodes(), Set.of(removed)), added);
     }
 
     private record Exchange(int shard, String removed, String added, int zonesGained, int loadDifference) {
+        static final Comparator<Exchange> BY_GAIN = Comparator.comparingInt(Exchange::zonesGained)
+                .thenComparingInt(Exchange::loadDifference)
+                .thenComparingLong(each -> weight(each.shard, each.added));
 
         boolean isWorthwhile() {
             return zonesGained > 0 || (zonesGained == 0 && loadDifference >= LOAD_DIFFERENCE);
-        }
-
-        boolean isBetterThan(Exchange other) {
-            if (zonesGained != other.zonesGained) {
-                return zonesGained > other.zonesGained;
-            }
-            return loadDifference == other.loadDifference
-                    ? weight(shard, added) > weight(other.shard, other.added)
-                    : loadDifference > other.loadDifference;
         }
     }
 

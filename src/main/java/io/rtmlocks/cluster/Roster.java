@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * is absent, dead or leaving, and has no replica any more   | forgotten
  * </pre>
  *
- * <p>Nodes tell each other who is leaving. Only a majority declares others dead. Pure; confined to one context.
+ * <p>Nodes report to each other which nodes are leaving. Only a majority declares others dead. Pure; confined to one context.
  */
 final class Roster {
 
@@ -61,15 +61,9 @@ final class Roster {
 
     /** @param present the members that are up, this one included */
     void onMembers(Collection<Member> present) {
-        Map<String, Member> byName = new HashMap<>();
-        present.forEach(each -> byName.put(each.name(), each));
-        entries.forEach((name, entry) -> {
-            if (!byName.containsKey(name) && entry.isPresent()) {
-                entry.absentSinceMillis = JUST_GONE;
-            }
-        });
-        byName.forEach((name, member) -> {
-            Entry entry = entries.computeIfAbsent(name, none -> new Entry());
+        entries.values().stream().filter(Entry::isPresent).forEach(entry -> entry.absentSinceMillis = JUST_GONE);
+        present.forEach(member -> {
+            Entry entry = entries.computeIfAbsent(member.name(), none -> new Entry());
             entry.member = member;
             entry.absentSinceMillis = PRESENT;
             entry.isDead = false;
@@ -77,7 +71,7 @@ final class Roster {
                 entry.zone = zone;
             }
         });
-        leaving.values().removeIf(each -> isRestarted(each));
+        leaving.values().removeIf(this::isRestarted);
     }
 
     private boolean isRestarted(Member former) {
@@ -100,7 +94,7 @@ final class Roster {
     }
 
     /**
-     * Others are to get all replicas of this node, until it starts again.
+     * Gives all replicas of a node away, until it starts again.
      *
      * @return whether it is known
      */

@@ -18,9 +18,7 @@ import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
-import io.rtmlocks.wire.SnapshotPart;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,9 +159,7 @@ public final class DurableShardLog implements ShardLog {
         }
         ShardLogEntry entry = nextEntry.build(clock.now());
         nextEntry = new ShardLogEntry.Builder();
-        BinaryWriter out = new BinaryWriter();
-        ShardLogEntry.write(out, entry);
-        byte[] payload = out.toBytes();
+        byte[] payload = new BinaryWriter().value(entry, ShardLogEntry::write).toBytes();
         try {
             storage.append(new LogEntry(term, lastEntryIndex + 1, payload));
         } catch (LogUnavailableException e) {
@@ -181,9 +177,7 @@ public final class DurableShardLog implements ShardLog {
         bytesSinceSnapshot += payloadBytes;
         if (bytesSinceSnapshot >= snapshotEveryBytes && disk.status() != StorageStatus.CLOSED) {
             bytesSinceSnapshot = 0;
-            List<SnapshotPart> parts = StoredTable.parts(stateMachine.snapshot());
-            storage.saveSnapshot(
-                    term, index, () -> parts.stream().map(SnapshotPart::bytes).iterator());
+            storage.saveSnapshot(term, index, StoredTable.pieces(stateMachine.snapshot()));
         }
     }
 

@@ -34,7 +34,6 @@ public final class EarlierGrants {
     /** A process may be alive for this time after it touched the file. */
     private static final long ALIVE_AFTER_TOUCH_MILLIS = 2 * TOUCH_INTERVAL_MILLIS;
 
-    private static final long MILLIS_PER_SECOND = 1_000;
     private static final int FILE_BYTES_MAX = 20;
     private static final Logger LOG = LoggerFactory.getLogger(EarlierGrants.class);
 
@@ -64,7 +63,7 @@ public final class EarlierGrants {
             FileTime lastAlive = Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS);
             long ttlSeconds = Math.min(ttlMaxSeconds, readTtl(file));
             long sinceMillis = Math.max(0, System.currentTimeMillis() - lastAlive.toMillis());
-            long leftMillis = ttlSeconds * MILLIS_PER_SECOND + ALIVE_AFTER_TOUCH_MILLIS - sinceMillis;
+            long leftMillis = TimeUnit.SECONDS.toMillis(ttlSeconds) + ALIVE_AFTER_TOUCH_MILLIS - sinceMillis;
             if (ttlSeconds > 0 && leftMillis > 0) {
                 return new EarlierGrants(file, leftMillis, ttlSeconds);
             }
@@ -109,12 +108,7 @@ public final class EarlierGrants {
         try {
             Path unfinished = target.resolveSibling(target.getFileName() + ".new");
             Files.deleteIfExists(unfinished);
-            Files.writeString(
-                    unfinished,
-                    String.valueOf(ttlSeconds),
-                    StandardCharsets.US_ASCII,
-                    StandardOpenOption.CREATE_NEW,
-                    StandardOpenOption.WRITE);
+            Files.writeString(unfinished, String.valueOf(ttlSeconds), StandardOpenOption.CREATE_NEW);
             Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             report(e);
@@ -140,7 +134,7 @@ public final class EarlierGrants {
         }
     }
 
-    /** The process ends, and no session owns a lock. */
+    /** Call it when the process ends while no session owns a lock. */
     public synchronized void clear() {
         try {
             if (file != null && trustedMillis() == 0) {

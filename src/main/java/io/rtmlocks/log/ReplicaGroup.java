@@ -8,7 +8,7 @@ import java.util.TreeSet;
 /**
  * The nodes with a replica of a shard.
  *
- * @param index the index of the log entry that made the group so; of two groups of a shard the one with the higher index is current
+ * @param index the index of the log entry that changed the group last; of two groups the one with the higher index is current
  * @param voters the nodes whose replica votes
  * @param learners the nodes whose replica is to vote when it has caught up
  */

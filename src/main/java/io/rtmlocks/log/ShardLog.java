@@ -61,9 +61,9 @@ public interface ShardLog {
     }
 
     /**
-     * Sets which nodes are to have a replica. The leader makes it so.
+     * Sets which nodes are to have a replica. The leader changes the group to match.
      *
-     * @param latest the latest group that this node has heard of. A replica that is no part of it any more starts again without state
+     * @param latest the latest group that this node knows. A replica that is not in it any more starts again without state
      * @param nextNodes the nodes that are to have a replica
      */
     default void onPlan(ReplicaGroup latest, Set<String> nextNodes) {}
@@ -81,7 +81,7 @@ public interface ShardLog {
     /** Handles a message of another replica of the shard. */
     default void onMessage(byte[] message) {}
 
-    /** @param incarnations of every node that is there, by its name; what they host of this shard has the same */
+    /** @param incarnations of every node that is up, by its name */
     default void onMembershipChange(Map<String, String> incarnations) {}
 
     /**
@@ -125,13 +125,11 @@ public interface ShardLog {
         BUSY
     }
 
-    /** Applies the committed commands, in order. */
-    interface Applier {
-        void apply(long index, Moment moment, String gateway, Command command);
-    }
-
     /** The state that the log replicates. It is notified of changes of leadership. */
-    interface ShardStateMachine extends Applier {
+    interface ShardStateMachine {
+
+        /** Applies a committed command. Commands come in the order of their indexes. */
+        void apply(long index, Moment moment, String gateway, Command command);
 
         /** @return the limits of this node. Those of the leader are in force on every replica. */
         TableLimits limits();

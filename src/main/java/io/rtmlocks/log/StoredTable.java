@@ -63,12 +63,17 @@ public final class StoredTable {
 
     /** Writes the first state of a shard. {@link ShardStorage#whenDurable} says when it is durable. */
     public static void write(ShardStorage storage, Snapshot table) {
-        storage.installSnapshot(
-                1, 1, parts(table).stream().map(SnapshotPart::bytes).toList());
+        storage.installSnapshot(1, 1, pieces(table));
     }
 
     /** The table in the parts in which it is stored. */
     public static List<SnapshotPart> parts(Snapshot table) {
         return SnapshotCodec.encode(table, PIECE_BYTES);
+    }
+
+    /** The same as bytes. Each part is encoded when it is written. */
+    static Iterable<byte[]> pieces(Snapshot table) {
+        List<SnapshotPart> parts = parts(table);
+        return () -> parts.stream().map(SnapshotPart::bytes).iterator();
     }
 }

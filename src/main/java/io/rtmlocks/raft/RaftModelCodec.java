@@ -75,9 +75,7 @@ final class RaftModelCodec {
 
     /** Encodes the operation of a log entry, as stored on disk. */
     static byte[] operation(Object operation) {
-        BinaryWriter out = new BinaryWriter();
-        OPERATIONS.encode(out, operation);
-        return out.toBytes();
+        return new BinaryWriter().value(operation, OPERATIONS).toBytes();
     }
 
     static Object operation(byte[] bytes) throws BadMessageException {

@@ -29,9 +29,7 @@ public record RaftPorts(
          * Runs the task after about that many milliseconds, together with tasks of other shards that have the same period.
          * Their messages to another node then share a packet.
          */
-        default void scheduleAligned(long periodMillis, Runnable task) {
-            schedule(periodMillis, task);
-        }
+        void scheduleAligned(long periodMillis, Runnable task);
     }
 
     /**
@@ -45,8 +43,6 @@ public record RaftPorts(
         void send(ReplicaEndpoint target, byte[] message);
 
         /** The {@link FormatVersion} in which all other replicas can read a message. */
-        default int version() {
-            return FormatVersion.OWN;
-        }
+        int version();
     }
 }

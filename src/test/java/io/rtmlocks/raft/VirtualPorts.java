@@ -3,6 +3,7 @@ package io.rtmlocks.raft;
 
 import io.rtmlocks.sim.VirtualScheduler;
 import io.rtmlocks.time.ShardClock;
+import io.rtmlocks.version.FormatVersion;
 import java.util.Random;
 import java.util.function.BiConsumer;
 
@@ -26,9 +27,25 @@ final class VirtualPorts {
             public void schedule(long delayMillis, Runnable task) {
                 scheduler.after(delayMillis, task);
             }
+
+            @Override
+            public void scheduleAligned(long periodMillis, Runnable task) {
+                schedule(periodMillis, task);
+            }
+        };
+        RaftPorts.Transport transport = new RaftPorts.Transport() {
+            @Override
+            public void send(ReplicaEndpoint target, byte[] message) {
+                sender.accept(target, message);
+            }
+
+            @Override
+            public int version() {
+                return FormatVersion.OWN;
+            }
         };
         ShardClock clock = new ShardClock(
                 scheduler::nowMillis, () -> scheduler.nowMillis() * NANOS_PER_MILLI, PROCESS_PAUSE_MILLIS, 0);
-        return new RaftPorts(executor, sender::accept, clock, scheduler::nowMillis, new Random(seed));
+        return new RaftPorts(executor, transport, clock, scheduler::nowMillis, new Random(seed));
     }
 }
