@@ -59,7 +59,7 @@ final class FolderDisk implements Disk {
     static FolderDisk create(Path folder) throws StorageException {
         FolderAccess.check(folder);
         try {
-            createFolder(folder);
+            createFolder(folder.toAbsolutePath(), isPosix(folder) ? OWNER_ALONE : new FileAttribute<?>[0]);
             return new FolderDisk(folder, false);
         } catch (IOException e) {
             throw new StorageException("%s cannot be created or written: check the disk (%s)".formatted(folder, e), e);
@@ -67,25 +67,18 @@ final class FolderDisk implements Disk {
     }
 
     /**
-     * Creates a folder for its owner alone, and those above it, unless they exist. The name of one that exists may still be in memory
+     * Creates a folder and those above it, unless they exist. The name of one that exists may still be in memory
      * only, if the process that created it was killed.
      */
-    private static void createFolder(Path folder) throws IOException {
-        Path absolute = folder.toAbsolutePath();
+    private static void createFolder(Path absolute, FileAttribute<?>... attributes) throws IOException {
         if (!Files.isDirectory(absolute)) {
-            createParents(absolute);
-            Files.createDirectory(absolute, isPosix(absolute) ? OWNER_ALONE : new FileAttribute<?>[0]);
+            Path parent = absolute.getParent();
+            if (parent != null && !Files.isDirectory(parent)) {
+                createFolder(parent);
+            }
+            Files.createDirectory(absolute, attributes);
         }
         syncName(absolute);
-    }
-
-    private static void createParents(Path folder) throws IOException {
-        Path parent = folder.getParent();
-        if (parent != null && !Files.isDirectory(parent)) {
-            createParents(parent);
-            Files.createDirectory(parent);
-            syncName(parent);
-        }
     }
 
     /** Renames a folder, whose files are synced, in one step. */

@@ -8,13 +8,13 @@ import io.rtmlocks.storage.LogRecord.Found;
 import io.rtmlocks.storage.LogRecord.Kind;
 import io.rtmlocks.storage.Segment.SegmentScan;
 import io.rtmlocks.storage.ShardContents.LogEntry;
-import io.rtmlocks.storage.ShardState.EntryPlace;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -246,6 +246,9 @@ final class LogReader {
     static final class ShardReplay {
         final ShardState state;
 
+        /** The last record of each entry behind the snapshot, by index; also of entries that were truncated. */
+        private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
+
         /** Damage since the last record: a record of this shard may have been there. */
         private @Nullable String suspected;
 
@@ -282,8 +285,18 @@ final class LogReader {
                 recordsMissing(place);
             }
             suspected = null;
-            LogEntry entry = new LogEntry(record.term(), record.index(), record.payload());
-            state.apply(found.sequence(), record, new EntryPlace(place.segment(), entry));
+            state.apply(found.sequence(), record, place.segment());
+            if (record.isEntry()) {
+                entries.put(record.index(), new LogEntry(record.term(), record.index(), record.payload()));
+            }
+            entries.headMap(state.snapshot().index(), true).clear();
+        }
+
+        /** The entries that the shard has at the end of the log. */
+        List<LogEntry> entries() {
+            return entries.values().stream()
+                    .filter(entry -> state.entries.get(entry.index()) != null)
+                    .toList();
         }
 
         void apply(Checkpoint.Shard checkpoint, Place place) {

@@ -51,6 +51,10 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
         }
     }
 
+    boolean isEntry() {
+        return kind == Kind.ENTRY || kind == Kind.MOVED_ENTRY;
+    }
+
     /** Size on the disk. */
     int bytes() {
         return HEADER_BYTES + payload.length;

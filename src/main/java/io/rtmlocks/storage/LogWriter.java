@@ -152,7 +152,7 @@ final class LogWriter {
         OpenSegment segment = Objects.requireNonNull(current);
         long sequence = shard.sequence() + 1;
         segment.encode(group, sequence, record);
-        shard.apply(sequence, record, segment.segment.place);
+        shard.apply(sequence, record, segment.segment);
         if (before.file() != 0 && before.file() != shard.snapshot().file()) {
             afterSync(() -> space.delete(before.fileName()));
         }

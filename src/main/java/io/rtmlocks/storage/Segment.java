@@ -2,7 +2,6 @@
 package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.LogRecord.Found;
-import io.rtmlocks.storage.ShardState.EntryPlace;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,9 +13,6 @@ final class Segment {
     final long number;
     final String name;
     final int bytes;
-
-    /** Stands for every entry of this segment whose payload is not in memory. */
-    final EntryPlace place = new EntryPlace(this, null);
 
     private long entries;
     private long liveEntries;

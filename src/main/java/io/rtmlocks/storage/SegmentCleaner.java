@@ -4,7 +4,6 @@ package io.rtmlocks.storage;
 import io.rtmlocks.storage.LogRecord.Found;
 import io.rtmlocks.storage.LogRecord.Kind;
 import io.rtmlocks.storage.Segment.SegmentScan;
-import io.rtmlocks.storage.ShardState.EntryPlace;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -50,7 +49,7 @@ final class SegmentCleaner {
         LogRecord.Codec codec = new LogRecord.Codec(log.owner, segment.name);
         for (Found found : new SegmentScan(LogReader.content(log.disk, segment.name), codec).records) {
             LogRecord record = found.record();
-            if (found.intact() && (record.kind() == Kind.ENTRY || record.kind() == Kind.MOVED_ENTRY)) {
+            if (found.intact() && record.isEntry()) {
                 entries.put(new EntryKey(record.shard(), record.index()), record);
             }
         }
@@ -75,9 +74,8 @@ final class SegmentCleaner {
     }
 
     private boolean move(Segment from, LogRecord entry) {
-        EntryPlace place = writer.shard(entry.shard()).entries.get(entry.index());
-        return place == null
-                || place.segment() != from
+        boolean isStillThere = writer.shard(entry.shard()).entries.get(entry.index()) == from;
+        return !isStillThere
                 || writer.write(
                         new LogRecord(Kind.MOVED_ENTRY, entry.shard(), entry.term(), entry.index(), entry.payload()));
     }

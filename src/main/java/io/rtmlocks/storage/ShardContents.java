@@ -47,11 +47,10 @@ public record ShardContents(
     static ShardContents of(Disk disk, LogOwner owner, ShardReplay replay) {
         String damage = replay.damage();
         ShardState state = replay.state;
-        List<LogEntry> entries = state.entries.takeEntries();
         try {
             boolean hasSnapshot = damage == null && state.snapshot().file() != 0;
             StoredSnapshot snapshot = hasSnapshot ? new StoredSnapshot(disk, owner, state.snapshot()) : null;
-            return new ShardContents(snapshot, entries, Map.copyOf(state.values), damage);
+            return new ShardContents(snapshot, replay.entries(), Map.copyOf(state.values), damage);
         } catch (StorageException e) {
             return nothing(String.valueOf(e.getMessage()));
         } catch (IOException e) {

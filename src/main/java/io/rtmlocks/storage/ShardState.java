@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.ShardContents.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +26,7 @@ final class ShardState {
     private static final SnapshotMark NO_SNAPSHOT = new SnapshotMark(0, 0, 0);
 
     final int shard;
-    final EntryPlaces entries = new EntryPlaces();
+    final EntrySegments entries = new EntrySegments();
     final Map<Integer, byte[]> values = new TreeMap<>();
     private SnapshotMark snapshot = NO_SNAPSHOT;
     private long sequence;
@@ -67,11 +66,11 @@ final class ShardState {
         return clears;
     }
 
-    void apply(long recordSequence, LogRecord record, EntryPlace place) {
+    void apply(long recordSequence, LogRecord record, Segment segment) {
         sequence = recordSequence;
         switch (record.kind()) {
-            case ENTRY -> entries.add(record.index(), place);
-            case MOVED_ENTRY -> entries.replace(record.index(), place);
+            case ENTRY -> entries.add(record.index(), segment);
+            case MOVED_ENTRY -> entries.replace(record.index(), segment);
             case TRUNCATE -> entries.removeFrom(record.index());
             case STATE -> values.put((int) record.index(), record.payload());
             case SNAPSHOT -> {
@@ -101,51 +100,44 @@ final class ShardState {
     }
 
     /**
-     * In which segment an entry is.
-     *
-     * @param entry while the log is being opened, afterwards null
-     */
-    record EntryPlace(Segment segment, @Nullable LogEntry entry) {}
-
-    /**
      * The segments of a shard's entries, by index without gaps. An entry whose record is missing has a null. Keeps the
      * segments' count of needed entries.
      */
-    static final class EntryPlaces {
-        private final ArrayList<@Nullable EntryPlace> places = new ArrayList<>();
+    static final class EntrySegments {
+        private final ArrayList<@Nullable Segment> segments = new ArrayList<>();
 
         /** Index of the first entry, or of the next one if there is none. */
         private long first = 1;
 
         /** Index of the last entry; the one before {@link #first} if there is none. */
         long last() {
-            return first + places.size() - 1;
+            return first + segments.size() - 1;
         }
 
         @Nullable
-        EntryPlace get(long index) {
-            return index < first || index > last() ? null : places.get((int) (index - first));
+        Segment get(long index) {
+            return index < first || index > last() ? null : segments.get((int) (index - first));
         }
 
         /** Adds an entry. One that does not follow the last begins anew: records in between are missing. */
-        void add(long index, EntryPlace place) {
+        void add(long index, Segment segment) {
             if (index != last() + 1) {
                 startAt(index);
             }
-            places.add(place);
-            place.segment().entryAdded();
+            segments.add(segment);
+            segment.entryAdded();
         }
 
-        /** Notes another place of an entry, if the shard still has it. */
-        void replace(long index, EntryPlace place) {
+        /** Notes another segment of an entry, if the shard still has it. */
+        void replace(long index, Segment segment) {
             if (index >= first && index <= last()) {
-                removed(places.set((int) (index - first), place));
-                place.segment().entryAdded();
+                removed(segments.set((int) (index - first), segment));
+                segment.entryAdded();
             }
         }
 
         void removeFrom(long index) {
-            remove((int) Math.max(0, index - first), places.size());
+            remove((int) Math.max(0, index - first), segments.size());
         }
 
         /** Removes the entries before this index, which is the first from now on. */
@@ -160,53 +152,40 @@ final class ShardState {
 
         /** Removes all entries; the next one has this index. */
         void startAt(long index) {
-            remove(0, places.size());
+            remove(0, segments.size());
             first = index;
         }
 
         /** Makes the entries reach from one index to another: removes what is outside, and notes what is missing. */
         void setRange(long from, long to) {
             if (first > from) {
-                places.addAll(0, Collections.nCopies((int) (Math.min(first, to + 1) - from), null));
+                segments.addAll(0, Collections.nCopies((int) (Math.min(first, to + 1) - from), null));
                 first = from;
             }
             removeBefore(from);
             removeFrom(to + 1);
             while (last() < to) {
-                places.add(null);
+                segments.add(null);
             }
         }
 
         /** Index of the first entry whose record is missing, 0 if there is none. */
         long firstMissing() {
-            int at = places.indexOf(null);
+            int at = segments.indexOf(null);
             return at < 0 ? 0 : first + at;
-        }
-
-        /** The entries read while opening, which are forgotten then. */
-        List<LogEntry> takeEntries() {
-            List<LogEntry> entries = new ArrayList<>(places.size());
-            for (int i = 0; i < places.size(); i++) {
-                EntryPlace place = places.get(i);
-                if (place != null && place.entry() != null) {
-                    entries.add(place.entry());
-                    places.set(i, place.segment().place);
-                }
-            }
-            return entries;
         }
 
         private void remove(int from, int to) {
             if (from < to) {
-                List<@Nullable EntryPlace> removed = places.subList(from, to);
-                removed.forEach(EntryPlaces::removed);
+                List<@Nullable Segment> removed = segments.subList(from, to);
+                removed.forEach(EntrySegments::removed);
                 removed.clear();
             }
         }
 
-        private static void removed(@Nullable EntryPlace place) {
-            if (place != null) {
-                place.segment().entryRemoved();
+        private static void removed(@Nullable Segment segment) {
+            if (segment != null) {
+                segment.entryRemoved();
             }
         }
     }

@@ -21,7 +21,11 @@ final class SnapshotSaver {
 
     /** @param clears how often the shard had been cleared: a snapshot from before does not count */
     private record PendingSnapshot(
-            int shard, int clears, SnapshotMark mark, Iterable<byte[]> pieces, boolean replacesEntries) {}
+            int shard, int clears, SnapshotMark mark, Iterable<byte[]> pieces, boolean replacesEntries) {
+        String unfinishedName() {
+            return mark.fileName() + LogFile.UNFINISHED;
+        }
+    }
 
     /** @param lastFile highest number of a snapshot file that exists */
     SnapshotSaver(LogContext log, SpaceKeeper space, LogWriter writer, long lastFile) {
@@ -48,16 +52,12 @@ final class SnapshotSaver {
         if (!snapshot.equals(latest.get(snapshot.shard()))) {
             return;
         }
-        String name = snapshot.mark().fileName();
-        String unfinished = name + LogFile.UNFINISHED;
         try {
-            if (writeFile(unfinished, snapshot)) {
-                log.disk.rename(unfinished, name);
-                log.disk.syncFolder();
+            if (writeFile(snapshot)) {
                 writer.add(LogRecord.ALL_SHARDS, () -> finish(snapshot));
             }
         } catch (Disk.NoSpaceException e) {
-            log.disk.delete(unfinished);
+            log.disk.delete(snapshot.unfinishedName());
             if (space.freeReserve()) {
                 write(snapshot);
             } else {
@@ -69,18 +69,18 @@ final class SnapshotSaver {
             if (snapshot.replacesEntries()) {
                 throw e;
             }
-            log.disk.delete(unfinished);
+            log.disk.delete(snapshot.unfinishedName());
             log.listener.warned(
                     "shard %d keeps its last snapshot, a new one failed: %s".formatted(snapshot.shard(), e));
         }
     }
 
     /** Returns false if the log was closed meanwhile. */
-    private boolean writeFile(String unfinished, PendingSnapshot snapshot) throws IOException {
-        try (Disk.File file = log.disk.create(unfinished)) {
+    private boolean writeFile(PendingSnapshot snapshot) throws IOException {
+        String name = snapshot.mark().fileName();
+        try (Disk.File file = log.disk.create(snapshot.unfinishedName())) {
             file.write(new LogFile(snapshot.mark().file(), 0, log.owner).header(), 0);
-            PieceWriter out = new PieceWriter(
-                    file, new LogRecord.Codec(log.owner, snapshot.mark().fileName()));
+            PieceWriter out = new PieceWriter(file, new LogRecord.Codec(log.owner, name));
             for (byte[] piece : snapshot.pieces()) {
                 if (log.isEnded()) {
                     return false;
@@ -90,8 +90,10 @@ final class SnapshotSaver {
             }
             out.write(Kind.SNAPSHOT_END, snapshot.shard(), LogRecord.NO_PAYLOAD);
             file.sync();
-            return true;
         }
+        log.disk.rename(snapshot.unfinishedName(), name);
+        log.disk.syncFolder();
+        return true;
     }
 
     private boolean finish(PendingSnapshot snapshot) {

@@ -37,7 +37,7 @@ class PowerCutMutationTest {
 
         VOTE_BEFORE_SYNC("raft/DurableTransport.java", "            VoteResponse.class,\n", ""),
 
-        SNAPSHOT_WITHOUT_RENAME("storage/SnapshotSaver.java", "log.disk.rename(unfinished, name);", "");
+        SNAPSHOT_WITHOUT_RENAME("storage/SnapshotSaver.java", "log.disk.rename(snapshot.unfinishedName(), name);", "");
 
         private final Mutant.SourceChange change;
 
