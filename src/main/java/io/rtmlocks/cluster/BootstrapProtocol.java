@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ReplicaStatus;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  *              |   and another disk has                              | BOOTSTRAPPED as before
  * </pre>
  *
- * A node that is down may have the other copies on its disk. So nobody goes on from a single copy, or without one, before all nodes are up.
- * Several copies without a majority are left to the operator: the latest one counts, and `data restore` finds it.
+ * <p>A node that is down may have the other copies on its disk. So a shard goes on from a single copy, or without one, only when all nodes
+ * are up. Several copies without a majority are left to the operator: the latest one counts, and {@code data restore} finds it.
  *
- * Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
+ * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
  * <p>A node that dies while it creates a bootstrap can leave two of them. Only one can get a majority, because an initial member takes
  * part in one only. Pure; confined to one context.
@@ -61,11 +61,12 @@ final class BootstrapProtocol {
     private final Member self;
     private final int shard;
     private final Supplier<String> idSupplier;
-
-    private final Map<Member, MemberReport.ShardStatus> statusByMember = new HashMap<>();
-
+    private final Map<Member, ShardStatus> statusByMember = new HashMap<>();
     private final Set<String> abandonedIds = new HashSet<>();
+
+    /** Sorted by name. */
     private List<Member> members = List.of();
+
     private @Nullable ShardBootstrap bootstrap;
     private @Nullable ShardBootstrap lastBootstrap;
     private Conditions conditions = new Conditions(false, false, 1);
@@ -105,8 +106,8 @@ final class BootstrapProtocol {
         return bootstrap;
     }
 
-    MemberReport.ShardStatus status() {
-        return new MemberReport.ShardStatus(bootstrap, isVoter, replica.term(), bootstrap == null ? null : group);
+    ShardStatus status() {
+        return new ShardStatus(bootstrap, isVoter, replica.term(), bootstrap == null ? null : group);
     }
 
     /** The nodes with a replica of the shard, as far as this node knows. */
@@ -119,7 +120,7 @@ final class BootstrapProtocol {
     Member leader() {
         Member leader = replica.term() > 0 ? self : null;
         int term = replica.term();
-        for (Map.Entry<Member, MemberReport.ShardStatus> each : statusByMember.entrySet()) {
+        for (Map.Entry<Member, ShardStatus> each : statusByMember.entrySet()) {
             if (each.getValue().term() > term
                     && Objects.equals(bootstrap, each.getValue().bootstrap())) {
                 leader = each.getKey();
@@ -130,11 +131,13 @@ final class BootstrapProtocol {
     }
 
     void onMembers(List<Member> currentMembers) {
-        members = currentMembers;
+        members = currentMembers.stream()
+                .sorted(Comparator.comparing(Member::name))
+                .toList();
         statusByMember.keySet().retainAll(currentMembers);
     }
 
-    void onStatus(Member member, MemberReport.ShardStatus status) {
+    void onStatus(Member member, ShardStatus status) {
         if (members.contains(member) && !member.equals(self)) {
             statusByMember.put(member, status);
         }
@@ -167,7 +170,7 @@ final class BootstrapProtocol {
         if (wanted.equals(bootstrap)) {
             latest = latest.latest(group).latest(replica.group());
         }
-        for (MemberReport.ShardStatus each : statusByMember.values()) {
+        for (ShardStatus each : statusByMember.values()) {
             ReplicaGroup known = each.group();
             if (known != null && wanted.equals(each.bootstrap())) {
                 latest = latest.latest(known);
@@ -181,7 +184,7 @@ final class BootstrapProtocol {
                 .filter(each -> !abandonedIds.contains(each.id()) || isActiveAgain(each))
                 .filter(each -> bootstrapsOfOthers().noneMatch(other -> other.supersedes(each)))
                 .min(Comparator.comparing(ShardBootstrap::id))
-                .orElseGet(() -> canCreate() ? new ShardBootstrap(idSupplier.get(), sortedByName(members)) : null);
+                .orElseGet(() -> canCreate() ? new ShardBootstrap(idSupplier.get(), members) : null);
     }
 
     /** This node abandoned the bootstrap, but a majority still votes in it. */
@@ -191,18 +194,22 @@ final class BootstrapProtocol {
 
     /** Whether as many nodes have a voting replica in this bootstrap as are a majority of its latest group. */
     private boolean hasQuorum(ShardBootstrap wanted) {
-        long voters = statusByMember.values().stream()
-                .filter(each -> each.isVoter() && wanted.equals(each.bootstrap()))
-                .count();
-        boolean isVoterHere = isVoter && wanted.equals(bootstrap);
-        return voters + (isVoterHere ? 1 : 0) > groupOf(wanted).voters().size() / 2;
+        return votersIn(wanted).count() > groupOf(wanted).voters().size() / 2;
+    }
+
+    private Stream<Member> votersIn(ShardBootstrap wanted) {
+        Stream<Member> others = statusByMember.entrySet().stream()
+                .filter(each -> each.getValue().isVoter()
+                        && wanted.equals(each.getValue().bootstrap()))
+                .map(Map.Entry::getKey);
+        return isVoter && wanted.equals(bootstrap) ? Stream.concat(Stream.of(self), others) : others;
     }
 
     private boolean canCreate() {
         return isEveryMemberKnown()
                 && conditions.isSizeReached()
                 && bootstrapsOfOthers().findAny().isEmpty()
-                && sortedByName(members).get(0).equals(self);
+                && members.get(0).equals(self);
     }
 
     private @Nullable ShardBootstrap keepOrReplace(ShardBootstrap current, long nowMillis) {
@@ -227,7 +234,7 @@ final class BootstrapProtocol {
     }
 
     private @Nullable ShardBootstrap withoutQuorum(ShardBootstrap current, long lostMillis) {
-        List<Member> withCopies = membersWithCopies(current);
+        List<Member> withCopies = votersIn(current).filter(Member::hasFolder).toList();
         if (withCopies.isEmpty() && lostMillis >= QUORUM_LOST_MILLIS) {
             abandonedIds.add(current.id());
             return null;
@@ -237,34 +244,12 @@ final class BootstrapProtocol {
                 : current;
     }
 
-    /** The nodes that have a replica of the shard on their disks, complete up to a moment. */
-    private List<Member> membersWithCopies(ShardBootstrap current) {
-        List<Member> withCopies = new ArrayList<>();
-        if (isVoter && self.hasFolder()) {
-            withCopies.add(self);
-        }
-        statusByMember.forEach((member, status) -> {
-            if (status.isVoter() && member.hasFolder() && current.equals(status.bootstrap())) {
-                withCopies.add(member);
-            }
-        });
-        return withCopies;
-    }
-
     private Stream<ShardBootstrap> bootstrapsOfOthers() {
-        return statusByMember.values().stream()
-                .map(MemberReport.ShardStatus::bootstrap)
-                .filter(Objects::nonNull);
+        return statusByMember.values().stream().map(ShardStatus::bootstrap).filter(Objects::nonNull);
     }
 
     /** Whether all nodes are up and have sent a report. */
     private boolean isEveryMemberKnown() {
         return conditions.isComplete() && statusByMember.size() == members.size() - 1;
-    }
-
-    private static List<Member> sortedByName(List<Member> members) {
-        List<Member> sorted = new ArrayList<>(members);
-        sorted.sort(Comparator.comparing(Member::name));
-        return sorted;
     }
 }

@@ -171,7 +171,7 @@ public final class ClusterState {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Without a majority of the nodes nothing moves: those on the other side of a partition may be well. */
+    /** Without a majority of the nodes nothing moves: those on the other side of a partition may be healthy. */
     private void updatePlan(PlanInput input) {
         if (!input.equals(planInput)) {
             planInput = input;

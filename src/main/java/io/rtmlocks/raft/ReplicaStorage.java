@@ -38,7 +38,7 @@ public final class ReplicaStorage {
     private static final int IDENTITY_KEY = 0;
     private static final BinaryCodec<Identity> IDENTITY = BinaryCodec.of(Identity.class);
 
-    /** The endpoint that the replica is, and the latest group that it knew. */
+    /** The endpoint that the replica is, and the latest group that it knew. The last release stored no group. */
     @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
     private record Identity(
             byte[] bootstrap,
