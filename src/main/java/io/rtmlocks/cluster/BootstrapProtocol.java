@@ -78,7 +78,7 @@ final class BootstrapProtocol {
     private long quorumLostSinceMillis = NEVER;
 
     /**
-     * What the node knows about the whole cluster.
+     * The state of the whole cluster, as this node sees it.
      *
      * @param isComplete whether all nodes of the cluster are up, and may begin a shard without state
      * @param isSizeReached whether there are enough nodes to begin

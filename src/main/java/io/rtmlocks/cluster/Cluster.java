@@ -161,7 +161,7 @@ public final class Cluster extends VerticleBase {
                 : map.unfitNodes().contains(node);
     }
 
-    /** What may keep the messages between the nodes from working, for the user; empty for nothing. */
+    /** A likely fault of the network between the nodes, for the operator; empty if none is known. */
     public String networkProblem() {
         return networkProblem;
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows about its cluster: the members, the bootstrap of each shard, and where the replicas are and are to be. Nodes exchange
+ * A node's view of its cluster: the members, the bootstrap of each shard, and where the replicas are and are to be. Nodes exchange
  * it in reports. Pure; confined to one context.
  */
 public final class ClusterState {

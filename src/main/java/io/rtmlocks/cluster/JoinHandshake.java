@@ -92,7 +92,7 @@ final class JoinHandshake {
     /**
      * Runs the handshake on a connection that this node opened.
      *
-     * @return how many milliseconds the other node took to answer
+     * @return how many milliseconds the other node took to reply
      */
     long handshakeAsConnector(SecureRandom random) throws IOException {
         InetSocketAddress address = (InetSocketAddress) socket.getRemoteSocketAddress();
@@ -119,7 +119,7 @@ final class JoinHandshake {
     /**
      * Runs the handshake on a connection that this node accepted.
      *
-     * @return how many milliseconds the other node took to answer
+     * @return how many milliseconds the other node took to reply
      */
     long handshakeAsAcceptor(SecureRandom random) throws IOException {
         refuseIf(receiveHello());

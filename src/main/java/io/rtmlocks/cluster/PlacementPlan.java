@@ -125,7 +125,7 @@ final class PlacementPlan {
         nextNodes.put(shard, nodes);
     }
 
-    /** The node without which the others are up, in most zones, and have least to do. */
+    /** The best node to remove: one that is down, else one that leaves the most zones, else the one with the most replicas. */
     private String leastMissed(Set<String> nodes) {
         Comparator<String> order = Comparator.comparing(this::isPresent)
                 .thenComparing(node -> -zonesOf(without(nodes, Set.of(node))))

@@ -40,7 +40,7 @@ public final class EarlierGrants {
     private final @Nullable Path file;
     private final long trustedMillisAtStart;
 
-    /** Of a clock that does not jump with the time of day. */
+    /** From a clock that does not jump with the time of day. */
     private final long startNanos = BootClock.SYSTEM.getAsLong();
 
     private volatile long longestTtlSeconds;
@@ -88,7 +88,7 @@ public final class EarlierGrants {
         }
     }
 
-    /** For how long no lock may be granted, 0 for no time. */
+    /** For how long no lock may be granted; 0 if locks may be granted now. */
     public long trustedMillis() {
         long elapsedNanos = BootClock.SYSTEM.getAsLong() - startNanos;
         return Math.max(0, trustedMillisAtStart - TimeUnit.NANOSECONDS.toMillis(elapsedNanos));

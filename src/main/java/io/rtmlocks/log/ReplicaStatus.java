@@ -2,10 +2,10 @@
 package io.rtmlocks.log;
 
 /**
- * The replica of a shard on one node, and what it knows of the others.
+ * The state of the replica of a shard on one node.
  *
  * @param bootstrapId the bootstrap of the replicas
- * @param isVoter whether it votes
+ * @param isVoter whether the replica votes
  * @param term the term in which it leads, 0 if it does not
  * @param group the committed group, as far as it has applied the log
  */

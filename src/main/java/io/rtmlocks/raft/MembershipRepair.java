@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the members of the Raft group those that are planned. Each report triggers at most one step, chosen from the current members.
+ * Changes the members of the Raft group to match the plan. Each report triggers at most one step, chosen from the current members.
  *
  * <pre>
  * found                                                                 | step
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The earlier endpoint of a node goes before its successor votes. It is dead for certain, and a group of four voters with one dead could
  * not lose the successor as well. A member on another node stays until its successor votes, also if it does not respond: it may only be cut
- * off, and the group may need it. Promotion and removal follow on each other at once.
+ * off, and the group may need it. The removal follows the promotion at once.
  *
  * <p>A voter is removed only while a majority of the others responds to this leader. A replica may have begun anew, and the leader not know
  * it yet: then a majority that counts it may never meet again.
@@ -204,8 +204,8 @@ final class MembershipRepair {
         }
 
         /**
-         * Whether the member has nearly all entries, and the latest change of the group. One that was removed, and added again before it
-         * heard of that, ends when it reads of its removal.
+         * Whether the member has nearly all entries, and the latest change of the group. A member that was removed and added again
+         * ends when it receives the entry of its removal.
          */
         private boolean hasCaughtUp(@Nullable ReplicaEndpoint member) {
             long matchIndex = matchIndex(member);

@@ -43,8 +43,8 @@ import java.util.List;
  *   this replica has, not committed              |                                    |
  * </pre>
  *
- * <p>Leaders send a removed endpoint nothing. One that hears of its removal has been added again before it could restart as a new
- * endpoint. Its removal is committed then, because a group changes one member after the other.
+ * <p>Leaders send nothing to a removed endpoint. An endpoint that receives its removal has been added again before it could restart as a
+ * new one. Its removal is committed then, because a group changes one member after the other.
  *
  * <p>{@link AppendAfterSnapshot} and {@link AppendRejection} have the other changes.
  *

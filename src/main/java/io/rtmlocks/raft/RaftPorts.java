@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.function.LongSupplier;
 
 /**
- * What a {@link ReplicatedLog} needs from outside.
+ * The executor, transport, clocks and randomness of a {@link ReplicatedLog}. A simulation replaces them.
  *
  * @param clock stamps the commands of a leader
  * @param monotonicMillis drives elections and heartbeats; goes on while the process is suspended

@@ -21,7 +21,7 @@ import java.util.Map;
 public record ReplicaEndpoint(String node, String incarnation) implements RaftEndpoint {
     private static final char DOT = '.';
 
-    /** The endpoint of the same node when its replica has begun anew so often. */
+    /** The endpoint of the same node after this number of restarts of its replica. */
     ReplicaEndpoint afterRestarts(int restarts) {
         return new ReplicaEndpoint(node, nodeIncarnation() + DOT + restarts);
     }

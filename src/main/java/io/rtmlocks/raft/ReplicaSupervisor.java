@@ -201,7 +201,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
     }
 
     /**
-     * A removed member does not receive the entry that removes it. It restarts when it has heard for some time of a later group without
+     * A removed member does not receive the entry that removes it. It restarts when several plans have shown a later group without
      * its node; until then it might be a member again that has not applied its own return.
      */
     @Override

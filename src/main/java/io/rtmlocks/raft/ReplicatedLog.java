@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  * FOLLOWER | a majority votes for this replica   | ELECTED    | appends LeaderChanged
  * ELECTED  | append                              | ELECTED    | NOT_LEADER
  * ELECTED  | its LeaderChanged is applied        | LEADER     | onLeader
- * ELECTED  | a later term, or no majority heard  | FOLLOWER   |
+ * ELECTED  | a later term, or no quorum responds | FOLLOWER   |
  * LEADER   | append                              | LEADER     | ACCEPTED, or BUSY when too many commands are pending
- * LEADER   | a later term, or no majority heard  | FOLLOWER   | onCommandsDropped for each pending command, onFollower
+ * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
  * </pre>

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log of a node on its disk. All shards write to the same segment files, so one sync serves all of them.
  *
- * <p>What {@link ShardStorage#whenDurable} reported survives a power cut. A shard whose records are damaged does not open;
+ * <p>A write survives a power cut once {@link ShardStorage#whenDurable} has reported it. A shard whose records are damaged does not open;
  * the others do. No method but {@link #open} and {@link #close} waits for the disk.
  *
  * <p>A failed sync is final: the status becomes {@link StorageStatus#FAILED} and the node must stop. All methods may be
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableLog implements AutoCloseable {
 
-    /** A disk counts as stalled after about ten times as long. */
+    /** The period of {@link #checkDisk}. A disk counts as stalled after about ten periods. */
     public static final long CHECK_INTERVAL_MILLIS = 500;
 
     private final LogContext log;
@@ -101,7 +101,7 @@ public final class DurableLog implements AutoCloseable {
     }
 
     /**
-     * Finds out whether the disk answers; if not, the status becomes {@link StorageStatus#STALLED}. Call it each {@link
+     * Checks whether the disk hangs; if so, the status becomes {@link StorageStatus#STALLED}. Call it each {@link
      * #CHECK_INTERVAL_MILLIS}, also while nothing is written.
      */
     public void checkDisk() {

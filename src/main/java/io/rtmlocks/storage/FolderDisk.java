@@ -105,7 +105,7 @@ final class FolderDisk implements Disk {
                 sync(parent);
             }
         } catch (AccessDeniedException e) {
-            // Somebody else has prepared the folder, in one that this process may not list.
+            // Another user has created the folder, in a parent that this process may not list.
         }
     }
 

@@ -10,8 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of an open log share: its disk and threads, whether it works and has space, and how much waits for the disk. For all
- * threads.
+ * The state that the parts of an open log share: disk, threads, status, and the number of bytes that wait for the disk. Thread-safe.
  */
 final class LogContext {
     final Disk disk;

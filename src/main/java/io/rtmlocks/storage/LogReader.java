@@ -104,7 +104,7 @@ final class LogReader {
         }
     }
 
-    /** The last segment with a record. What is bad in an earlier one was synced before this one was begun. */
+    /** The last segment with a record. Earlier segments were synced before it began, so bad bytes in them are damage. */
     private long lastUsed(List<Long> numbers) throws IOException {
         for (int i = numbers.size() - 1; i >= 0; i--) {
             String name = LogFile.segmentName(numbers.get(i));
@@ -137,7 +137,7 @@ final class LogReader {
         }
     }
 
-    /** Looks at what is behind the last record. Returns whether records may have been there. */
+    /** Checks the bytes behind the last record. Returns whether they are damage that may hide records. */
     private boolean checkEnd(
             String name, @Nullable LogFile header, SegmentScan scan, int end, boolean mayBeUnfinished) {
         boolean bytesMissing =

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one record on the disk says about a shard. {@link ShardState} has the effect of each kind.
+ * One record of a segment or snapshot file. {@link ShardState} has the effect of each kind.
  *
  * @param index of an entry; for {@link Kind#STATE} the key
  */

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the disk holds of a shard.
+ * The stored state of a shard.
  *
  * @param snapshot the latest complete one
  * @param entries those behind the snapshot, in order and without gaps
@@ -38,7 +38,7 @@ public record ShardContents(
     @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
     public record LogEntry(long term, long index, byte[] payload) {}
 
-    /** Of a shard that has no records. */
+    /** The contents of a shard that has no records. */
     static ShardContents nothing(@Nullable String damage) {
         return new ShardContents(null, List.of(), Map.of(), damage);
     }

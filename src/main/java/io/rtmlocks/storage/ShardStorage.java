@@ -179,7 +179,7 @@ public final class ShardStorage {
         lastIndex = 0;
     }
 
-    /** Whether it has neither entries nor a snapshot. */
+    /** Whether the shard has neither entries nor a snapshot. */
     public boolean isEmpty() {
         return damage == null && lastIndex == 0;
     }

@@ -153,7 +153,7 @@ final class SpaceKeeper {
                 createOrdered();
                 reserve(left);
             } catch (Disk.NoSpaceException e) {
-                // Somebody else took the space; fillLater() tries again.
+                // Another process took the space; fillLater() tries again.
             }
         }
     }

@@ -98,7 +98,7 @@ final class StallDetector {
     }
 
     /**
-     * Writes to the disk while nobody else does, so that a disk that hangs is noticed before somebody needs it. On the background thread.
+     * Writes to an idle disk, so that a stall is detected before a request needs the disk. On the background thread.
      *
      * <p>It opens its file anew each time. So it also notices a disk that was mounted late, over the folder in which the node has begun.
      */
