@@ -85,6 +85,7 @@ public record ValueRule(
                         + examples,
                 number.condition,
                 text -> parseDuration(text, unit)
+                        .filter(time -> time.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0)
                         .filter(time -> time.toMillis() % unit.getDuration().toMillis() == 0)
                         .map(time -> String.valueOf(time.dividedBy(unit.getDuration())))
                         .orElse(text),

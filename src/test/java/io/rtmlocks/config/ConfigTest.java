@@ -351,6 +351,14 @@ class ConfigTest {
     }
 
     @Test
+    void timeWithMoreMillisecondsThanALong_isAProblemOfItsSetting() {
+        assertThat(problems(Map.of("session.heartbeatMs", "999999999999d")))
+                .singleElement()
+                .asString()
+                .contains("session.heartbeatMs", "must be a time from 50 to 600000");
+    }
+
+    @Test
     void timesThatCostOwnersTheirLocks_areNamedWithWhatToChange() {
         Map<String, String> times = Map.of(
                 "data.dir", "data",
