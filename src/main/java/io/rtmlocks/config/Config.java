@@ -7,9 +7,11 @@ import io.rtmlocks.lock.Times;
 import io.rtmlocks.tls.Credentials;
 import io.rtmlocks.tls.UnusablePemException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The valid settings of one node, as its components get them. A component of a section has the name of its setting, so {@code
@@ -37,7 +39,7 @@ public record Config(
     public record NodeSettings(String name, String zone) {}
 
     /**
-     * Where a node keeps what must outlive it.
+     * The durable state of a node.
      *
      * @param dir a folder for this node alone; empty to keep everything in memory
      */
@@ -49,8 +51,8 @@ public record Config(
      * @param port 0 for any free port
      * @param allowedOrigins the other origins whose pages may connect; pages of the same origin always may
      * @param tls the server's certificate; connections are not encrypted if it is not set
-     * @param publicUrl at which clients reach this node itself; empty behind a load balancer
-     * @param threads the threads that serve clients; 0 for as many as the machine has use for
+     * @param publicUrl the URL at which clients reach this node itself; empty behind a load balancer
+     * @param threads the threads that serve clients; 0 to derive the number from the cores
      */
     public record HttpSettings(
             String host,
@@ -152,6 +154,10 @@ public record Config(
             String tlsAuthority) {
         public ClusterSettings {
             members = List.copyOf(members);
+        }
+
+        public boolean isSingleNode() {
+            return members.isEmpty();
         }
 
         @Override
@@ -261,8 +267,23 @@ public record Config(
         return !data.dir.isEmpty() && session.rememberedMs >= Times.RETURN_MILLIS ? Times.RETURN_MILLIS : 0;
     }
 
-    /** What owners lose because of the times in the settings, each with what to change; empty for times that fit. */
+    /** A warning with its remedy for each valid time that can cost owners their locks. */
     public List<String> timeWarnings() {
-        return ConfigRules.timeWarnings(this);
+        List<String> warnings = new ArrayList<>();
+        long ttlMinMillis = TimeUnit.SECONDS.toMillis(lockTable.ttlMinSeconds());
+        if (ttlMinMillis < ConfigRules.HEARTBEATS_MIN * session.heartbeatMs) {
+            warnings.add(
+                    "lock.ttlMinSeconds is shorter than two heartbeats, so clients give up locks with such a ttl between them: "
+                            + "raise it, or lower session.heartbeatMs");
+        }
+        if (!data.dir.isEmpty() && session.rememberedMs < Times.RETURN_MILLIS) {
+            warnings.add("session.rememberedMs is shorter than " + Times.RETURN_MILLIS
+                    + ", so clients lose locks with a short ttl when the node restarts: raise it");
+        }
+        if (session.leaveGraceMs > Times.RELOAD_MILLIS_MAX) {
+            warnings.add("session.leaveGraceMs is longer than " + Times.RELOAD_MILLIS_MAX
+                    + ", so the lock of a closed page stays taken: lower it, pages say themselves how long they need");
+        }
+        return warnings;
     }
 }

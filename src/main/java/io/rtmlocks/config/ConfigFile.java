@@ -9,6 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +33,9 @@ import org.yaml.snakeyaml.nodes.Tag;
  * number. Unknown and duplicate settings are problems.
  */
 final class ConfigFile {
+    private static final Set<String> SECTIONS =
+            Arrays.stream(ConfigKey.values()).map(ConfigKey::section).collect(Collectors.toUnmodifiableSet());
+
     private final Path file;
     private final List<String> problems;
     private final Map<ConfigKey, Value> values = new EnumMap<>(ConfigKey.class);
@@ -96,7 +100,7 @@ final class ConfigFile {
         ConfigKey key = ConfigKey.ofPath(path).orElse(null);
         if (key != null) {
             readSetting(key, entry);
-        } else if (prefix.isEmpty() && ConfigKey.sections().contains(name)) {
+        } else if (prefix.isEmpty() && SECTIONS.contains(name)) {
             readSection(name, entry.getValueNode());
         } else {
             addProblem(entry.getKeyNode(), path + " is not a setting" + NameSuggestion.hint(path, knownNames(prefix)));
@@ -107,7 +111,7 @@ final class ConfigFile {
     private static Set<String> knownNames(String prefix) {
         Set<String> names = new TreeSet<>(ConfigKey.paths());
         if (prefix.isEmpty()) {
-            names.addAll(ConfigKey.sections());
+            names.addAll(SECTIONS);
         }
         return names;
     }

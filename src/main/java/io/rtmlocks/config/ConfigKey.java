@@ -1,26 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
-import static io.rtmlocks.config.ValueRule.anyText;
-import static io.rtmlocks.config.ValueRule.hostAndPort;
-import static io.rtmlocks.config.ValueRule.identifier;
+import static io.rtmlocks.config.ValueRule.HOST_AND_PORT;
+import static io.rtmlocks.config.ValueRule.IDENTIFIER;
+import static io.rtmlocks.config.ValueRule.LISTEN_ADDRESS;
+import static io.rtmlocks.config.ValueRule.ORIGIN;
+import static io.rtmlocks.config.ValueRule.PORT;
+import static io.rtmlocks.config.ValueRule.PORT_MAX;
+import static io.rtmlocks.config.ValueRule.TEXT;
+import static io.rtmlocks.config.ValueRule.WEB_SOCKET_URL;
 import static io.rtmlocks.config.ValueRule.integer;
 import static io.rtmlocks.config.ValueRule.listOf;
-import static io.rtmlocks.config.ValueRule.listenAddress;
-import static io.rtmlocks.config.ValueRule.listenAddressOrEmpty;
 import static io.rtmlocks.config.ValueRule.milliseconds;
 import static io.rtmlocks.config.ValueRule.oneOf;
-import static io.rtmlocks.config.ValueRule.origin;
-import static io.rtmlocks.config.ValueRule.port;
-import static io.rtmlocks.config.ValueRule.portOrEmpty;
 import static io.rtmlocks.config.ValueRule.seconds;
-import static io.rtmlocks.config.ValueRule.webSocketUrlOrEmpty;
 
 import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.lock.Times;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,49 +36,49 @@ import org.jspecify.annotations.Nullable;
  * {@code _FILE} names a file that contains the value.
  */
 public enum ConfigKey {
-    NODE_NAME("node.name", "node-1", identifier()),
-    NODE_ZONE("node.zone", "", anyText()),
-    DATA_DIR("data.dir", "", anyText()),
+    NODE_NAME("node.name", "node-1", IDENTIFIER),
+    NODE_ZONE("node.zone", "", TEXT),
+    DATA_DIR("data.dir", "", TEXT),
 
     LOG_FORMAT("log.format", "auto", oneOf("auto", "text", "json")),
     LOG_LEVEL("log.level", "info", oneOf("error", "warn", "info", "debug")),
 
-    HTTP_HOST("http.host", "127.0.0.1", listenAddress()),
-    HTTP_PORT("http.port", "8080", port()),
-    HTTP_ALLOWED_ORIGINS("http.allowedOrigins", "", listOf(origin())),
-    HTTP_TLS_CERTIFICATE("http.tlsCertificate", "", anyText()),
-    HTTP_TLS_KEY("http.tlsKey", "", anyText()),
-    HTTP_PUBLIC_URL("http.publicUrl", "", webSocketUrlOrEmpty()),
+    HTTP_HOST("http.host", "127.0.0.1", LISTEN_ADDRESS),
+    HTTP_PORT("http.port", "8080", PORT),
+    HTTP_ALLOWED_ORIGINS("http.allowedOrigins", "", listOf(ORIGIN)),
+    HTTP_TLS_CERTIFICATE("http.tlsCertificate", "", TEXT),
+    HTTP_TLS_KEY("http.tlsKey", "", TEXT),
+    HTTP_PUBLIC_URL("http.publicUrl", "", WEB_SOCKET_URL.orEmpty()),
     HTTP_THREADS("http.threads", "0", integer(0, 1_024)),
     HTTP_FRAME_BYTES_MAX("http.frameBytesMax", "65536", integer(1_024, 16_777_216)),
 
-    MANAGEMENT_HOST("management.host", "127.0.0.1", listenAddress()),
-    MANAGEMENT_PORT("management.port", "9080", port()),
-    MANAGEMENT_TOKEN("management.token", "", anyText()),
+    MANAGEMENT_HOST("management.host", "127.0.0.1", LISTEN_ADDRESS),
+    MANAGEMENT_PORT("management.port", "9080", PORT),
+    MANAGEMENT_TOKEN("management.token", "", TEXT),
 
-    CLUSTER_HOST("cluster.host", "127.0.0.1", listenAddress()),
-    CLUSTER_LISTEN_HOST("cluster.listenHost", "", listenAddressOrEmpty()),
-    CLUSTER_PORT("cluster.port", "5701", integer(1, 65_535)),
-    CLUSTER_BUS_PORT("cluster.busPort", "", portOrEmpty()),
-    CLUSTER_MEMBERS("cluster.members", "", listOf(hostAndPort())),
+    CLUSTER_HOST("cluster.host", "127.0.0.1", LISTEN_ADDRESS),
+    CLUSTER_LISTEN_HOST("cluster.listenHost", "", LISTEN_ADDRESS.orEmpty()),
+    CLUSTER_PORT("cluster.port", "5701", integer(1, PORT_MAX)),
+    CLUSTER_BUS_PORT("cluster.busPort", "", PORT.orEmpty()),
+    CLUSTER_MEMBERS("cluster.members", "", listOf(HOST_AND_PORT)),
     CLUSTER_SIZE("cluster.size", "1", integer(1, 100)),
     CLUSTER_REPLACE_AFTER("cluster.replaceAfter", "600", seconds(10, 2_592_000)),
     CLUSTER_SHARDS("cluster.shards", "16", integer(1, 1_024)),
-    CLUSTER_NAME("cluster.name", "rtm-locks", identifier()),
-    CLUSTER_SECRET("cluster.secret", "", anyText()),
-    CLUSTER_SECRET_ALSO("cluster.secretAlso", "", anyText()),
-    CLUSTER_TLS_CERTIFICATE("cluster.tlsCertificate", "", anyText()),
-    CLUSTER_TLS_KEY("cluster.tlsKey", "", anyText()),
-    CLUSTER_TLS_AUTHORITY("cluster.tlsAuthority", "", anyText()),
+    CLUSTER_NAME("cluster.name", "rtm-locks", IDENTIFIER),
+    CLUSTER_SECRET("cluster.secret", "", TEXT),
+    CLUSTER_SECRET_ALSO("cluster.secretAlso", "", TEXT),
+    CLUSTER_TLS_CERTIFICATE("cluster.tlsCertificate", "", TEXT),
+    CLUSTER_TLS_KEY("cluster.tlsKey", "", TEXT),
+    CLUSTER_TLS_AUTHORITY("cluster.tlsAuthority", "", TEXT),
 
     AUTH_MODE("auth.mode", "none", oneOf("none", "jwt")),
     AUTH_ALGORITHMS("auth.algorithms", "HS256", listOf(oneOf("HS256", "RS256", "ES256"))),
-    AUTH_HMAC_SECRET("auth.hmacSecret", "", anyText()),
-    AUTH_HMAC_SECRET_ALSO("auth.hmacSecretAlso", "", anyText()),
-    AUTH_KEYS_FILE("auth.keysFile", "", anyText()),
-    AUTH_TICKET_KEYS_FILE("auth.ticketKeysFile", "", anyText()),
-    AUTH_ISSUER("auth.issuer", "", anyText()),
-    AUTH_AUDIENCE("auth.audience", "", anyText()),
+    AUTH_HMAC_SECRET("auth.hmacSecret", "", TEXT),
+    AUTH_HMAC_SECRET_ALSO("auth.hmacSecretAlso", "", TEXT),
+    AUTH_KEYS_FILE("auth.keysFile", "", TEXT),
+    AUTH_TICKET_KEYS_FILE("auth.ticketKeysFile", "", TEXT),
+    AUTH_ISSUER("auth.issuer", "", TEXT),
+    AUTH_AUDIENCE("auth.audience", "", TEXT),
 
     INSECURE_ANONYMOUS("insecure.anonymous", "false", oneOf("true", "false")),
 
@@ -119,15 +118,8 @@ public enum ConfigKey {
             "limits.answersPerSession", TableLimits::cachedRepliesPerSessionMax, integer(1, 1_000_000)),
     LIMITS_ANSWER_KEPT_MS("limits.answerKeptMs", TableLimits::replyRetentionMillis, milliseconds(1_000, 3_600_000));
 
-    private static final String FILE_SUFFIX = "_FILE";
-
     private static final Map<String, ConfigKey> BY_PATH =
             Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(ConfigKey::path, key -> key));
-    private static final Map<String, ConfigKey> BY_ENVIRONMENT_VARIABLE =
-            Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(ConfigKey::environmentVariable, key -> key));
-
-    private static final Set<String> SECTIONS =
-            Arrays.stream(values()).map(ConfigKey::section).collect(Collectors.toUnmodifiableSet());
 
     private final String path;
     private final String defaultValue;
@@ -135,7 +127,7 @@ public enum ConfigKey {
     @SuppressWarnings("ImmutableEnumChecker") // the predicate of a rule has no state
     private final ValueRule rule;
 
-    /** The limit of the lock tables that the setting is, null for a setting that each node has for itself. */
+    /** Reads the setting from the limits of a lock table; null for a setting on which the nodes need not agree. */
     @SuppressWarnings("ImmutableEnumChecker") // a reference to a method
     private final @Nullable ToLongFunction<TableLimits> tableLimit;
 
@@ -158,10 +150,6 @@ public enum ConfigKey {
         return Optional.ofNullable(BY_PATH.get(path));
     }
 
-    static Optional<ConfigKey> ofEnvironmentVariable(String variable) {
-        return Optional.ofNullable(BY_ENVIRONMENT_VARIABLE.get(variable));
-    }
-
     static Set<String> paths() {
         return BY_PATH.keySet();
     }
@@ -175,27 +163,6 @@ public enum ConfigKey {
             }
         }
         return settings;
-    }
-
-    /** The secret whose file the variable names. */
-    static Optional<ConfigKey> ofSecretFileVariable(String variable) {
-        return variable.endsWith(FILE_SUFFIX)
-                ? ofEnvironmentVariable(variable.substring(0, variable.length() - FILE_SUFFIX.length()))
-                        .filter(ConfigKey::isSecret)
-                : Optional.empty();
-    }
-
-    static Set<String> environmentVariables() {
-        Set<String> names = new HashSet<>(BY_ENVIRONMENT_VARIABLE.keySet());
-        Arrays.stream(values())
-                .filter(ConfigKey::isSecret)
-                .forEach(key -> names.add(key.environmentVariable() + FILE_SUFFIX));
-        return names;
-    }
-
-    /** The names of the sections: the top level of the file. */
-    static Set<String> sections() {
-        return SECTIONS;
     }
 
     /** The section and the name, such as {@code http.port}. */
@@ -214,6 +181,13 @@ public enum ConfigKey {
 
     public String environmentVariable() {
         return "RTM_" + name();
+    }
+
+    /** The variables that set it: for a secret also the one that names its file. */
+    List<String> environmentVariables() {
+        return isSecret()
+                ? List.of(environmentVariable(), environmentVariable() + "_FILE")
+                : List.of(environmentVariable());
     }
 
     /** The default as text, in the form of an environment variable's value. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
-import static io.rtmlocks.config.ConfigKey.*;
-
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.config.Config.AuthSettings;
 import io.rtmlocks.lock.TableLimits;
@@ -19,21 +17,17 @@ import java.util.stream.Collectors;
 record ConfigReader(ResolvedSettings settings) {
     private static final int BUS_PORT_OFFSET = 100;
 
-    private static final Map<Class<?>, Function<String, Object>> CONVERTERS = Map.of(
-            String.class,
-            text -> text,
-            int.class,
-            Integer::valueOf,
-            boolean.class,
-            Boolean::valueOf,
-            List.class,
-            ValueRule::splitList,
-            Set.class,
-            text -> ValueRule.splitList(text).stream()
-                    .map(TokenAlgorithm::valueOf)
-                    .collect(Collectors.toSet()),
-            AuthSettings.Mode.class,
-            text -> AuthSettings.Mode.valueOf(text.toUpperCase(Locale.ROOT)));
+    private static final Map<Class<?>, Function<String, Object>> CONVERTERS = Map.ofEntries(
+            Map.entry(String.class, text -> text),
+            Map.entry(int.class, Integer::valueOf),
+            Map.entry(boolean.class, Boolean::valueOf),
+            Map.entry(List.class, ValueRule::splitList),
+            Map.entry(
+                    Set.class,
+                    text -> ValueRule.splitList(text).stream()
+                            .map(TokenAlgorithm::valueOf)
+                            .collect(Collectors.toSet())),
+            Map.entry(AuthSettings.Mode.class, text -> AuthSettings.Mode.valueOf(text.toUpperCase(Locale.ROOT))));
 
     static Config read(ResolvedSettings settings) {
         return new ConfigReader(settings).record(Config.class, "");
@@ -75,8 +69,8 @@ record ConfigReader(ResolvedSettings settings) {
 
     private String text(ConfigKey key) {
         String text = settings.valueText(key);
-        return key == CLUSTER_BUS_PORT && text.isEmpty()
-                ? String.valueOf(number(CLUSTER_PORT) + BUS_PORT_OFFSET)
+        return key == ConfigKey.CLUSTER_BUS_PORT && text.isEmpty()
+                ? String.valueOf(number(ConfigKey.CLUSTER_PORT) + BUS_PORT_OFFSET)
                 : text;
     }
 
@@ -86,18 +80,18 @@ record ConfigReader(ResolvedSettings settings) {
 
     private TableLimits lockTable() {
         return new TableLimits(
-                number(LOCK_TTL_MIN_SECONDS),
-                number(LOCK_TTL_MAX_SECONDS),
-                number(LOCK_TTL_DEFAULT_SECONDS),
-                number(LIMITS_LOCKS_PER_CHANNEL),
-                number(LIMITS_WAITERS_PER_LOCK),
-                number(LIMITS_LOCKS_PER_USER),
-                number(LIMITS_WAITERS_PER_USER),
-                number(LIMITS_CHANNELS_PER_SHARD),
-                number(LIMITS_METADATA_BYTES),
-                number(LIMITS_ANSWERS_PER_SESSION),
-                number(LIMITS_ANSWER_KEPT_MS),
-                number(SESSION_REMEMBERED_MS),
+                number(ConfigKey.LOCK_TTL_MIN_SECONDS),
+                number(ConfigKey.LOCK_TTL_MAX_SECONDS),
+                number(ConfigKey.LOCK_TTL_DEFAULT_SECONDS),
+                number(ConfigKey.LIMITS_LOCKS_PER_CHANNEL),
+                number(ConfigKey.LIMITS_WAITERS_PER_LOCK),
+                number(ConfigKey.LIMITS_LOCKS_PER_USER),
+                number(ConfigKey.LIMITS_WAITERS_PER_USER),
+                number(ConfigKey.LIMITS_CHANNELS_PER_SHARD),
+                number(ConfigKey.LIMITS_METADATA_BYTES),
+                number(ConfigKey.LIMITS_ANSWERS_PER_SESSION),
+                number(ConfigKey.LIMITS_ANSWER_KEPT_MS),
+                number(ConfigKey.SESSION_REMEMBERED_MS),
                 TableLimits.STANDARD.deadlinesPerTickMax());
     }
 }

@@ -2,6 +2,7 @@
 package io.rtmlocks.config;
 
 import static io.rtmlocks.auth.TokenKey.SECRET_BYTES_MIN;
+import static io.rtmlocks.config.ValueRule.PORT_MAX;
 
 import io.rtmlocks.auth.KeyFile;
 import io.rtmlocks.auth.TokenAlgorithm;
@@ -10,20 +11,20 @@ import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.Config.SessionSettings;
 import io.rtmlocks.config.Config.TlsFiles;
 import io.rtmlocks.lock.TableLimits;
-import io.rtmlocks.lock.Times;
 import io.rtmlocks.tls.Credentials;
 import io.rtmlocks.tls.UnusablePemException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Checks the settings of a node against each other. {@link ValueRule} checks each setting by itself. */
 record ConfigRules(Config config, ResolvedSettings settings) {
-    private static final long HEARTBEATS_MIN = 2;
+    /** One lost heartbeat must not take a client offline. */
+    static final long HEARTBEATS_MIN = 2;
 
     /** Marks the invalid settings. */
     void validate() {
@@ -35,7 +36,12 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         validateLogin();
         validateTimes();
         validateTls();
-        new ClusterRules(config, settings).validate();
+        validateClusterSize();
+        if (!config.cluster().isSingleNode()) {
+            validateClusterAddresses();
+            validateClusterPorts();
+            validateClusterSecrets();
+        }
     }
 
     private void validateManagement() {
@@ -111,7 +117,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         }
     }
 
-    /** Marks settings with which the service cannot work. */
+    /** Times that only cost owners their locks are valid: see {@link Config#timeWarnings}. */
     private void validateTimes() {
         SessionSettings session = config.session();
         settings.require(
@@ -137,32 +143,11 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                 ConfigKey.LOCK_TTL_MAX_SECONDS);
     }
 
-    /** @return what owners lose with settings that the service can work with, each with what to change */
-    static List<String> timeWarnings(Config config) {
-        List<String> warnings = new ArrayList<>();
-        SessionSettings session = config.session();
-        long ttlMinMillis = TimeUnit.SECONDS.toMillis(config.lockTable().ttlMinSeconds());
-        if (ttlMinMillis < HEARTBEATS_MIN * session.heartbeatMs()) {
-            warnings.add(
-                    "lock.ttlMinSeconds is shorter than two heartbeats, so clients give up locks with such a ttl between them: "
-                            + "raise it, or lower session.heartbeatMs");
-        }
-        if (!config.data().dir().isEmpty() && session.rememberedMs() < Times.RETURN_MILLIS) {
-            warnings.add("session.rememberedMs is shorter than " + Times.RETURN_MILLIS
-                    + ", so clients lose locks with a short ttl when the node restarts: raise it");
-        }
-        if (session.leaveGraceMs() > Times.RELOAD_MILLIS_MAX) {
-            warnings.add("session.leaveGraceMs is longer than " + Times.RELOAD_MILLIS_MAX
-                    + ", so the lock of a closed page stays taken: lower it, pages say themselves how long they need");
-        }
-        return warnings;
-    }
-
-    /** Marks the invalid settings. The files of the cluster are checked only for a node with members. */
+    /** The files of the cluster are checked only for a node with members. */
     private void validateTls() {
         validateFiles(config.http().tls(), ConfigKey.HTTP_TLS_CERTIFICATE, ConfigKey.HTTP_TLS_KEY);
         ClusterSettings cluster = config.cluster();
-        if (!cluster.members().isEmpty()) {
+        if (!cluster.isSingleNode()) {
             validateFiles(cluster.tls(), ConfigKey.CLUSTER_TLS_CERTIFICATE, ConfigKey.CLUSTER_TLS_KEY);
             validateAuthority(cluster);
         }
@@ -199,7 +184,78 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         }
     }
 
-    static boolean isLongSecret(String secret) {
+    private void validateClusterSize() {
+        int size = config.cluster().size();
+        int memberCount = config.cluster().members().size();
+        settings.require(
+                size == 1 || (memberCount > 0 && 2 * size > memberCount),
+                ConfigKey.CLUSTER_SIZE,
+                memberCount == 0
+                        ? "it must be 1 without cluster.members"
+                        : "it must be more than half of the " + memberCount
+                                + " cluster.members: else two clusters can begin",
+                ConfigKey.CLUSTER_MEMBERS);
+    }
+
+    private void validateClusterAddresses() {
+        ClusterSettings cluster = config.cluster();
+        settings.require(
+                Set.copyOf(cluster.members()).size() == cluster.members().size(),
+                ConfigKey.CLUSTER_MEMBERS,
+                "it contains a node twice: list each node once");
+        settings.require(
+                memberHosts().noneMatch(HostAddress::isWildcard),
+                ConfigKey.CLUSTER_MEMBERS,
+                "it contains a wildcard address: write the cluster.host of each node");
+        settings.require(
+                !HostAddress.isWildcard(cluster.host()),
+                ConfigKey.CLUSTER_HOST,
+                "it must be the address at which the other nodes reach this one, as in cluster.members, such as 10.0.0.11; "
+                        + "cluster.listenHost can be a wildcard");
+        settings.require(
+                !HostAddress.isLoopback(cluster.host())
+                        || memberHosts().filter(HostAddress::isIpAddress).allMatch(HostAddress::isLoopback),
+                ConfigKey.CLUSTER_HOST,
+                "other machines cannot reach a loopback address: write the address of this node in cluster.members");
+    }
+
+    private void validateClusterPorts() {
+        List<Integer> otherPorts =
+                List.of(config.http().port(), config.management().port());
+        int port = config.cluster().port();
+        settings.require(
+                !otherPorts.contains(port),
+                ConfigKey.CLUSTER_PORT,
+                "it must differ from http.port and management.port");
+        int busPort = config.cluster().busPort();
+        settings.require(
+                busPort == 0 || (busPort != port && !otherPorts.contains(busPort) && busPort <= PORT_MAX),
+                ConfigKey.CLUSTER_BUS_PORT,
+                "the node would use port " + busPort + " for messages between nodes: choose a port up to " + PORT_MAX
+                        + " that the node does not use otherwise");
+    }
+
+    /** A cluster on one machine needs no secret. */
+    private void validateClusterSecrets() {
+        ClusterSettings cluster = config.cluster();
+        boolean isOnOneMachine = HostAddress.isLoopback(cluster.host())
+                && (cluster.listenHost().isEmpty() || HostAddress.isLoopback(cluster.listenHost()))
+                && memberHosts().allMatch(HostAddress::isLoopback);
+        if (!isOnOneMachine) {
+            settings.require(
+                    isLongSecret(cluster.secret()),
+                    ConfigKey.CLUSTER_SECRET,
+                    "it must have at least " + SECRET_BYTES_MIN + " bytes when members are on other machines");
+            requireEmptyOrLong(ConfigKey.CLUSTER_SECRET_ALSO, cluster.secretAlso());
+        }
+    }
+
+    /** Without the port, and without the brackets of an IPv6 address. */
+    private Stream<String> memberHosts() {
+        return config.cluster().members().stream().map(member -> member.replaceAll("[\\[\\]]|:[0-9]+$", ""));
+    }
+
+    private static boolean isLongSecret(String secret) {
         return secret.getBytes(StandardCharsets.UTF_8).length >= SECRET_BYTES_MIN;
     }
 }

@@ -28,7 +28,7 @@ public final class HostAddress {
         return WILDCARD.matcher(host).matches();
     }
 
-    /** The IPv4 addresses of this machine in its networks. Those of hardware come before those of containers, which begin later. */
+    /** The IPv4 addresses of this machine in its networks. The order of the interfaces puts hardware before containers. */
     static List<String> ofThisMachine() {
         return interfaces()
                 .sorted(Comparator.comparingInt(NetworkInterface::getIndex))

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of this process: first as the environment says, then as the configuration does.
+ * The format and level of the log. Until the settings are read and applied, the environment alone selects the format.
  *
  * @param format auto, text or json
  * @param level error, warn, info or debug

@@ -6,7 +6,6 @@ import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.auth.TokenVerifier;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +27,9 @@ public final class LoginKeys {
     }
 
     private List<TokenKey> currentKeys() {
-        List<TokenKey> keys = new ArrayList<>(secretKeys);
-        if (keyFile != null) {
-            keys.addAll(keyFile.keys());
-        }
-        return keys;
+        return keyFile == null
+                ? secretKeys
+                : Stream.concat(secretKeys.stream(), keyFile.keys().stream()).toList();
     }
 
     public TokenVerifier tokenVerifier() {

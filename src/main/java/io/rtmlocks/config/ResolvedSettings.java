@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,8 @@ public final class ResolvedSettings {
     /** Variables (name and value) that Kubernetes sets in every container for a service whose name begins with {@code rtm-}. */
     private static final Pattern KUBERNETES_SERVICE_VARIABLE =
             Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT|SERVICE_PORT_\\w+|PORT_\\d+_\\w+)=.*|\\w+_PORT=\\w+://.*");
+
+    private static final Map<String, ConfigKey> KEYS_BY_VARIABLE = keysByVariable();
 
     private final List<String> problems = new ArrayList<>();
     private final Set<ConfigKey> invalidKeys = EnumSet.noneOf(ConfigKey.class);
@@ -126,24 +129,37 @@ public final class ResolvedSettings {
         values.put(key, Value.of(key, text, source));
     }
 
+    private static Map<String, ConfigKey> keysByVariable() {
+        Map<String, ConfigKey> keys = new HashMap<>();
+        for (ConfigKey key : ConfigKey.values()) {
+            key.environmentVariables().forEach(variable -> keys.put(variable, key));
+        }
+        return keys;
+    }
+
     private void readVariable(String variable, String value, Map<String, String> environment) {
-        ConfigKey key = ConfigKey.ofEnvironmentVariable(variable).orElse(null);
-        ConfigKey secretKey = ConfigKey.ofSecretFileVariable(variable).orElse(null);
-        if (key != null) {
+        ConfigKey key = KEYS_BY_VARIABLE.get(variable);
+        if (key == null) {
+            checkUnknownVariable(variable, value);
+        } else if (variable.equals(key.environmentVariable())) {
             set(key, value, "environment");
-        } else if (secretKey != null && environment.containsKey(secretKey.environmentVariable())) {
-            problems.add(secretKey.environmentVariable() + " and " + variable + " are both set: remove one of them");
-        } else if (secretKey != null) {
+        } else if (environment.containsKey(key.environmentVariable())) {
+            problems.add(key.environmentVariable() + " and " + variable + " are both set: remove one of them");
+        } else {
             try {
-                set(secretKey, secretIn(value), "environment");
+                set(key, secretIn(value), "environment");
             } catch (IOException e) {
                 problems.add(variable + " is \"" + value + "\", from environment: " + e.getMessage());
             }
-        } else if (variable.startsWith(VARIABLE_PREFIX)
+        }
+    }
+
+    private void checkUnknownVariable(String variable, String value) {
+        if (variable.startsWith(VARIABLE_PREFIX)
                 && !ExecVariable.isName(variable)
                 && !KUBERNETES_SERVICE_VARIABLE.matcher(variable + '=' + value).matches()) {
             problems.add("the environment variable " + variable + " is not a setting"
-                    + NameSuggestion.hint(variable, ConfigKey.environmentVariables()));
+                    + NameSuggestion.hint(variable, KEYS_BY_VARIABLE.keySet()));
         }
     }
 

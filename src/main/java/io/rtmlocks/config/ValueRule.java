@@ -19,23 +19,34 @@ import org.jspecify.annotations.Nullable;
  *
  * @param description the allowed values; completes the sentence "it must be …"
  * @param canonicalForm converts a text to the form in which the setting is read
- * @param elementRule of a list, else null
+ * @param isList whether the text is a list, and the rule is for each element
  */
 public record ValueRule(
-        String description,
-        Predicate<String> condition,
-        UnaryOperator<String> canonicalForm,
-        @Nullable ValueRule elementRule) {
+        String description, Predicate<String> condition, UnaryOperator<String> canonicalForm, boolean isList) {
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-    private static final Pattern LISTEN_ADDRESS =
-            Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252})|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");
-    private static final Pattern WEB_SOCKET_URL = Pattern.compile("wss?://[^\\s/?#]+(/[^\\s?#]*)?/rtm");
-    private static final Pattern HOST_AND_PORT =
-            Pattern.compile("([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]+]):([0-9]{1,5})");
-    private static final Pattern ORIGIN =
-            Pattern.compile("loopback|null|https?://([a-z0-9][a-z0-9.-]{0,252}|\\[[0-9a-f:.]+])(:[0-9]{1,5})?"
+    static final int PORT_MAX = 65_535;
+
+    static final ValueRule TEXT = new ValueRule("text", value -> true);
+
+    /** A port to listen on; 0 lets the system choose a free one. */
+    static final ValueRule PORT = integer(0, PORT_MAX);
+
+    static final ValueRule IDENTIFIER = matching(
+            "1 to 64 letters, digits, '.', '_' and '-', beginning with a letter or digit",
+            "[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    static final ValueRule LISTEN_ADDRESS = matching(
+            "a host name or an IP address to listen on",
+            "[A-Za-z0-9]([A-Za-z0-9.-]{0,252})|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");
+    static final ValueRule HOST_AND_PORT =
+            matching("host:port", "([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]+]):([0-9]{1,5})");
+    static final ValueRule WEB_SOCKET_URL =
+            matching("a URL such as wss://node-1.example.com/rtm", "wss?://[^\\s/?#]+(/[^\\s?#]*)?/rtm");
+    static final ValueRule ORIGIN = matching(
+            "an origin in lower case, such as https://app.example.com, http://localhost:3000 or capacitor://localhost, "
+                    + "or one of the words loopback and null",
+            "loopback|null|https?://([a-z0-9][a-z0-9.-]{0,252}|\\[[0-9a-f:.]+])(:[0-9]{1,5})?"
                     + "|(?!https?:|file:|wss?:)[a-z][a-z0-9+.-]*://[a-z0-9._-]{1,253}");
+
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,12}) ?(ms|s|m|h|d)?");
     private static final Map<String, ChronoUnit> DURATION_UNITS = Map.of(
@@ -46,24 +57,36 @@ public record ValueRule(
             "d", ChronoUnit.DAYS);
 
     private ValueRule(String description, Predicate<String> condition) {
-        this(description, condition, UnaryOperator.identity(), null);
+        this(description, condition, UnaryOperator.identity(), false);
     }
 
     /** Why the value is invalid, or null. */
     @Nullable
     String problemOf(String value) {
-        if (elementRule != null) {
+        if (isList) {
             return splitList(value).stream()
-                    .filter(element -> !elementRule.condition.test(element))
+                    .filter(condition.negate())
                     .findFirst()
-                    .map(element -> "its element \"" + element + "\" must be " + elementRule.description)
+                    .map(element -> "its element \"" + element + "\" must be " + description)
                     .orElse(null);
         }
         return condition.test(value) ? null : "it must be " + description;
     }
 
-    static ValueRule anyText() {
-        return new ValueRule("text", value -> true);
+    ValueRule orEmpty() {
+        return new ValueRule(description + ", or empty", condition.or(String::isEmpty));
+    }
+
+    static ValueRule listOf(ValueRule element) {
+        return new ValueRule(element.description, element.condition, UnaryOperator.identity(), true);
+    }
+
+    static ValueRule oneOf(String... values) {
+        return new ValueRule(String.join(" or ", values), Arrays.asList(values)::contains);
+    }
+
+    private static ValueRule matching(String description, String regex) {
+        return new ValueRule(description, Pattern.compile(regex).asMatchPredicate());
     }
 
     static ValueRule integer(long min, long max) {
@@ -79,73 +102,21 @@ public record ValueRule(
     }
 
     private static ValueRule duration(long min, long max, ChronoUnit unit, String examples) {
-        ValueRule number = integer(min, max);
+        String unitName = unit.toString().toLowerCase(Locale.ROOT);
         return new ValueRule(
-                "a time from " + min + " to " + max + " " + unit.toString().toLowerCase(Locale.ROOT) + ", such as "
-                        + examples,
-                number.condition,
-                text -> parseDuration(text, unit)
-                        .filter(time -> time.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0)
-                        .filter(time -> time.toMillis() % unit.getDuration().toMillis() == 0)
-                        .map(time -> String.valueOf(time.dividedBy(unit.getDuration())))
-                        .orElse(text),
-                null);
+                "a time from " + min + " to " + max + " " + unitName + ", such as " + examples,
+                integer(min, max).condition,
+                text -> asNumberOf(unit, text),
+                false);
     }
 
-    /** A port to listen on; 0 lets the system choose a free one. */
-    static ValueRule port() {
-        return integer(0, 65_535);
-    }
-
-    /** A {@link #port}, or empty for a port that is derived from another setting. */
-    static ValueRule portOrEmpty() {
-        return new ValueRule(
-                port().description + ", or empty",
-                value -> value.isEmpty() || port().condition.test(value));
-    }
-
-    static ValueRule identifier() {
-        return new ValueRule(
-                "1 to 64 letters, digits, '.', '_' and '-', beginning with a letter or digit", matches(NAME));
-    }
-
-    static ValueRule listenAddress() {
-        return new ValueRule("a host name or an IP address to listen on", matches(LISTEN_ADDRESS));
-    }
-
-    static ValueRule listenAddressOrEmpty() {
-        return new ValueRule(
-                listenAddress().description + ", or empty",
-                value -> value.isEmpty() || listenAddress().condition.test(value));
-    }
-
-    static ValueRule hostAndPort() {
-        return new ValueRule("host:port", matches(HOST_AND_PORT));
-    }
-
-    static ValueRule origin() {
-        return new ValueRule(
-                "an origin in lower case, such as https://app.example.com, http://localhost:3000 or capacitor://localhost, "
-                        + "or one of the words loopback and null",
-                matches(ORIGIN));
-    }
-
-    static ValueRule webSocketUrlOrEmpty() {
-        return new ValueRule(
-                "a URL such as wss://node-1.example.com/rtm, or empty",
-                value -> value.isEmpty() || WEB_SOCKET_URL.matcher(value).matches());
-    }
-
-    static ValueRule oneOf(String... values) {
-        return new ValueRule(String.join(" or ", values), Arrays.asList(values)::contains);
-    }
-
-    static ValueRule listOf(ValueRule elementRule) {
-        return new ValueRule(
-                "a list; each element must be " + elementRule.description,
-                value -> splitList(value).stream().allMatch(elementRule.condition),
-                UnaryOperator.identity(),
-                elementRule);
+    /** Leaves the text as it is unless it is a whole number of the unit. */
+    private static String asNumberOf(ChronoUnit unit, String text) {
+        return parseDuration(text, unit)
+                .filter(time -> time.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0)
+                .filter(time -> time.toMillis() % unit.getDuration().toMillis() == 0)
+                .map(time -> String.valueOf(time.dividedBy(unit.getDuration())))
+                .orElse(text);
     }
 
     /** Splits a comma-separated list and strips each element. A blank list has no elements. */
@@ -175,9 +146,5 @@ public record ValueRule(
         }
         long number = Long.parseLong(value);
         return number >= min && number <= max;
-    }
-
-    private static Predicate<String> matches(Pattern pattern) {
-        return value -> pattern.matcher(value).matches();
     }
 }
