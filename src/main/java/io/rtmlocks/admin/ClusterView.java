@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.admin;
 
-import io.rtmlocks.admin.NodeQueries.NodeQuery;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;

@@ -2,9 +2,6 @@
 package io.rtmlocks.admin;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.OperatorView;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -16,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends queries to the present nodes, including this one, with a timeout for each.
@@ -124,106 +120,5 @@ record NodeQueries(Vertx vertx, NodeBus bus, NodeQueryHandler queryHandler) {
 
     static String incarnationOf(String address) {
         return address.substring(address.lastIndexOf('.') + 1);
-    }
-
-    /** A query or action that one node sends to another for an operator. The parameters depend on the kind. */
-    record NodeQuery(Kind kind, JsonObject parameters) {
-
-        enum Kind {
-            /** The status of the node and of its replicas. */
-            NODE,
-            /** The channels of the shards that the node leads. */
-            CHANNELS,
-            /** The locks of the shards that the node leads. */
-            LOCKS,
-            /** One lock, and its history on each replica. */
-            LOCK,
-            /** The audit log of the node. */
-            ACTIONS,
-            REVOKE,
-            REMOVE,
-            DISCONNECT,
-            DRAIN,
-            /** Another node is to give its replicas away. */
-            REMOVE_NODE
-        }
-
-        static NodeQuery of(Kind kind) {
-            return new NodeQuery(kind, new JsonObject());
-        }
-
-        static NodeQuery ofLock(Kind kind, int shard, ChannelKey channel, String lockName) {
-            return new NodeQuery(kind, position(channel, lockName).put("shard", shard));
-        }
-
-        static NodeQuery of(Kind kind, OperatorView.ListQuery filter) {
-            JsonObject parameters = new JsonObject()
-                    .put("contains", filter.text())
-                    .put("held", filter.heldOnly())
-                    .put("limit", filter.entriesMax());
-            ChannelKey channel = filter.channel();
-            OperatorView.Cursor after = filter.after();
-            if (channel != null) {
-                parameters.put("in", position(channel, ""));
-            }
-            if (after != null) {
-                parameters.put("after", position(after.channel(), after.lockName()));
-            }
-            return new NodeQuery(kind, parameters);
-        }
-
-        private static JsonObject position(ChannelKey channel, String lockName) {
-            return new JsonObject()
-                    .put("channel", channel.name())
-                    .put("channelType", channel.type().name())
-                    .put("lockName", lockName);
-        }
-
-        JsonObject encode() {
-            return new JsonObject().put("kind", kind.name()).put("with", parameters);
-        }
-
-        /** @throws RuntimeException if the message is not a query */
-        static NodeQuery decode(JsonObject message) {
-            return new NodeQuery(Kind.valueOf(message.getString("kind")), message.getJsonObject("with"));
-        }
-
-        int shard() {
-            return parameters.getInteger("shard");
-        }
-
-        ChannelKey channel() {
-            return channel(parameters);
-        }
-
-        String lockName() {
-            return parameters.getString("lockName");
-        }
-
-        /** @return the parameter, or an empty text */
-        String optionalText(String name) {
-            String text = parameters.getString(name);
-            return text == null ? "" : text;
-        }
-
-        private static ChannelKey channel(JsonObject position) {
-            return new ChannelKey(
-                    ChannelType.valueOf(position.getString("channelType")), position.getString("channel"));
-        }
-
-        OperatorView.ListQuery listFilter() {
-            JsonObject onlyChannel = parameters.getJsonObject("in");
-            return new OperatorView.ListQuery(
-                    onlyChannel == null ? null : channel(onlyChannel),
-                    parameters.getString("contains"),
-                    parameters.getBoolean("held"),
-                    position(parameters.getJsonObject("after")),
-                    parameters.getInteger("limit"));
-        }
-
-        /** The position of an entry in the sorted list; null for null. */
-        static OperatorView.@Nullable Cursor position(@Nullable JsonObject entry) {
-            return entry == null ? null : new OperatorView.Cursor(channel(entry), entry.getString("lockName", ""));
-        }
     }
 }

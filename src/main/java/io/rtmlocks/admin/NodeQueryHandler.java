@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.admin;
 
-import io.rtmlocks.admin.NodeQueries.NodeQuery;
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.lock.Described;
 import io.rtmlocks.lock.OperatorView;
