@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.admin;
 
+import io.rtmlocks.admin.NodeQuery.Kind;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.shard.HostedShards;
@@ -18,11 +19,9 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.Locale;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * The handler for all paths below {@code /admin}: the page and the JSON API. Every node shows and administers the whole cluster.
  *
  * <p>Each request gets a reply within seconds, even if other nodes do not reply. An error is a JSON object with a sentence. Requests that
- * change something are recorded in the {@link AuditLog}.
+ * change something are recorded in the {@link AuditLog}. Confined to the context of the management port.
  */
 public final class Admin implements Handler<HttpServerRequest> {
 
@@ -40,12 +39,19 @@ public final class Admin implements Handler<HttpServerRequest> {
     private static final String CONTENT_SECURITY_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
                     + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    private static final Map<String, String> CONTENT_TYPES = Map.of(
+            "html", "text/html; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "js", "text/javascript; charset=utf-8",
+            "yaml", "application/yaml; charset=utf-8",
+            "svg", "image/svg+xml");
 
     private final Vertx vertx;
     private final AdminAccess access;
     private final AuditLog auditLog;
     private final NodeQueries nodes;
     private final ClusterView cluster;
+    private final Map<String, Buffer> files = new HashMap<>();
     private int openRequests;
 
     public Admin(Vertx vertx, Config config, AdminNode node, NodeBus bus, HostedShards shards, NodeClocks clocks) {
@@ -69,11 +75,11 @@ public final class Admin implements Handler<HttpServerRequest> {
                 .putHeader("referrer-policy", "no-referrer")
                 .putHeader("cache-control", "no-store");
         try {
+            access.checkAccess(request);
             if (request.path().startsWith(AdminRoute.ROOT)) {
                 onApiRequest(request);
             } else {
-                access.checkAccess(request);
-                AdminFiles.serve(request);
+                servePage(request);
             }
         } catch (AdminException e) {
             sendError(request, e);
@@ -81,7 +87,6 @@ public final class Admin implements Handler<HttpServerRequest> {
     }
 
     private void onApiRequest(HttpServerRequest request) {
-        access.checkAccess(request);
         AdminRoute.Match match = AdminRoute.match(request.method(), request.path());
         String operator = access.authorizeRequest(request, match.route());
         if (openRequests >= CONCURRENT_REQUESTS_MAX) {
@@ -93,7 +98,7 @@ public final class Admin implements Handler<HttpServerRequest> {
                 .map(body -> new AdminRequest(match.route(), match.pathParameters(), queryParameters(request), body))
                 .compose(adminRequest -> adminRequest.route().changesState()
                         ? executeAudited(adminRequest, operator, remoteAddress(request))
-                        : read(adminRequest))
+                        : execute(adminRequest))
                 .onComplete(done -> openRequests--)
                 .onSuccess(result -> send(request, 200, result))
                 .onFailure(failure -> sendError(request, toAdminException(failure)));
@@ -107,64 +112,29 @@ public final class Admin implements Handler<HttpServerRequest> {
         }
     }
 
-    private Future<JsonObject> read(AdminRequest adminRequest) {
-        return switch (adminRequest.route()) {
+    private Future<JsonObject> executeAudited(AdminRequest request, String operator, String remoteAddress) {
+        request.checkBody();
+        return execute(request).onComplete(done -> {
+            String result = done.succeeded()
+                    ? "done"
+                    : String.valueOf(toAdminException(done.cause()).getMessage());
+            auditLog.add(request.auditDetails(operator, remoteAddress, result));
+        });
+    }
+
+    private Future<JsonObject> execute(AdminRequest request) {
+        return switch (request.route()) {
             case NODES -> cluster.nodes();
             case SHARDS -> cluster.shards();
-            case CHANNELS -> cluster.channels(adminRequest.listFilter());
-            case LOCKS -> cluster.locks(adminRequest.listFilter());
-            case LOCK -> cluster.lock(adminRequest.channel(), adminRequest.lockName());
+            case CHANNELS -> cluster.list(Kind.CHANNELS, request.listFilter());
+            case LOCKS -> cluster.list(Kind.LOCKS, request.listFilter());
+            case LOCK -> cluster.lock(request.lock());
             case ACTIONS -> cluster.actions();
-            default -> throw new IllegalArgumentException(adminRequest.route() + " is not a read");
-        };
-    }
-
-    private Future<JsonObject> executeAudited(AdminRequest adminRequest, String operator, String remoteAddress) {
-        Future<JsonObject> execution = execute(adminRequest);
-        Consumer<String> log = result -> auditLog.add(
-                operator,
-                remoteAddress,
-                adminRequest.route().name().toLowerCase(Locale.ROOT),
-                adminRequest.auditTarget(),
-                result,
-                adminRequest.explanation());
-        return execution
-                .onSuccess(body -> log.accept("done"))
-                .onFailure(failure ->
-                        log.accept(String.valueOf(toAdminException(failure).getMessage())));
-    }
-
-    private Future<JsonObject> execute(AdminRequest adminRequest) {
-        return switch (adminRequest.route()) {
-            case REVOKE -> {
-                adminRequest.allowBodyFields("owner", "reason", "revokedBy");
-                adminRequest.optionalName("owner");
-                adminRequest.optionalName("revokedBy");
-                adminRequest.checkMessage("reason");
-                yield cluster.execute(
-                        NodeQuery.Kind.REVOKE, adminRequest.channel(), adminRequest.lockName(), adminRequest.body());
-            }
-            case REMOVE -> {
-                adminRequest.allowBodyFields();
-                yield cluster.execute(
-                        NodeQuery.Kind.REMOVE, adminRequest.channel(), adminRequest.lockName(), new JsonObject());
-            }
-            case DISCONNECT -> {
-                adminRequest.allowBodyFields("userId", "sessionId");
-                if ((adminRequest.optionalName("userId") == null) == (adminRequest.optionalName("sessionId") == null)) {
-                    throw AdminException.badRequest("the body needs either userId or sessionId");
-                }
-                yield cluster.disconnect(adminRequest.body());
-            }
-            case DRAIN -> {
-                adminRequest.allowBodyFields();
-                yield cluster.drain(adminRequest.node());
-            }
-            case REMOVE_NODE -> {
-                adminRequest.allowBodyFields();
-                yield cluster.removeNode(adminRequest.node());
-            }
-            default -> throw new IllegalArgumentException(adminRequest.route() + " is not an action");
+            case REVOKE -> cluster.execute(Kind.REVOKE, request.lock().mergeIn(request.body()));
+            case REMOVE -> cluster.execute(Kind.REMOVE, request.lock());
+            case DISCONNECT -> cluster.disconnect(request.body());
+            case DRAIN -> cluster.drain(request.node());
+            case REMOVE_NODE -> cluster.removeNode(request.node());
         };
     }
 
@@ -190,81 +160,48 @@ public final class Admin implements Handler<HttpServerRequest> {
     private static void send(HttpServerRequest request, int status, JsonObject body) {
         HttpServerResponse response = request.response();
         if (!response.ended() && !response.closed()) {
-            Buffer bytes = body.toBuffer();
             response.setStatusCode(status)
                     .putHeader("content-type", "application/json")
-                    .end(bytes);
+                    .end(body.toBuffer());
         }
     }
 
-    /** Serves the files of the administration page and the description of its API from memory. */
-    private static final class AdminFiles {
-        private static final Map<String, String> CONTENT_TYPES = Map.of(
-                "html", "text/html; charset=utf-8",
-                "css", "text/css; charset=utf-8",
-                "js", "text/javascript; charset=utf-8",
-                "yaml", "application/yaml; charset=utf-8",
-                "svg", "image/svg+xml");
-
-        private static final Map<String, Buffer> FILES = Map.ofEntries(
-                        file("", "index.html"),
-                        Map.entry("/admin/colours.css", "/web-demo/css/colours.css"),
-                        file("admin.css"),
-                        file("admin.js"),
-                        file("api.js"),
-                        file("dom.js"),
-                        file("views.js"),
-                        file("lock-view.js"),
-                        file("favicon.svg"),
-                        file("openapi.yaml"))
-                .entrySet()
-                .stream()
-                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> read(each.getValue())));
-
-        private static final String ROOT = "/admin";
-
-        private AdminFiles() {}
-
-        private static Map.Entry<String, String> file(String name) {
-            return file(name, name);
+    private void servePage(HttpServerRequest request) {
+        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
+            throw new AdminException(405, "only GET and HEAD are allowed here");
         }
-
-        private static Map.Entry<String, String> file(String path, String name) {
-            return Map.entry("/admin/" + path, "/admin/" + name);
+        if (request.path().equals("/admin")) {
+            request.response()
+                    .setStatusCode(302)
+                    .putHeader("location", "admin/")
+                    .end();
+            return;
         }
+        String resource = resourceOf(request.path());
+        Buffer content = files.computeIfAbsent(resource, Admin::read);
+        String ending = resource.substring(resource.lastIndexOf('.') + 1);
+        request.response()
+                .putHeader("content-type", Objects.requireNonNull(CONTENT_TYPES.get(ending)))
+                .putHeader("content-length", String.valueOf(content.length()))
+                .end(content);
+    }
 
-        private static Buffer read(String name) {
-            try (InputStream in = Objects.requireNonNull(AdminFiles.class.getResourceAsStream(name), name)) {
-                return Buffer.buffer(in.readAllBytes());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+    /** The name in the jar of a file of the page, or of the description of the API. */
+    private static String resourceOf(String path) {
+        return switch (path) {
+            case "/admin/" -> "/admin/index.html";
+            case "/admin/colours.css" -> "/web-demo/css/colours.css";
+            case "/admin/admin.css", "/admin/favicon.svg", "/admin/openapi.yaml" -> path;
+            case "/admin/admin.js", "/admin/api.js", "/admin/dom.js", "/admin/views.js", "/admin/lock-view.js" -> path;
+            default -> throw new AdminException(404, "no such page: open /admin/");
+        };
+    }
 
-        static void serve(HttpServerRequest request) {
-            String path = request.path();
-            Buffer content = FILES.get(path);
-            if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-                throw new AdminException(405, "only GET and HEAD are allowed here");
-            }
-            if (path.equals(ROOT)) {
-                request.response()
-                        .setStatusCode(302)
-                        .putHeader("location", "admin/")
-                        .end();
-            } else if (content == null) {
-                throw new AdminException(404, "no such page: open /admin/");
-            } else {
-                String type = path.endsWith("/") ? "html" : path.substring(path.lastIndexOf('.') + 1);
-                HttpServerResponse response = request.response()
-                        .putHeader("content-type", Objects.requireNonNull(CONTENT_TYPES.get(type), type))
-                        .putHeader("content-length", String.valueOf(content.length()));
-                if (request.method().equals(HttpMethod.HEAD)) {
-                    response.end();
-                } else {
-                    response.end(content);
-                }
-            }
+    private static Buffer read(String resource) {
+        try (InputStream in = Objects.requireNonNull(Admin.class.getResourceAsStream(resource), resource)) {
+            return Buffer.buffer(in.readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

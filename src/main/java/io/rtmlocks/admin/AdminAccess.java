@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Requests that change something must be JSON, which a form cannot send, and must not come from a page of another origin.
  */
 final class AdminAccess {
-    static final String BY_TOKEN = "token";
-    static final String BY_LOOPBACK = "loopback";
-
     private static final String BEARER_PREFIX = "bearer ";
 
     private final boolean isLoopback;
@@ -58,11 +55,12 @@ final class AdminAccess {
     }
 
     /**
-     * @return how the operator was authenticated: {@link #BY_TOKEN} or {@link #BY_LOOPBACK}
+     * Authorizes an API request that has passed {@link #checkAccess}.
+     *
+     * @return how the operator was authenticated: {@code token} or {@code loopback}
      * @throws AdminException if the request is not authorized
      */
     String authorizeRequest(HttpServerRequest request, AdminRoute route) {
-        checkAccess(request);
         if (tokenDigest != null && !hasValidToken(request, tokenDigest)) {
             throw new AdminException(
                     401, "send the header Authorization: Bearer TOKEN with the node's management.token");
@@ -70,7 +68,7 @@ final class AdminAccess {
         if (route.changesState()) {
             checkSameOrigin(request);
         }
-        return tokenDigest == null ? BY_LOOPBACK : BY_TOKEN;
+        return tokenDigest == null ? "loopback" : "token";
     }
 
     private static boolean hasValidToken(HttpServerRequest request, byte[] expected) {

@@ -10,14 +10,23 @@ import org.jspecify.annotations.Nullable;
 /** The node that operators see and administer. Called on the contexts of the administration API, so it must not block. */
 public interface AdminNode {
 
-    /** The URL of the port for clients. */
-    String clientsUrl();
+    Future<Status> status();
 
-    /** The URL of the management port. */
-    String managementUrl();
-
-    /** Why the node is not ready; empty if it is. */
-    String notReadyReason();
+    /**
+     * The state of the node.
+     *
+     * @param release the version of the program
+     * @param notReadyReason empty if the node is ready
+     * @param connections all connections of clients
+     * @param httpConnections the connections over HTTP instead of a WebSocket
+     */
+    record Status(
+            String release,
+            String clientsUrl,
+            String managementUrl,
+            String notReadyReason,
+            int connections,
+            int httpConnections) {}
 
     /**
      * Ends sessions as if their clients had logged out.
@@ -27,30 +36,21 @@ public interface AdminNode {
      */
     Future<Integer> disconnect(BiPredicate<String, String> sessionFilter);
 
-    /** How many clients are connected. */
-    Future<Connections> connections();
-
-    /** @param overHttp those of them that no WebSocket reaches */
-    record Connections(int all, int overHttp) {}
-
-    /** The version of the program. */
-    String release();
-
     /** The nodes that belong to the cluster, present or not, as this node knows them. */
     List<MemberState> members();
 
-    /** Why not all replicas of a node can be given away now; null if they can. */
+    /** The reason why the node cannot be removed now; null if it can. */
     @Nullable
     String removalProblem(String node);
 
-    /** Gives all replicas of a node away, until it starts again. Every node must be told. */
+    /** Moves all replicas away from a node, until it starts again. Call it on every node. */
     void remove(String node);
 
     /**
      * A node that belongs to the cluster.
      *
      * @param zone nodes of one zone may fail together; an empty text for none
-     * @param isLeaving whether it gives all its replicas away
+     * @param isLeaving whether its replicas are moving to other nodes
      * @param shards the shards of which it has a replica
      */
     record MemberState(String name, String zone, boolean isLeaving, Set<Integer> shards) {}

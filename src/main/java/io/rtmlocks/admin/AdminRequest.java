@@ -4,7 +4,6 @@ package io.rtmlocks.admin;
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.OperatorView;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.RequestFrame;
 import io.vertx.core.Future;
@@ -15,8 +14,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,8 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     private static final long BODY_MILLIS_MAX = 5_000;
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 500;
+    private static final Set<String> LIST_PARAMETERS =
+            Set.of("channel", "channelType", "contains", "held", "after", "limit");
 
     /**
      * Reads the body of a request, with a limit for its size and for the time it takes.
@@ -64,13 +65,12 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         }
     }
 
-    ChannelKey channel() {
-        return new ChannelKey(
-                channelType(pathParameter("channelType")), legalName("channel", pathParameter("channel")));
-    }
-
-    String lockName() {
-        return legalName("lockName", pathParameter("lockName"));
+    /** The lock in the path, as a {@link NodeQuery#position}. */
+    JsonObject lock() {
+        return NodeQuery.position(
+                new ChannelKey(
+                        channelType(pathParameter("channelType")), legalName("channel", pathParameter("channel"))),
+                legalName("lockName", pathParameter("lockName")));
     }
 
     String node() {
@@ -85,23 +85,33 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return pathParameters.getOrDefault(name, "");
     }
 
-    /** A name in the body, or null if it is missing. */
-    @Nullable
-    String optionalName(String field) {
-        Object value = body.getValue(field);
-        if (value == null) {
-            return null;
+    /** Checks the body of an action. Refuses unknown fields, because a misspelt condition must not be ignored. */
+    void checkBody() {
+        List<String> allowed = route.bodyFields();
+        if (!allowed.containsAll(body.fieldNames())) {
+            throw AdminException.badRequest(
+                    "the body has unknown fields: allowed are " + (allowed.isEmpty() ? "none" : allowed));
         }
-        if (!(value instanceof String text)) {
+        List.of("owner", "revokedBy", "userId", "sessionId").forEach(this::checkName);
+        checkMessage("reason");
+        if (route == AdminRoute.DISCONNECT
+                && (body.getValue("userId") == null) == (body.getValue("sessionId") == null)) {
+            throw AdminException.badRequest("the body needs either userId or sessionId");
+        }
+    }
+
+    private void checkName(String field) {
+        Object value = body.getValue(field);
+        if (value instanceof String text) {
+            // unlike a name, a session id can begin with an underscore
+            legalName(field, text.startsWith("_") ? text.substring(1) : text);
+        } else if (value != null) {
             throw AdminException.badRequest(field + " is not a string");
         }
-        // unlike a name, a session id can begin with an underscore
-        legalName(field, text.startsWith("_") ? text.substring(1) : text);
-        return text;
     }
 
     /** Refuses a text that is too long to be a sentence for a person. */
-    void checkMessage(String field) {
+    private void checkMessage(String field) {
         Object value = body.getValue(field);
         if (value != null && !(value instanceof String text && text.length() <= RequestFrame.MESSAGE_LENGTH_MAX)) {
             throw AdminException.badRequest(
@@ -109,40 +119,28 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         }
     }
 
-    /** Refuses other fields, because a misspelt condition must not be ignored. */
-    void allowBodyFields(String... fields) {
-        Set<String> known = Set.of(fields);
-        body.fieldNames().stream()
-                .filter(field -> !known.contains(field))
-                .findFirst()
-                .ifPresent(unknownField -> {
-                    throw AdminException.badRequest("the body has unknown fields: allowed are "
-                            + (fields.length == 0 ? "none" : List.of(fields)));
-                });
+    /** The query of a list, as the parameters that {@link NodeQuery#listFilter} reads. */
+    JsonObject listFilter() {
+        if (!LIST_PARAMETERS.containsAll(queryParameters.names())) {
+            throw AdminException.badRequest(
+                    "the query has unknown parameters: allowed are channel, channelType, contains, held, after and limit");
+        }
+        return new JsonObject()
+                .put("in", onlyChannel())
+                .put("contains", containsText())
+                .put("held", booleanParameter("held"))
+                .put("after", cursor())
+                .put("limit", limit());
     }
 
-    OperatorView.ListQuery listFilter() {
-        queryParameters.names().stream()
-                .filter(name -> !Set.of("channel", "channelType", "contains", "held", "after", "limit")
-                        .contains(name))
-                .findFirst()
-                .ifPresent(unknownParameter -> {
-                    throw AdminException.badRequest(
-                            "the query has unknown parameters: allowed are channel, channelType, contains, held, after and limit");
-                });
-        String channel = queryParameters.get("channel");
+    private @Nullable JsonObject onlyChannel() {
+        String name = queryParameters.get("channel");
         String type = queryParameters.get("channelType");
-        if (channel == null && type != null) {
+        if (name == null && type != null) {
             throw AdminException.badRequest("channelType needs the parameter channel");
         }
-        return new OperatorView.ListQuery(
-                channel == null
-                        ? null
-                        : new ChannelKey(channelType(type == null ? "MESSAGE" : type), legalName("channel", channel)),
-                containsText(),
-                booleanParameter("held"),
-                cursor(),
-                limit());
+        ChannelType channelType = type == null ? ChannelType.MESSAGE : channelType(type);
+        return name == null ? null : NodeQuery.position(new ChannelKey(channelType, legalName("channel", name)), "");
     }
 
     private String containsText() {
@@ -172,7 +170,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return Integer.parseInt(value);
     }
 
-    private OperatorView.@Nullable Cursor cursor() {
+    private @Nullable JsonObject cursor() {
         String value = queryParameters.get("after");
         if (value == null) {
             return null;
@@ -181,7 +179,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         if (parts.length != 3) {
             throw AdminException.badRequest("after must be the value of next in a previous reply");
         }
-        return new OperatorView.Cursor(
+        return NodeQuery.position(
                 new ChannelKey(channelType(parts[1]), legalName("after", AdminRoute.urlDecode(parts[0]))),
                 parts[2].isEmpty() ? "" : legalName("after", AdminRoute.urlDecode(parts[2])));
     }
@@ -202,27 +200,36 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return text;
     }
 
-    /** The target of the action in the audit log. */
-    String auditTarget() {
-        return switch (route) {
-            case REVOKE, REMOVE -> channel().type() + " " + channel().name() + "/" + lockName();
-            case DISCONNECT ->
-                optionalName("userId") != null
-                        ? "user " + optionalName("userId")
-                        : "session " + optionalName("sessionId");
-            case DRAIN, REMOVE_NODE -> "node " + node();
-            default -> "";
-        };
-    }
-
-    /** What the operator wrote about the action, by field: the name and the reason of a revocation. */
-    Map<String, String> explanation() {
-        Map<String, String> explanation = new LinkedHashMap<>();
+    /**
+     * Describes the action for the audit log, with the name and the reason that the operator gave for a revocation.
+     *
+     * @param operator how the operator was authenticated
+     * @param result {@code done}, or the reason of the failure
+     */
+    JsonObject auditDetails(String operator, String remoteAddress, String result) {
+        JsonObject details = new JsonObject()
+                .put("action", route.name().toLowerCase(Locale.ROOT))
+                .put("who", operator)
+                .put("from", remoteAddress)
+                .put("target", target())
+                .put("result", result);
         for (String field : List.of("revokedBy", "reason")) {
-            if (body.getValue(field) instanceof String text) {
-                explanation.put(field, text);
+            if (body.getValue(field) != null) {
+                details.put(field, body.getValue(field));
             }
         }
-        return explanation;
+        return details;
+    }
+
+    private String target() {
+        return switch (route) {
+            case REVOKE, REMOVE ->
+                pathParameter("channelType") + " " + pathParameter("channel") + "/" + pathParameter("lockName");
+            case DISCONNECT ->
+                body.getValue("userId") != null
+                        ? "user " + body.getString("userId")
+                        : "session " + body.getString("sessionId");
+            default -> "node " + node();
+        };
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Every operation of the JSON API, with its method and its path below {@link #ROOT}. */
+/** Every operation of the JSON API, with its method, its path below {@link #ROOT}, and the fields that its body may have. */
 enum AdminRoute {
     NODES(HttpMethod.GET, "nodes"),
     SHARDS(HttpMethod.GET, "shards"),
@@ -19,9 +19,9 @@ enum AdminRoute {
     LOCKS(HttpMethod.GET, "locks"),
     LOCK(HttpMethod.GET, "locks/{channelType}/{channel}/{lockName}"),
     ACTIONS(HttpMethod.GET, "actions"),
-    REVOKE(HttpMethod.POST, "locks/{channelType}/{channel}/{lockName}/revoke"),
+    REVOKE(HttpMethod.POST, "locks/{channelType}/{channel}/{lockName}/revoke", "owner", "reason", "revokedBy"),
     REMOVE(HttpMethod.POST, "locks/{channelType}/{channel}/{lockName}/remove"),
-    DISCONNECT(HttpMethod.POST, "disconnect"),
+    DISCONNECT(HttpMethod.POST, "disconnect", "userId", "sessionId"),
     DRAIN(HttpMethod.POST, "nodes/{node}/drain"),
     REMOVE_NODE(HttpMethod.POST, "nodes/{node}/remove");
 
@@ -32,9 +32,13 @@ enum AdminRoute {
 
     private final String pathTemplate;
 
-    AdminRoute(HttpMethod method, String pathTemplate) {
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<String> bodyFields;
+
+    AdminRoute(HttpMethod method, String pathTemplate, String... bodyFields) {
         this.method = method;
         this.pathTemplate = pathTemplate;
+        this.bodyFields = List.of(bodyFields);
     }
 
     /** @param pathParameters the decoded parameters in the path, by name */
@@ -87,6 +91,10 @@ enum AdminRoute {
         } catch (IllegalArgumentException e) {
             throw AdminException.badRequest("the path has a % that is not followed by two hexadecimal digits");
         }
+    }
+
+    List<String> bodyFields() {
+        return bodyFields;
     }
 
     boolean changesState() {

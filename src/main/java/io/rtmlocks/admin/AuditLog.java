@@ -6,7 +6,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -32,40 +31,18 @@ final class AuditLog {
         this.utcMillis = utcMillis;
     }
 
-    /**
-     * @param operator how the operator was authenticated
-     * @param remoteAddress the address of the operator
-     * @param action the action, such as {@code revoke}
-     * @param target the lock, user, session or node
-     * @param result {@code done}, or the reason of the failure
-     * @param explanation what the operator wrote about the action, by field
-     */
-    synchronized void add(
-            String operator,
-            String remoteAddress,
-            String action,
-            String target,
-            String result,
-            Map<String, String> explanation) {
-        Map<String, String> details = new LinkedHashMap<>();
-        details.put("action", action);
-        details.put("who", operator);
-        details.put("from", remoteAddress);
-        details.put("target", target);
-        details.put("result", result);
-        details.putAll(explanation);
+    /** @param details see {@link AdminRequest#auditDetails} */
+    synchronized void add(JsonObject details) {
         LoggingEventBuilder event = LogEvent.OPERATOR_ACTED.on(LOG);
-        JsonObject entry =
-                new JsonObject().put("timestamp", utcMillis.getAsLong()).put("node", node);
-        for (Map.Entry<String, String> detail : details.entrySet()) {
+        for (Map.Entry<String, Object> detail : details) {
             event = event.addKeyValue(detail.getKey(), detail.getValue());
-            entry.put(detail.getKey(), detail.getValue());
         }
         event.log();
         if (entries.size() == ENTRIES_MAX) {
             entries.removeFirst();
         }
-        entries.add(entry);
+        entries.add(
+                JsonObject.of("timestamp", utcMillis.getAsLong(), "node", node).mergeIn(details));
     }
 
     /** The recorded actions, the oldest first. */

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.admin;
 
+import static io.rtmlocks.admin.NodeQueries.nameOf;
+import static io.rtmlocks.admin.NodeQueries.objects;
+
+import io.rtmlocks.admin.NodeQueries.Replies;
+import io.rtmlocks.admin.NodeQuery.Kind;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.OperatorView;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -40,23 +43,34 @@ final class ClusterView {
     }
 
     Future<JsonObject> nodes() {
-        return nodes.queryAll(NodeQuery.of(NodeQuery.Kind.NODE)).map(replies -> {
+        return queryStatus().map(replies -> {
             Map<String, JsonObject> all = new TreeMap<>();
-            replies.byAddress().forEach((address, reply) -> add(all, respondingNode(address, reply)));
-            replies.unresponsive().forEach(address -> add(all, unresponsiveNode(address)));
+            replies.byAddress().forEach((address, reply) -> all.put(nameOf(address), respondingNode(address, reply)));
+            replies.unresponsive().forEach(address -> all.put(nameOf(address), unresponsiveNode(address)));
             addMembers(all);
-            addLags(all, replies);
             return new JsonObject()
                     .put("askedNode", config.node().name())
                     .put("size", all.size())
                     .put("majority", bus.liveNodes().hasQuorum())
                     .put("differentSettings", differentSettings(replies))
-                    .put("nodes", new JsonArray(List.copyOf(all.values())));
+                    .put("nodes", List.copyOf(all.values()));
         });
     }
 
-    private static void add(Map<String, JsonObject> nodes, JsonObject added) {
-        nodes.put(added.getString("node"), added);
+    /** Queries the status of all nodes. Adds to each replica its node and its lag: the number of entries that it lacks. */
+    private Future<Replies> queryStatus() {
+        return nodes.queryAll(NodeQuery.of(Kind.NODE)).map(replies -> {
+            Map<Integer, Long> lastIndexes = replies.objects("shards")
+                    .collect(Collectors.toMap(
+                            each -> each.getInteger("shard"), each -> each.getLong("lastIndex"), Math::max));
+            replies.byAddress().forEach((address, reply) -> {
+                for (JsonObject replica : objects(reply, "shards").toList()) {
+                    long lastIndex = lastIndexes.getOrDefault(replica.getInteger("shard"), 0L);
+                    replica.put("node", nameOf(address)).put("lag", lastIndex - replica.getLong("lastIndex"));
+                }
+            });
+            return replies;
+        });
     }
 
     /** Adds what the queried node knows of the cluster, also the nodes that are down. */
@@ -65,31 +79,15 @@ final class ClusterView {
             nodes.computeIfAbsent(member.name(), name -> missingNode(name, "the node is down or unreachable: start it"))
                     .put("zone", member.zone())
                     .put("leaving", member.isLeaving())
-                    .put("shards", new JsonArray(List.copyOf(new TreeSet<>(member.shards()))));
+                    .put("shards", member.shards().stream().sorted().toList());
         }
     }
 
-    /** The most entries that a replica of a node lacks. */
-    private static void addLags(Map<String, JsonObject> nodes, NodeQueries.Replies replies) {
-        Map<Integer, Long> lastIndexes = new HashMap<>();
-        replies.objects("shards")
-                .forEach(replica ->
-                        lastIndexes.merge(replica.getInteger("shard"), replica.getLong("lastIndex"), Math::max));
-        replies.byAddress().forEach((address, reply) -> {
-            long lag = NodeQueries.objects(reply, "shards")
-                    .mapToLong(replica ->
-                            lastIndexes.getOrDefault(replica.getInteger("shard"), 0L) - replica.getLong("lastIndex"))
-                    .max()
-                    .orElse(0);
-            nodes.computeIfPresent(NodeQueries.nameOf(address), (name, entry) -> entry.put("lag", lag));
-        });
-    }
-
-    private static JsonArray differentSettings(NodeQueries.Replies replies) {
+    private static JsonArray differentSettings(Replies replies) {
         Map<String, JsonObject> settings = new HashMap<>();
         replies.byAddress()
                 .forEach((address, reply) ->
-                        settings.put(NodeQueries.nameOf(address), reply.getJsonObject("settings", new JsonObject())));
+                        settings.put(nameOf(address), reply.getJsonObject("settings", new JsonObject())));
         return differentSettings(settings);
     }
 
@@ -112,7 +110,7 @@ final class ClusterView {
 
     private static JsonObject respondingNode(String address, JsonObject reply) {
         String notReadyReason = reply.getString("whyNotReady");
-        List<JsonObject> shards = NodeQueries.objects(reply, "shards").toList();
+        List<JsonObject> shards = objects(reply, "shards").toList();
         return nodeIdentity(address)
                 .put("answers", true)
                 .put("ready", notReadyReason.isEmpty())
@@ -123,13 +121,17 @@ final class ClusterView {
                 .put("connections", reply.getInteger("connections", 0))
                 .put("httpConnections", reply.getInteger("httpConnections", 0))
                 .put("leads", shards.stream().filter(ClusterView::isLeader).count())
-                .put("replicas", shards.size());
+                .put("replicas", shards.size())
+                .put(
+                        "lag",
+                        shards.stream()
+                                .mapToLong(each -> each.getLong("lag"))
+                                .max()
+                                .orElse(0));
     }
 
     private static JsonObject unresponsiveNode(String address) {
-        return missingNode(
-                        NodeQueries.nameOf(address),
-                        "the node did not answer in time: it is stopped, overloaded or unreachable")
+        return missingNode(nameOf(address), "the node did not answer in time: it is stopped, overloaded or unreachable")
                 .mergeIn(nodeIdentity(address));
     }
 
@@ -145,44 +147,34 @@ final class ClusterView {
 
     private static JsonObject nodeIdentity(String address) {
         return new JsonObject()
-                .put("node", NodeQueries.nameOf(address))
+                .put("node", nameOf(address))
                 .put("incarnation", NodeQueries.incarnationOf(address))
                 .put("address", address);
     }
 
     private static boolean isLeader(JsonObject replica) {
-        return replica.getInteger("term") > 0;
+        return replica.getInteger("term", 0) > 0;
     }
 
     Future<JsonObject> shards() {
-        return nodes.queryAll(NodeQuery.of(NodeQuery.Kind.NODE)).map(replies -> {
-            Map<Integer, List<JsonObject>> byShard = new HashMap<>();
-            replies.byAddress()
-                    .forEach((address, reply) -> NodeQueries.objects(reply, "shards")
-                            .forEach(replica -> byShard.computeIfAbsent(
-                                            replica.getInteger("shard"), number -> new ArrayList<>())
-                                    .add(replica.put("node", NodeQueries.nameOf(address)))));
-            JsonArray shards = new JsonArray();
-            for (int number = 0; number < config.cluster().shards(); number++) {
-                shards.add(shardEntry(number, byShard.getOrDefault(number, List.of())));
-            }
-            return withUnresponsive(replies, new JsonObject().put("shards", shards));
+        return queryStatus().map(replies -> {
+            Map<Integer, List<JsonObject>> byShard = replicasByShard(replies);
+            List<JsonObject> shards = IntStream.range(0, config.cluster().shards())
+                    .mapToObj(number -> shardEntry(number, byShard.getOrDefault(number, List.of())))
+                    .toList();
+            return replies.withUnresponsive(JsonObject.of("shards", shards));
         });
     }
 
+    private static Map<Integer, List<JsonObject>> replicasByShard(Replies replies) {
+        return replies.objects("shards").collect(Collectors.groupingBy(replica -> replica.getInteger("shard")));
+    }
+
     private static JsonObject shardEntry(int number, List<JsonObject> replicas) {
-        JsonObject leader = currentLeader(replicas.stream());
-        long lastIndexMax = replicas.stream()
-                .mapToLong(replica -> replica.getLong("lastIndex"))
-                .max()
-                .orElse(0);
-        JsonArray all = new JsonArray();
-        for (JsonObject replica : replicas) {
-            all.add(new JsonObject()
-                    .put("node", replica.getString("node"))
-                    .put("votes", replica.getBoolean("votes"))
-                    .put("lag", lastIndexMax - replica.getLong("lastIndex")));
-        }
+        JsonObject leader = currentLeader(replicas);
+        List<JsonObject> all = replicas.stream()
+                .map(replica -> select(replica, "node", "votes", "lag"))
+                .toList();
         return new JsonObject()
                 .put("shard", number)
                 .put("leader", leader.getString("node", ""))
@@ -192,47 +184,41 @@ final class ClusterView {
                 .put("replicas", all);
     }
 
+    private static JsonObject select(JsonObject source, String... fields) {
+        JsonObject selected = new JsonObject();
+        List.of(fields).forEach(field -> selected.put(field, source.getValue(field)));
+        return selected;
+    }
+
     /** The replica that leads with the highest term; an empty object if there is none. */
-    private static JsonObject currentLeader(Stream<JsonObject> replicas) {
-        return replicas.filter(replica -> replica.containsKey("term") && isLeader(replica))
+    private static JsonObject currentLeader(Collection<JsonObject> replicas) {
+        return replicas.stream()
+                .filter(ClusterView::isLeader)
                 .max(Comparator.comparing(replica -> replica.getInteger("term")))
                 .orElseGet(JsonObject::new);
     }
 
-    private static JsonObject withUnresponsive(NodeQueries.Replies replies, JsonObject body) {
-        return body.put("silentNodes", new JsonArray(replies.unresponsiveNames()));
-    }
-
-    Future<JsonObject> channels(OperatorView.ListQuery filter) {
-        return listEntries(NodeQuery.Kind.CHANNELS, "channels", filter);
-    }
-
-    Future<JsonObject> locks(OperatorView.ListQuery filter) {
-        return listEntries(NodeQuery.Kind.LOCKS, "locks", filter);
-    }
-
-    /** Requests one entry more than it returns, to know whether there is another page. */
-    private Future<JsonObject> listEntries(NodeQuery.Kind kind, String name, OperatorView.ListQuery filter) {
-        OperatorView.ListQuery filterWithOneMore = new OperatorView.ListQuery(
-                filter.channel(), filter.text(), filter.heldOnly(), filter.after(), filter.entriesMax() + 1);
-        return nodes.queryAll(NodeQuery.of(kind, filterWithOneMore)).map(replies -> {
-            Map<Integer, JsonObject> leaders = new HashMap<>();
-            replies.objects("shards")
-                    .filter(ClusterView::isLeader)
-                    .forEach(each -> leaders.merge(
-                            each.getInteger("shard"),
-                            each,
-                            (first, second) -> currentLeader(Stream.of(first, second))));
-            List<JsonObject> all = leaders.values().stream()
-                    .flatMap(shard -> NodeQueries.objects(shard, "entries"))
-                    .sorted(Comparator.comparing(NodeQuery::position))
-                    .toList();
-            int shown = Math.min(all.size(), filter.entriesMax());
-            JsonObject body = new JsonObject()
-                    .put(name, new JsonArray(all.subList(0, shown)))
-                    .put("shardsWithoutLeader", config.cluster().shards() - leaders.size());
-            return withUnresponsive(replies, all.size() > shown ? body.put("next", cursor(all.get(shown - 1))) : body);
-        });
+    /** Lists channels or locks. Requests one entry more than it returns, to know whether there is another page. */
+    Future<JsonObject> list(Kind kind, JsonObject filter) {
+        int limit = filter.getInteger("limit");
+        return nodes.queryAll(new NodeQuery(kind, filter.put("limit", limit + 1)))
+                .map(replies -> {
+                    List<JsonObject> leaders = replicasByShard(replies).values().stream()
+                            .map(ClusterView::currentLeader)
+                            .filter(ClusterView::isLeader)
+                            .toList();
+                    List<JsonObject> all = leaders.stream()
+                            .flatMap(shard -> objects(shard, "entries"))
+                            .sorted(Comparator.comparing(NodeQuery::cursor))
+                            .toList();
+                    JsonObject body = new JsonObject()
+                            .put(
+                                    kind == Kind.LOCKS ? "locks" : "channels",
+                                    all.stream().limit(limit).toList())
+                            .put("shardsWithoutLeader", config.cluster().shards() - leaders.size());
+                    return replies.withUnresponsive(
+                            all.size() > limit ? body.put("next", cursor(all.get(limit - 1))) : body);
+                });
     }
 
     /** The position of an entry; the next page begins after it. */
@@ -244,63 +230,53 @@ final class ClusterView {
                 + AdminRoute.urlEncode(entry.getString("lockName", ""));
     }
 
-    Future<JsonObject> lock(ChannelKey channel, String lockName) {
-        return queryLock(channel, lockName).map(replies -> {
-            JsonObject leader = currentLeader(replies.byAddress().values().stream());
+    /** @param position the lock, see {@link NodeQuery#position} */
+    Future<JsonObject> lock(JsonObject position) {
+        return nodes.queryAll(lockQuery(Kind.LOCK, position)).map(replies -> {
+            JsonObject leader = currentLeader(replies.byAddress().values());
             JsonObject lock = leader.getJsonObject("lock");
-            List<JsonObject> history =
-                    MergedLockHistory.merge(replies.byAddress().values());
+            List<JsonObject> history = MergedLockHistory.merge(replies.objects("history"));
             if (leader.isEmpty() && history.isEmpty()) {
                 throw new AdminException(
                         503, "the leader of the lock's shard did not answer: try again in a few seconds");
             }
             if (lock == null && history.isEmpty()) {
-                throw new AdminException(404, "there is no lock '" + lockName + "' in the channel");
+                throw new AdminException(
+                        404, "there is no lock '" + position.getString("lockName") + "' in the channel");
             }
-            JsonObject body = new JsonObject()
-                    .put("channel", channel.name())
-                    .put("channelType", channel.type().name())
-                    .put("lockName", lockName)
-                    .put("history", new JsonArray(history))
-                    .put("holds", MergedLockHistory.holdPeriods(history));
-            if (lock != null) {
-                body.put("lock", withNodeNames(lock));
-            }
-            return withUnresponsive(replies, body);
+            JsonObject body = position.put("history", history).put("holds", MergedLockHistory.holdPeriods(history));
+            return replies.withUnresponsive(lock == null ? body : body.put("lock", withNodeNames(lock)));
         });
     }
 
-    private Future<NodeQueries.Replies> queryLock(ChannelKey channel, String lockName) {
-        return nodes.queryAll(NodeQuery.ofLock(NodeQuery.Kind.LOCK, shardMap.shardOf(channel), channel, lockName));
+    private NodeQuery lockQuery(Kind kind, JsonObject parameters) {
+        return new NodeQuery(kind, parameters.copy().put("shard", shardMap.shardOf(NodeQuery.channel(parameters))));
     }
 
     private static JsonObject withNodeNames(JsonObject lock) {
-        Stream.concat(Stream.ofNullable(lock.getJsonObject("heldBy")), NodeQueries.objects(lock, "queue"))
-                .forEach(user -> user.put("node", NodeQueries.nameOf(user.getString("node"))));
+        Stream.concat(Stream.ofNullable(lock.getJsonObject("heldBy")), objects(lock, "queue"))
+                .forEach(user -> user.put("node", nameOf(user.getString("node"))));
         return lock;
     }
 
     /**
      * Executes an action on a lock. Sends it only to one leader: a second execution could hit the next owner.
      *
-     * @param conditions further fields of the query
+     * @param parameters the {@link NodeQuery#position} of the lock, and the fields of the action
      */
-    Future<JsonObject> execute(NodeQuery.Kind kind, ChannelKey channel, String lockName, JsonObject conditions) {
-        return queryLock(channel, lockName)
-                .compose(replies -> replies.byAddress().entrySet().stream()
-                        .filter(reply -> reply.getValue().getInteger("term", 0) > 0)
-                        .max(Comparator.comparing(reply -> reply.getValue().getInteger("term")))
-                        .map(leader -> nodes.execute(leader.getKey(), actionQuery(kind, channel, lockName, conditions)))
-                        .orElseGet(() -> Future.failedFuture(new AdminException(
-                                503,
-                                "the leader of the lock's shard did not answer, and nothing was changed: try again"))))
+    Future<JsonObject> execute(Kind kind, JsonObject parameters) {
+        return nodes.queryAll(lockQuery(Kind.LOCK, parameters))
+                .compose(replies -> nodes.execute(leaderAddress(replies), lockQuery(kind, parameters)))
                 .map(ClusterView::resultOrThrow);
     }
 
-    private NodeQuery actionQuery(NodeQuery.Kind kind, ChannelKey channel, String lockName, JsonObject conditions) {
-        NodeQuery query = NodeQuery.ofLock(kind, shardMap.shardOf(channel), channel, lockName);
-        query.parameters().mergeIn(conditions);
-        return query;
+    private static String leaderAddress(Replies replies) {
+        return replies.byAddress().entrySet().stream()
+                .filter(reply -> isLeader(reply.getValue()))
+                .max(Comparator.comparing(reply -> reply.getValue().getInteger("term")))
+                .orElseThrow(() -> new AdminException(
+                        503, "the leader of the lock's shard did not answer, and nothing was changed: try again"))
+                .getKey();
     }
 
     private static JsonObject resultOrThrow(JsonObject reply) {
@@ -313,22 +289,21 @@ final class ClusterView {
 
     /** @param selector a {@code userId} or a {@code sessionId} */
     Future<JsonObject> disconnect(JsonObject selector) {
-        return nodes.queryAll(new NodeQuery(NodeQuery.Kind.DISCONNECT, selector))
-                .map(replies -> {
-                    int count = replies.byAddress().values().stream()
-                            .mapToInt(reply -> reply.getInteger("disconnected"))
-                            .sum();
-                    return withUnresponsive(replies, new JsonObject().put("disconnected", count));
-                });
+        return nodes.queryAll(new NodeQuery(Kind.DISCONNECT, selector)).map(replies -> {
+            int count = replies.byAddress().values().stream()
+                    .mapToInt(reply -> reply.getInteger("disconnected"))
+                    .sum();
+            return replies.withUnresponsive(JsonObject.of("disconnected", count));
+        });
     }
 
     Future<JsonObject> drain(String name) {
         return bus.liveNodes().addresses().stream()
-                .filter(address -> NodeQueries.nameOf(address).equals(name))
+                .filter(address -> nameOf(address).equals(name))
                 .findFirst()
-                .map(address -> nodes.execute(address, NodeQuery.of(NodeQuery.Kind.DRAIN)))
+                .map(address -> nodes.execute(address, NodeQuery.of(Kind.DRAIN)))
                 .orElseGet(() -> Future.failedFuture(new AdminException(404, "no such node is running")))
-                .map(done -> new JsonObject().put("node", name).put("draining", true));
+                .map(done -> JsonObject.of("node", name, "draining", true));
     }
 
     /** Tells all nodes to give the replicas of a node away. Can be repeated. */
@@ -340,18 +315,17 @@ final class ClusterView {
         if (problem != null) {
             return Future.failedFuture(new AdminException(409, problem));
         }
-        return nodes.queryAll(new NodeQuery(NodeQuery.Kind.REMOVE_NODE, new JsonObject().put("node", name)))
-                .map(replies -> withUnresponsive(
-                        replies, new JsonObject().put("node", name).put("leaving", true)));
+        return nodes.queryAll(new NodeQuery(Kind.REMOVE_NODE, JsonObject.of("node", name)))
+                .map(replies -> replies.withUnresponsive(JsonObject.of("node", name, "leaving", true)));
     }
 
     Future<JsonObject> actions() {
-        return nodes.queryAll(NodeQuery.of(NodeQuery.Kind.ACTIONS)).map(replies -> {
+        return nodes.queryAll(NodeQuery.of(Kind.ACTIONS)).map(replies -> {
             List<JsonObject> latest = replies.objects("actions")
                     .sorted(Comparator.comparing((JsonObject action) -> -action.getLong("timestamp")))
                     .limit(AuditLog.ENTRIES_MAX)
                     .toList();
-            return withUnresponsive(replies, new JsonObject().put("actions", new JsonArray(latest)));
+            return replies.withUnresponsive(JsonObject.of("actions", latest));
         });
     }
 }

@@ -4,21 +4,20 @@ package io.rtmlocks.admin;
 import io.rtmlocks.shard.LockHistory;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Merges the histories of a lock from all replicas. A replica lacks the transitions before it joined. */
 final class MergedLockHistory {
     private MergedLockHistory() {}
 
     /** The latest transitions, newest first. */
-    static List<JsonObject> merge(Collection<JsonObject> replies) {
-        Map<Long, JsonObject> bySeq = new TreeMap<>((first, second) -> Long.compare(second, first));
-        replies.stream()
-                .flatMap(reply -> NodeQueries.objects(reply, "history"))
-                .forEach(transition -> bySeq.put(transition.getLong("seq"), withoutCommonFields(transition)));
+    static List<JsonObject> merge(Stream<JsonObject> transitions) {
+        Map<Long, JsonObject> bySeq = new TreeMap<>(Comparator.reverseOrder());
+        transitions.forEach(transition -> bySeq.put(transition.getLong("seq"), withoutCommonFields(transition)));
         return bySeq.values().stream().limit(LockHistory.PER_LOCK_MAX).toList();
     }
 
@@ -31,7 +30,7 @@ final class MergedLockHistory {
 
     /** The owners of the lock with the times of their ownership, the newest first. A current owner has no {@code until}. */
     static JsonArray holdPeriods(List<JsonObject> history) {
-        Map<Long, JsonObject> byToken = new TreeMap<>((first, second) -> Long.compare(second, first));
+        Map<Long, JsonObject> byToken = new TreeMap<>(Comparator.reverseOrder());
         for (int i = history.size() - 1; i >= 0; i--) {
             JsonObject transition = history.get(i);
             Long token = transition.getLong("fencingToken");

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Sends queries to the present nodes, including this one, with a timeout for each.
  *
- * @param queryHandler replies to those of other nodes
+ * @param queryHandler replies to the queries that this node receives
  */
 record NodeQueries(Vertx vertx, NodeBus bus, NodeQueryHandler queryHandler) {
 
@@ -36,8 +36,11 @@ record NodeQueries(Vertx vertx, NodeBus bus, NodeQueryHandler queryHandler) {
      * @param unresponsive the addresses of the other nodes
      */
     record Replies(Map<String, JsonObject> byAddress, List<String> unresponsive) {
-        List<String> unresponsiveNames() {
-            return unresponsive.stream().map(NodeQueries::nameOf).sorted().toList();
+        /** Adds the names of the unresponsive nodes to a reply of the API. */
+        JsonObject withUnresponsive(JsonObject body) {
+            return body.put(
+                    "silentNodes",
+                    unresponsive.stream().map(NodeQueries::nameOf).sorted().toList());
         }
 
         /** The objects in this array of all replies. */

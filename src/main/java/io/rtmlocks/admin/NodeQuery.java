@@ -25,7 +25,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         REMOVE,
         DISCONNECT,
         DRAIN,
-        /** Another node is to give its replicas away. */
+        /** Moves all replicas away from the named node. */
         REMOVE_NODE
     }
 
@@ -33,31 +33,10 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         return new NodeQuery(kind, new JsonObject());
     }
 
-    static NodeQuery ofLock(Kind kind, int shard, ChannelKey channel, String lockName) {
-        return new NodeQuery(kind, position(channel, lockName).put("shard", shard));
-    }
-
-    static NodeQuery of(Kind kind, OperatorView.ListQuery filter) {
-        JsonObject parameters = new JsonObject()
-                .put("contains", filter.text())
-                .put("held", filter.heldOnly())
-                .put("limit", filter.entriesMax());
-        ChannelKey channel = filter.channel();
-        OperatorView.Cursor after = filter.after();
-        if (channel != null) {
-            parameters.put("in", position(channel, ""));
-        }
-        if (after != null) {
-            parameters.put("after", position(after.channel(), after.lockName()));
-        }
-        return new NodeQuery(kind, parameters);
-    }
-
-    private static JsonObject position(ChannelKey channel, String lockName) {
-        return new JsonObject()
-                .put("channel", channel.name())
-                .put("channelType", channel.type().name())
-                .put("lockName", lockName);
+    /** The fields that name a lock, or a channel if the name of the lock is empty. */
+    static JsonObject position(ChannelKey channel, String lockName) {
+        return JsonObject.of(
+                "channel", channel.name(), "channelType", channel.type().name(), "lockName", lockName);
     }
 
     JsonObject encode() {
@@ -87,7 +66,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         return text == null ? "" : text;
     }
 
-    private static ChannelKey channel(JsonObject position) {
+    static ChannelKey channel(JsonObject position) {
         return new ChannelKey(ChannelType.valueOf(position.getString("channelType")), position.getString("channel"));
     }
 
@@ -97,12 +76,12 @@ record NodeQuery(Kind kind, JsonObject parameters) {
                 onlyChannel == null ? null : channel(onlyChannel),
                 parameters.getString("contains"),
                 parameters.getBoolean("held"),
-                position(parameters.getJsonObject("after")),
+                cursor(parameters.getJsonObject("after")),
                 parameters.getInteger("limit"));
     }
 
     /** The position of an entry in the sorted list; null for null. */
-    static OperatorView.@Nullable Cursor position(@Nullable JsonObject entry) {
+    static OperatorView.@Nullable Cursor cursor(@Nullable JsonObject entry) {
         return entry == null ? null : new OperatorView.Cursor(channel(entry), entry.getString("lockName", ""));
     }
 }

@@ -54,24 +54,26 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, AuditLog auditLog) 
     }
 
     private Future<JsonObject> nodeStatus() {
-        Future<AdminNode.Connections> connections = node.connections();
-        Future<JsonArray> shardStatus = queryShards(ShardVerticle::isMember, NodeQueryHandler::replicaStatus);
-        return Future.all(connections, shardStatus)
-                .map(done -> new JsonObject()
-                        .put("connections", connections.result().all())
-                        .put("httpConnections", connections.result().overHttp())
-                        .put("release", node.release())
-                        .put("clientsUrl", node.clientsUrl())
-                        .put("managementUrl", node.managementUrl())
-                        .put("whyNotReady", node.notReadyReason())
+        Future<List<JsonObject>> replicas = queryShards(ShardVerticle::isMember, NodeQueryHandler::replicaStatus);
+        return replicas.compose(done -> node.status())
+                .map(status -> new JsonObject()
+                        .put("connections", status.connections())
+                        .put("httpConnections", status.httpConnections())
+                        .put("release", status.release())
+                        .put("clientsUrl", status.clientsUrl())
+                        .put("managementUrl", status.managementUrl())
+                        .put("whyNotReady", status.notReadyReason())
                         .put("settings", new JsonObject(ConfigKey.agreedSettings(shards.limits())))
-                        .put("shards", shardStatus.result()));
+                        .put("shards", replicas.result()));
+    }
+
+    /** The fields that every reply about a replica has. The term is 0 unless the replica leads. */
+    private static JsonObject replicaOf(ShardVerticle shard) {
+        return JsonObject.of("shard", shard.shard(), "term", shard.leadingTerm());
     }
 
     private static JsonObject replicaStatus(ShardVerticle shard) {
-        return new JsonObject()
-                .put("shard", shard.shard())
-                .put("term", shard.leadingTerm())
+        return replicaOf(shard)
                 .put("votes", shard.isVoter())
                 .put("lastIndex", shard.lastIndex())
                 .put("channels", shard.view().channels())
@@ -79,33 +81,24 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, AuditLog auditLog) 
     }
 
     private Future<JsonObject> listEntries(Function<OperatorView, List<? extends Described>> entriesOf) {
-        return queryShards(
-                        shard -> true,
-                        shard -> new JsonObject()
-                                .put("shard", shard.shard())
-                                .put("term", shard.leadingTerm())
-                                .put(
-                                        "entries",
-                                        shard.leadingTerm() == 0
-                                                ? new JsonArray()
-                                                : json(entriesOf.apply(shard.view()))))
-                .map(shards -> new JsonObject().put("shards", shards));
+        Function<ShardVerticle, JsonObject> query = shard -> replicaOf(shard)
+                .put("entries", json(shard.leadingTerm() == 0 ? List.of() : entriesOf.apply(shard.view())));
+        return queryShards(shard -> true, query).map(replicas -> JsonObject.of("shards", replicas));
     }
 
-    private Future<JsonArray> queryShards(Predicate<ShardVerticle> filter, Function<ShardVerticle, JsonObject> query) {
+    private Future<List<JsonObject>> queryShards(
+            Predicate<ShardVerticle> filter, Function<ShardVerticle, JsonObject> query) {
         return Future.all(shards.callEach(
                         shard -> true,
-                        shard -> filter.test(shard) ? Optional.of(query.apply(shard)) : Optional.empty()))
-                .map(replies -> new JsonArray(replies.<Optional<JsonObject>>list().stream()
+                        shard -> Optional.of(shard).filter(filter).map(query)))
+                .map(replies -> replies.<Optional<JsonObject>>list().stream()
                         .flatMap(Optional::stream)
-                        .toList()));
+                        .toList());
     }
 
     private static JsonObject lockDetails(ShardVerticle shard, NodeQuery query) {
-        JsonObject reply = new JsonObject()
-                .put("shard", shard.shard())
-                .put("term", shard.leadingTerm())
-                .put("history", json(shard.history().transitionsOf(query.channel(), query.lockName())));
+        JsonObject reply =
+                replicaOf(shard).put("history", json(shard.history().transitionsOf(query.channel(), query.lockName())));
         OperatorView.LockDetail lock = shard.view().lock(query.channel(), query.lockName(), shard.nowMillis());
         return shard.leadingTerm() == 0 || lock == null ? reply : reply.put("lock", json(lock));
     }

@@ -6,6 +6,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,29 +24,15 @@ final class LocalAdminNode implements AdminNode {
     }
 
     @Override
-    public String clientsUrl() {
-        return node.clientsUrl();
-    }
-
-    @Override
-    public String managementUrl() {
-        return node.config().management().url(node.managementPort());
-    }
-
-    @Override
-    public String notReadyReason() {
-        return node.state().isReady() ? "" : node.state().reason();
-    }
-
-    @Override
-    public Future<Connections> connections() {
-        return node.counts().map(counts -> new Connections(counts.connections(), counts.httpConnections()));
-    }
-
-    @Override
-    public String release() {
-        String release = Node.class.getPackage().getImplementationVersion();
-        return release == null ? "" : release;
+    public Future<Status> status() {
+        return node.counts()
+                .map(counts -> new Status(
+                        Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), ""),
+                        node.clientsUrl(),
+                        node.config().management().url(node.managementPort()),
+                        node.state().isReady() ? "" : node.state().reason(),
+                        counts.connections(),
+                        counts.httpConnections()));
     }
 
     @Override

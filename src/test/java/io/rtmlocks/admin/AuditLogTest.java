@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.telemetry.LogEvent;
+import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -18,17 +19,22 @@ import org.slf4j.LoggerFactory;
 
 /** Each action of an operator is one log event, and the names in it are values, not part of the message. */
 class AuditLogTest {
-    private static final String FORGED_TARGET =
-            "c/l\" result=done\n2026-01-01 00:00:00.000 INFO  event=operator-acted who=bob";
+    private static final String FORGED_NAME =
+            "l\" result=done\n2026-01-01 00:00:00.000 INFO  event=operator-acted who=bob";
+    private static final String FORGED_TARGET = "MESSAGE c/" + FORGED_NAME;
 
     @Test
     void action_isLoggedAsOneEventWithItsValues() {
         AuditLog audit = new AuditLog("n", () -> 1);
-        Map<String, String> details = Map.of("reason", FORGED_TARGET);
+        AdminRequest revoke = new AdminRequest(
+                AdminRoute.REVOKE,
+                Map.of("channelType", "MESSAGE", "channel", "c", "lockName", FORGED_NAME),
+                MultiMap.caseInsensitiveMultiMap(),
+                JsonObject.of("reason", FORGED_TARGET));
 
         List<ILoggingEvent> logged = eventsOf(
                 "io.rtmlocks.admin.AuditLog",
-                () -> audit.add("alice", "192.0.2.1", "revoke", FORGED_TARGET, "no such lock", details));
+                () -> audit.add(revoke.auditDetails("alice", "192.0.2.1", "no such lock")));
 
         ILoggingEvent event = logged.get(0);
         assertThat(logged).hasSize(1);

@@ -137,33 +137,13 @@ class ClusterViewTest {
     /** A node without clients. */
     private static final class IdleAdminNode implements AdminNode {
         @Override
-        public String clientsUrl() {
-            return "";
-        }
-
-        @Override
-        public String managementUrl() {
-            return "";
-        }
-
-        @Override
-        public String notReadyReason() {
-            return "";
+        public Future<Status> status() {
+            return Future.succeededFuture(new Status("1", "", "", "", 2, 1));
         }
 
         @Override
         public Future<Integer> disconnect(BiPredicate<String, String> which) {
             return Future.succeededFuture(0);
-        }
-
-        @Override
-        public Future<Connections> connections() {
-            return Future.succeededFuture(new Connections(2, 1));
-        }
-
-        @Override
-        public String release() {
-            return "1";
         }
 
         @Override
