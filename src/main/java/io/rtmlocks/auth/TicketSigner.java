@@ -34,10 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Signs tickets: JSON Web Tokens that say who owns a lock, for backends that know nothing but the {@linkplain #keySet() public keys}.
  *
  * <p>A ticket expires before the lock could. The owner was online when the shard showed it the lock, so the ttl had not begun to run.
- * Release, revocation and removal end a lock before its ticket. Confined to one thread.
+ * Release, revocation and removal end a lock before its ticket. Thread-safe.
  */
 public final class TicketSigner {
-    private static final int SECRET_CHARACTERS_MIN = TokenKey.SECRET_BYTES_MIN;
     private static final long LIFE_MILLIS_MAX = 60_000;
 
     /** How much the clocks of nodes and backends may differ. */
@@ -60,7 +59,7 @@ public final class TicketSigner {
      */
     public static TicketSigner ofSecret(String issuer, String... secrets) {
         List<TokenKey> keys = Stream.of(secrets)
-                .takeWhile(secret -> secret.length() >= SECRET_CHARACTERS_MIN)
+                .takeWhile(secret -> secret.length() >= TokenKey.SECRET_BYTES_MIN)
                 .map(secret -> TokenKey.of(null, TicketKey.derivedFrom(secret)))
                 .toList();
         return new TicketSigner(issuer, () -> keys);
@@ -71,7 +70,8 @@ public final class TicketSigner {
         return new TicketSigner(issuer, file::keys);
     }
 
-    private List<TicketKey> keys() {
+    /** Computes the public keys at their first use, which keeps the work out of the start of a node. */
+    private synchronized List<TicketKey> keys() {
         List<TokenKey> current = privateKeys.get();
         if (current != knownPrivateKeys) {
             keys = current.stream()

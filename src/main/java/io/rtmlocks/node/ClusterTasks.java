@@ -2,31 +2,23 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.admin.AdminNode;
-import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterMap;
-import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
-import io.rtmlocks.config.Config;
-import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.ops.Readiness;
 import io.rtmlocks.raft.RaftSettings;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.ReplicatedLogFactory;
-import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,48 +35,26 @@ final class ClusterTasks {
     private static final int KEEP_STATE_RETRY_SECONDS = 10;
     private static final int MEMBERSHIP_INTERVAL_MILLIS = 500;
 
-    private final Vertx vertx;
-    private final Member self;
-    private final NodeBus bus;
-    private final HostedShards shards;
-    private final Gateways gateways;
-    private final @Nullable DataFolder data;
-    private final Map<Integer, ReplicaStorage> replicas;
+    private final NodeParts node;
     private final Cluster cluster;
     private final LeaderBalancer leaderBalancer;
-    private final ClusterReadiness readiness;
-    private final long ttlMaxMillis;
+    private final ClusterReadiness readiness = new ClusterReadiness();
     private Future<Void> hosting = Future.succeededFuture();
-    private boolean isDiskStalled;
+    private boolean wasDiskStalled;
 
-    ClusterTasks(
-            Membership.JoinedNode joined,
-            Config config,
-            Member self,
-            @Nullable DataFolder data,
-            EarlierGrants earlierGrants,
-            NodeBus bus,
-            HostedShards shards,
-            Gateways gateways) {
-        this.vertx = joined.vertx();
-        this.ttlMaxMillis = TimeUnit.SECONDS.toMillis(config.lockTable().ttlMaxSeconds());
-        this.self = self;
-        this.bus = bus;
-        this.shards = shards;
-        this.gateways = gateways;
-        this.data = data;
-        this.replicas = data == null ? Map.of() : data.replicas();
+    ClusterTasks(NodeParts node, Membership membership) {
+        this.node = node;
+        DataFolder data = node.data();
         this.cluster = new Cluster(
-                self,
-                config,
-                joined.membership(),
-                bus,
+                node.self(),
+                node.config(),
+                membership,
+                node.bus(),
                 data == null ? Map.of() : data.storedBootstraps(),
-                shards::replicas,
-                earlierGrants::trustedMillis,
+                node.shards()::replicas,
+                node.earlierGrants()::trustedMillis,
                 this::hostShards);
-        this.leaderBalancer = new LeaderBalancer(vertx, shards, cluster);
-        this.readiness = new ClusterReadiness();
+        this.leaderBalancer = new LeaderBalancer(node.vertx(), node.shards(), cluster);
     }
 
     /** The nodes of the cluster, as its operators see them. */
@@ -101,88 +71,100 @@ final class ClusterTasks {
         return cluster;
     }
 
-    /** Every node has a replica of every shard. Those outside the shard's group know nothing, and wait until the leader adds them. */
+    /** Every node has a replica of every shard. Those outside the shard's group are empty, and wait until the leader adds them. */
     private void hostShards(ShardBootstrap bootstrap, BitSet bootstrappedShards) {
+        DataFolder data = node.data();
+        Map<Integer, ReplicaStorage> replicas = data == null ? Map.of() : data.replicas();
         ReplicatedLogFactory logFactory = new ReplicatedLogFactory(
                 bootstrap.id(),
-                self.name(),
-                self.stateId(),
+                node.self().name(),
+                node.self().stateId(),
                 bootstrap::initialMembersOf,
                 cluster::addressOf,
                 RaftSettings.STANDARD,
-                bus,
+                node.bus(),
                 NodeClocks.SYSTEM,
                 replicas::get,
                 bootstrap.encode());
         bootstrappedShards.stream().forEach(shard -> {
             holdGrants(shard, bootstrap);
-            bus.setBootstrapId(shard, bootstrap.id());
+            node.bus().setBootstrapId(shard, bootstrap.id());
         });
         hosting = hosting.transform(earlier -> keepState(bootstrap, bootstrappedShards))
-                .compose(v -> shards.host(bootstrappedShards.stream(), logFactory))
+                .compose(v -> node.shards().host(bootstrappedShards.stream(), logFactory))
                 .onFailure(failure ->
                         LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log());
     }
 
-    /** Completes when nothing on the disk is lost if these shards begin with the bootstrap. */
+    /** Stops the replicas and saves their state on disk, so that the bootstrap loses none of it. Retries until that succeeds. */
     private Future<Void> keepState(ShardBootstrap bootstrap, BitSet bootstrappedShards) {
+        DataFolder data = node.data();
         if (data == null) {
             return Future.succeededFuture();
         }
-        return shards.stop(bootstrappedShards.stream())
-                .compose(v -> vertx.executeBlocking(() -> {
+        return node.shards()
+                .stop(bootstrappedShards.stream())
+                .compose(v -> node.vertx().executeBlocking(() -> {
                     data.recovery().prepare(bootstrap, bootstrappedShards);
                     return true;
                 }))
                 .<Void>mapEmpty()
                 .recover(failure -> {
                     LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
-                    return vertx.timer(KEEP_STATE_RETRY_SECONDS, TimeUnit.SECONDS)
+                    return node.vertx()
+                            .timer(KEEP_STATE_RETRY_SECONDS, TimeUnit.SECONDS)
                             .compose(v -> keepState(bootstrap, bootstrappedShards));
                 });
     }
 
     /** A client that is cut off trusts its lock for the ttl. The copy from which a shard goes on may not know the lock. */
     private void holdGrants(int shard, ShardBootstrap bootstrap) {
+        long ttlMaxMillis = TimeUnit.SECONDS.toMillis(node.config().lockTable().ttlMaxSeconds());
         long trustedUntilUtcMillis = bootstrap.recoveredUtcMillis() + ttlMaxMillis;
-        bus.setHoldsGrants(
-                shard, trustedUntilUtcMillis > NodeClocks.SYSTEM.utcMillis().getAsLong());
+        node.bus()
+                .setHoldsGrants(
+                        shard,
+                        trustedUntilUtcMillis > NodeClocks.SYSTEM.utcMillis().getAsLong());
     }
 
     /** @param onReadiness gets each evaluation; none while the node drains */
     void start(Consumer<Readiness.State> onReadiness) {
-        AlignedTimers timers = new AlignedTimers(vertx, NodeClocks.SYSTEM.nanos());
-        timers.schedulePeriodic(MEMBERSHIP_INTERVAL_MILLIS, () -> {
-            Map<String, String> stateIds = cluster.stateIds();
-            ClusterMap map = cluster.map();
-            map.bootstraps().forEach(this::holdGrants);
-            shards.forEach(shard -> {
-                shard.onMembershipChange(stateIds);
-                shard.onPlan(map.groupOf(shard.shard()), map.nextNodesOf(shard.shard()));
-            });
-        });
-        timers.schedulePeriodic(READINESS_INTERVAL_MILLIS, this::checkDisk);
-        timers.schedulePeriodic(
-                READINESS_INTERVAL_MILLIS,
-                () -> gateways.unreachableShards().onSuccess(shardsWithoutLeader -> {
-                    if (!cluster.isSelfDraining()) {
-                        onReadiness.accept(evaluateReadiness(shardsWithoutLeader));
-                    }
-                }));
-        timers.schedulePeriodic(REBALANCE_INTERVAL_MILLIS, () -> {
-            cluster.setDiskFit(data == null || !(data.isFull() || data.isStalled()));
-            leaderBalancer.rebalance();
+        node.every(MEMBERSHIP_INTERVAL_MILLIS, this::updateShards);
+        node.every(READINESS_INTERVAL_MILLIS, this::checkDisk);
+        node.every(READINESS_INTERVAL_MILLIS, () -> checkReadiness(onReadiness));
+        node.every(REBALANCE_INTERVAL_MILLIS, this::rebalance);
+    }
+
+    private void updateShards() {
+        Map<String, String> stateIds = cluster.stateIds();
+        ClusterMap map = cluster.map();
+        map.bootstraps().forEach(this::holdGrants);
+        node.shards().forEach(shard -> {
+            shard.onMembershipChange(stateIds);
+            shard.onPlan(map.groupOf(shard.shard()), map.nextNodesOf(shard.shard()));
         });
     }
 
-    /** Gives the leadership away at once when the disk stalls: what this node appends may take long to become durable. */
+    private void rebalance() {
+        cluster.setDiskFit(!node.isDiskFull() && !node.isDiskStalled());
+        leaderBalancer.rebalance();
+    }
+
+    /** Transfers the leadership at once when the disk stalls: the entries of this node may take long to become durable. */
     private void checkDisk() {
-        boolean isStalled = data != null && data.isStalled();
-        if (isStalled && !isDiskStalled) {
-            cluster.setDiskFit(false);
-            leaderBalancer.rebalance();
+        boolean isStalled = node.isDiskStalled();
+        if (isStalled && !wasDiskStalled) {
+            rebalance();
         }
-        isDiskStalled = isStalled;
+        wasDiskStalled = isStalled;
+    }
+
+    private void checkReadiness(Consumer<Readiness.State> onReadiness) {
+        node.gateways().unreachableShards().onSuccess(shardsWithoutLeader -> {
+            if (!cluster.isSelfDraining()) {
+                onReadiness.accept(evaluateReadiness(shardsWithoutLeader));
+            }
+        });
     }
 
     private Readiness.State evaluateReadiness(int shardsWithoutLeader) {
@@ -190,8 +172,8 @@ final class ClusterTasks {
             return Readiness.State.notReady("another node has the same node.name");
         }
         ClusterReadiness.Observation state = new ClusterReadiness.Observation(
-                bus.liveNodes().hasQuorum(),
-                data == null || !data.isStalled(),
+                node.bus().liveNodes().hasQuorum(),
+                !node.isDiskStalled(),
                 cluster.stateIds().keySet(),
                 cluster.map().missingNodes(),
                 !cluster.map().bootstraps().isEmpty(),
@@ -203,8 +185,8 @@ final class ClusterTasks {
 
     /** Whether every replica on this node votes. */
     private boolean isCaughtUp() {
-        Map<Integer, ReplicaStatus> replicas = shards.replicas();
-        return cluster.map().shardsOf(self.name()).stream()
+        Map<Integer, ReplicaStatus> replicas = node.shards().replicas();
+        return cluster.map().shardsOf(node.self().name()).stream()
                 .allMatch(shard ->
                         replicas.getOrDefault(shard, ReplicaStatus.NONE).isVoter());
     }
@@ -216,8 +198,8 @@ final class ClusterTasks {
     Future<Void> drain() {
         return leaderBalancer
                 .drain(HAND_OVER_TIMEOUT_MILLIS)
-                .transform(any -> gateways.drain())
-                .compose(v -> vertx.timer(CLIENT_DISCONNECT_MILLIS, TimeUnit.MILLISECONDS))
+                .transform(any -> node.gateways().drain())
+                .compose(v -> node.vertx().timer(CLIENT_DISCONNECT_MILLIS, TimeUnit.MILLISECONDS))
                 .compose(v -> leaderBalancer.drain(CLIENT_DISCONNECT_MILLIS));
     }
 }

@@ -2,8 +2,12 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.auth.TicketSigner;
+import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.DemoNodes;
+import io.rtmlocks.gateway.GatewaySettings;
 import io.rtmlocks.gateway.GatewayVerticle;
+import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.DeploymentOptions;
@@ -16,10 +20,9 @@ import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * The gateways of a node, each on an event loop of its own. They share the port, and to clients, operators and limits they are one.
+ * The gateways of a node, each on an event loop of its own. They share the port and the limits, and appear as one to clients and operators.
  *
  * <p>The first one accepts clients when the node does; the others as soon as they reach all shards, see {@link GatewayVerticle#another}.
  */
@@ -31,21 +34,22 @@ final class Gateways {
     private static final int FREE_SHARED_PORT = -1;
 
     private final Vertx vertx;
-    private final int port;
+    private final Config.HttpSettings http;
     private final GatewayVerticle first;
     private final List<GatewayVerticle> all = new ArrayList<>();
+    private volatile String url = "";
 
-    /**
-     * @param port for clients, 0 for any free one
-     * @param tickets gives each gateway a signer of its own
-     */
-    Gateways(Vertx vertx, int count, int port, GatewayVerticle first, Supplier<TicketSigner> tickets) {
+    Gateways(Vertx vertx, Config config, NodeKeys keys, NodeBus bus, Meters meters) {
         this.vertx = vertx;
-        this.port = port == 0 && count > 1 ? FREE_SHARED_PORT : port;
-        this.first = first;
+        this.http = config.http();
+        int connectionsMax =
+                ProcessLimits.current().connectionsMax(config.limits().connections());
+        GatewaySettings settings = new GatewaySettings(config, connectionsMax, keys.resumeSecrets());
+        TicketSigner tickets = keys.ticketSigner(vertx);
+        this.first = new GatewayVerticle(settings, keys.authenticator(vertx), tickets, bus, NodeClocks.SYSTEM, meters);
         all.add(first);
-        for (int number = 1; number < count; number++) {
-            all.add(first.another(number, tickets.get()));
+        for (int number = 1; number < http.threadsFor(Runtime.getRuntime().availableProcessors()); number++) {
+            all.add(first.another(number, tickets));
         }
     }
 
@@ -62,22 +66,24 @@ final class Gateways {
 
     /** Starts to accept clients, see {@link GatewayVerticle#listen}. */
     Future<Void> listen(BooleanSupplier isReady) {
+        int port = http.port() == 0 && all.size() > 1 ? FREE_SHARED_PORT : http.port();
         return first.listen(port, isReady)
                 .compose(v -> Future.all(all.stream()
                         .skip(1)
-                        .map(each -> listenIfConnected(each, isReady))
+                        .map(each -> listenIfConnected(each, port, isReady))
                         .toList()))
+                .onSuccess(listening -> url = http.url(first.port()))
                 .mapEmpty();
     }
 
-    /** Does not wait for the shards, but tries again. */
-    private Future<Void> listenIfConnected(GatewayVerticle gateway, BooleanSupplier isReady) {
+    /** Completes at once if the gateway does not reach all shards yet, and retries in the background. */
+    private Future<Void> listenIfConnected(GatewayVerticle gateway, int port, BooleanSupplier isReady) {
         return gateway.unreachableShards().compose(count -> {
             if (count == 0) {
                 return gateway.listen(port, isReady);
             }
             new AlignedTimers(vertx, NodeClocks.SYSTEM.nanos())
-                    .scheduleOnce(CHECK_INTERVAL_MILLIS, () -> listenIfConnected(gateway, isReady));
+                    .scheduleOnce(CHECK_INTERVAL_MILLIS, () -> listenIfConnected(gateway, port, isReady));
             return Future.succeededFuture();
         });
     }
@@ -87,7 +93,12 @@ final class Gateways {
         return first.port();
     }
 
-    /** See {@link GatewayVerticle#unreachableShards}; all gateways hear of the same leaders. */
+    /** The URL of the port for clients; empty until it listens. */
+    String url() {
+        return url;
+    }
+
+    /** See {@link GatewayVerticle#unreachableShards}; all gateways know the same leaders. */
     Future<Integer> unreachableShards() {
         return first.unreachableShards();
     }

@@ -11,22 +11,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Spreads the leadership of shards evenly over the nodes that neither drain nor have a full disk. A draining node transfers it to any such
+ * Spreads the leadership of shards evenly over the nodes that do not drain and whose disk is neither full nor stalled. A draining node transfers it to any such
  * node. Can be called on any context.
  */
-final class LeaderBalancer {
+record LeaderBalancer(Vertx vertx, HostedShards shards, Cluster cluster) {
 
     private static final int RETRY_MILLIS = 100;
-
-    private final Vertx vertx;
-    private final HostedShards shards;
-    private final Cluster cluster;
-
-    LeaderBalancer(Vertx vertx, HostedShards shards, Cluster cluster) {
-        this.vertx = vertx;
-        this.shards = shards;
-        this.cluster = cluster;
-    }
 
     /** Starts the transfers that are due, and returns their number. A transfer can fail, so callers repeat the call. */
     Future<Long> rebalance() {

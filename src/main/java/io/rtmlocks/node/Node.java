@@ -1,130 +1,61 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rtmlocks.admin.Admin;
-import io.rtmlocks.auth.TicketSigner;
-import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.admin.AdminNode;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.DemoNodes;
-import io.rtmlocks.gateway.GatewaySettings;
 import io.rtmlocks.gateway.GatewayVerticle;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.ops.ManagementVerticle;
 import io.rtmlocks.ops.Readiness;
-import io.rtmlocks.shard.HostedShards;
-import io.rtmlocks.shard.ShardMeters;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.telemetry.Meters;
-import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node: the shards it hosts, the gateway for its clients, and the management port. It runs alone or as a member of a
+ * A running node: the shards it hosts, the gateways for its clients, and the management port. It runs alone or as a member of a
  * cluster.
  */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final long PROCESS_PAUSE_MILLIS = 3_000;
     private static final int VERSION_NOTE_INTERVAL_MILLIS = 500;
     private static final Readiness.State DRAINING = Readiness.State.notReady("draining");
 
-    private final Vertx vertx;
-    private final Config config;
-    private final NodeBus bus;
-    private final HostedShards shards;
-    private final Gateways gateways;
-    private final ManagementVerticle management;
-    private final NodeGauges gauges;
-    private final Admin admin;
+    private final NodeParts parts;
     private final @Nullable ClusterTasks clusterTasks;
-    private final Promise<Void> failed = Promise.promise();
+    private final ManagementVerticle management;
+    private final Admin admin;
     private volatile Readiness.State state = Readiness.State.notReady("starting");
-    private volatile String clientsUrl = "";
-    private final EarlierGrants earlierGrants;
 
-    /**
-     * @param joined the cluster, or null for a node that runs alone
-     * @param data null for a node that keeps everything in memory
-     * @param earlierGrants of the last process, if it kept everything in memory
-     */
-    private Node(
-            Vertx vertx,
-            Config config,
-            Member self,
-            Membership.@Nullable JoinedNode joined,
-            @Nullable DataFolder data,
-            EarlierGrants earlierGrants) {
-        this.vertx = vertx;
-        this.earlierGrants = earlierGrants;
-        this.config = config;
-        PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        new AlignedTimers(vertx, NodeClocks.SYSTEM.nanos())
-                .schedulePeriodic(EarlierGrants.TOUCH_INTERVAL_MILLIS, earlierGrants::touch);
-        Meters meters = new Meters(metrics);
-        bus = new NodeBus(vertx, self.id());
-        if (data != null) {
-            data.failed().onSuccess(v -> failed.tryComplete());
-            new AlignedTimers(vertx, NodeClocks.SYSTEM.nanos())
-                    .schedulePeriodic(VERSION_NOTE_INTERVAL_MILLIS, () -> data.noteUsedVersion(bus.usedVersion()));
-        }
-        bus.setLimits(config.lockTable());
-        shards = new HostedShards(
-                vertx,
-                bus,
-                config.lockTable(),
-                () -> NodeClocks.SYSTEM.clock(
-                        PROCESS_PAUSE_MILLIS, config.session().offlineAfterMs()),
-                new ShardMeters(meters, NodeClocks.SYSTEM.nanos()),
-                earlierGrants);
-        NodeKeys keys = new NodeKeys(config, data == null ? NodeKeys.randomSecret() : data.resumeKey());
-        int connectionsMax =
-                ProcessLimits.current().connectionsMax(config.limits().connections());
-        Supplier<TicketSigner> tickets = keys.ticketSigners(vertx);
-        GatewayVerticle firstGateway = new GatewayVerticle(
-                new GatewaySettings(config, connectionsMax, keys.resumeSecrets()),
-                keys.authenticator(vertx),
-                tickets.get(),
-                bus,
-                NodeClocks.SYSTEM,
-                meters);
-        gateways = new Gateways(
-                vertx,
-                config.http().threadsFor(Runtime.getRuntime().availableProcessors()),
-                config.http().port(),
-                firstGateway,
-                tickets);
-        clusterTasks = joined == null
-                ? null
-                : new ClusterTasks(joined, config, self, data, earlierGrants, bus, shards, gateways);
-        gauges = new NodeGauges(meters, config, vertx, bus, gateways, shards, data);
-        admin = new Admin(vertx, config, new LocalAdminNode(this), bus, shards, NodeClocks.SYSTEM);
+    /** @param clusterTasks null for a single node */
+    private Node(NodeParts parts, @Nullable ClusterTasks clusterTasks) {
+        this.parts = parts;
+        this.clusterTasks = clusterTasks;
+        Config config = parts.config();
+        NodeGauges gauges = new NodeGauges(parts, clusterTasks == null ? null : clusterTasks.cluster(), this::isReady);
+        admin = new Admin(vertx(), config, new LocalAdminNode(), parts.bus(), parts.shards(), NodeClocks.SYSTEM);
         management = new ManagementVerticle(
-                        config.management().host(), config.management().port(), () -> state, metrics)
-                .refreshMetricsWith(this::refreshGauges)
-                .mount("/admin", admin);
-    }
-
-    private Future<?> refreshGauges() {
-        return gauges.refresh(state, clusterTasks == null ? null : clusterTasks.cluster());
+                        config.management().host(), config.management().port(), () -> state, parts.metrics())
+                .refreshMetricsWith(gauges::refresh)
+                .administerWith(admin);
     }
 
     /** Starts a node whose demo page lists no nodes. */
@@ -138,34 +69,39 @@ public final class Node {
      * it reads the folder.
      *
      * @param demoNodes the nodes that the demo page lists; used only by a member of a cluster
-     * @param notes a folder that outlives the process: a node without {@code data.dir} notes there how long clients trust its locks, and
-     *     grants none without state while they may trust those of its last process. Null for a node that has none
+     * @param notes the folder in which a node without {@code data.dir} keeps its {@link EarlierGrants}; null for none
      */
     public static Future<Node> start(VertxOptions options, Config config, DemoNodes demoNodes, @Nullable Path notes) {
-        if (config.cluster().members().isEmpty()) {
-            Vertx vertx = Vertx.vertx(options);
-            return closeOnFailure(vertx, start(vertx, config, notes));
-        }
         try {
-            DataFolder data = config.data().dir().isEmpty() ? null : DataFolder.open(config);
-            Member self = data == null
-                    ? newMember(config)
-                    : data.newMember(config.node().name());
-            EarlierGrants earlierGrants = earlierGrants(config, notes);
-            return Membership.join(self, config.cluster(), options)
-                    .onFailure(failure -> {
-                        if (data != null) {
-                            data.close();
-                        }
-                    })
-                    .compose(joined -> closeOnFailure(
-                            joined.vertx(),
-                            deploy(joined.vertx(), data)
-                                    .compose(v -> new Node(joined.vertx(), config, self, joined, data, earlierGrants)
-                                            .startMember(demoNodes))));
+            DataFolder data = openData(config);
+            if (!config.cluster().isSingleNode()) {
+                return join(options, config, demoNodes, data, earlierGrants(config, notes));
+            }
+            Vertx vertx = Vertx.vertx(options);
+            return closeOnFailure(vertx, startAlone(vertx, config, data, notes));
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }
+    }
+
+    private static @Nullable DataFolder openData(Config config) throws StorageException {
+        return config.data().dir().isEmpty() ? null : DataFolder.open(config);
+    }
+
+    private static Future<Node> join(
+            VertxOptions options, Config config, DemoNodes demoNodes, @Nullable DataFolder data, EarlierGrants grants) {
+        Member self =
+                data == null ? newMember(config) : data.newMember(config.node().name());
+        Future<Membership.JoinedNode> joining = Membership.join(self, config.cluster(), options);
+        if (data != null) {
+            joining.onFailure(failure -> data.close());
+        }
+        return joining.compose(joined -> {
+            Future<Node> starting = deploy(joined.vertx(), data)
+                    .map(id -> NodeParts.of(joined.vertx(), config, self, data, grants))
+                    .compose(parts -> startMember(parts, joined.membership(), demoNodes));
+            return closeOnFailure(joined.vertx(), starting);
+        });
     }
 
     /** Completes on no context of this {@link Vertx}: a closed one would not deliver the failure. */
@@ -181,34 +117,24 @@ public final class Node {
      * {@code data.dir} set it blocks while it reads the folder, and fails with a {@link StorageException} if the folder cannot be used.
      */
     public static Future<Node> start(Vertx vertx, Config config) {
-        return start(vertx, config, null);
-    }
-
-    static Future<Node> start(Vertx vertx, Config config, @Nullable Path notes) {
-        if (config.data().dir().isEmpty()) {
-            EarlierGrants earlierGrants = earlierGrants(config, notes);
-            Node node = new Node(vertx, config, newMember(config), null, null, earlierGrants);
-            return node.startAlone(ShardLog.Factory.inMemory(earlierGrants), Future::succeededFuture)
-                    .map(node);
-        }
         try {
-            return startOnDisk(vertx, config, DataFolder.open(config));
+            return startAlone(vertx, config, openData(config), null);
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }
     }
 
-    static Future<Node> startOnDisk(Vertx vertx, Config config, DataFolder data) {
-        return deploy(vertx, data).compose(id -> {
-            Node node = new Node(vertx, config, newMember(config), null, data, EarlierGrants.NONE);
-            return node.startAlone(data.singleReplicaLogs(), data::synced)
-                    .onSuccess(v -> new AlignedTimers(vertx, NodeClocks.SYSTEM.nanos())
-                            .schedulePeriodic(
-                                    DurableLog.CHECK_INTERVAL_MILLIS,
-                                    () -> node.updateState(
-                                            data.isStalled() ? ClusterReadiness.DISK_STALLED : Readiness.State.READY)))
-                    .map(node);
-        });
+    static Future<Node> startAlone(Vertx vertx, Config config, @Nullable DataFolder data, @Nullable Path notes) {
+        EarlierGrants grants = earlierGrants(config, notes);
+        return deploy(vertx, data)
+                .map(id -> NodeParts.of(vertx, config, newMember(config), data, grants))
+                .compose(parts -> new Node(parts, null).serveAlone());
+    }
+
+    private static Future<Node> startMember(NodeParts parts, Membership membership, DemoNodes demoNodes) {
+        parts.gateways().setDemoNodes(demoNodes);
+        ClusterTasks tasks = new ClusterTasks(parts, membership);
+        return new Node(parts, tasks).serveAsMember(tasks);
     }
 
     /** Closing the {@link Vertx} closes the folder from then on. */
@@ -216,22 +142,34 @@ public final class Node {
         return data == null ? Future.succeededFuture() : vertx.deployVerticle(data);
     }
 
-    /** @param whenRestored called once all shards are hosted */
-    private Future<Void> startAlone(ShardLog.Factory logFactory, Supplier<Future<Void>> whenRestored) {
-        return deploy().compose(
-                        v -> shards.host(IntStream.range(0, config.cluster().shards()), logFactory))
-                .compose(v -> whenRestored.get())
-                .compose(v -> listen())
-                .onSuccess(v -> updateState(Readiness.State.READY));
+    private Future<Node> serveAlone() {
+        DataFolder data = parts.data();
+        ShardLog.Factory logs =
+                data == null ? ShardLog.Factory.inMemory(parts.earlierGrants()) : data.singleReplicaLogs();
+        return startParts()
+                .compose(v -> parts.shards()
+                        .host(IntStream.range(0, parts.config().cluster().shards()), logs))
+                .compose(v -> data == null ? Future.succeededFuture() : data.synced())
+                .compose(v -> parts.gateways().listen(this::isReady))
+                .onSuccess(v -> {
+                    updateState(Readiness.State.READY);
+                    if (data != null) {
+                        parts.every(DurableLog.CHECK_INTERVAL_MILLIS, this::checkDisk);
+                    }
+                })
+                .map(this);
     }
 
-    private Future<Node> startMember(DemoNodes demoNodes) {
-        ClusterTasks tasks = Objects.requireNonNull(clusterTasks);
+    private void checkDisk() {
+        updateState(parts.isDiskStalled() ? ClusterReadiness.DISK_STALLED : Readiness.State.READY);
+    }
+
+    private Future<Node> serveAsMember(ClusterTasks tasks) {
         Promise<Node> whenReady = Promise.promise();
-        gateways.setDemoNodes(demoNodes);
         failed().onSuccess(v -> whenReady.tryFail("the disk failed"));
-        return deploy().compose(v -> vertx.deployVerticle(tasks.cluster()))
-                .compose(id -> listen())
+        return startParts()
+                .compose(v -> vertx().deployVerticle(tasks.cluster()))
+                .compose(id -> parts.gateways().listen(this::isReady))
                 .compose(v -> {
                     tasks.start(evaluated -> {
                         if (updateState(evaluated).isReady()) {
@@ -243,7 +181,7 @@ public final class Node {
     }
 
     /**
-     * Reads what the last process of this node noted. Clients cannot find a node again whose port is chosen at its start.
+     * Reads the note of the last process of this node. A node on a free port needs none: its former clients cannot find it again.
      *
      * @param folder null for a node that keeps no notes
      */
@@ -266,13 +204,21 @@ public final class Node {
         return new Member(config.node().name(), UUID.randomUUID().toString());
     }
 
-    private Future<Void> deploy() {
-        return vertx.deployVerticle(management).compose(id -> gateways.deploy()).compose(id -> admin.start());
+    private Future<Void> startParts() {
+        parts.every(EarlierGrants.TOUCH_INTERVAL_MILLIS, parts.earlierGrants()::touch);
+        DataFolder data = parts.data();
+        if (data != null) {
+            parts.every(
+                    VERSION_NOTE_INTERVAL_MILLIS,
+                    () -> data.noteUsedVersion(parts.bus().usedVersion()));
+        }
+        return vertx().deployVerticle(management)
+                .compose(id -> parts.gateways().deploy())
+                .compose(id -> admin.start());
     }
 
-    private Future<Void> listen() {
-        return gateways.listen(() -> state.isReady())
-                .onSuccess(v -> clientsUrl = config.http().url(gateways.port()));
+    private boolean isReady() {
+        return state.isReady();
     }
 
     /** A node that drains never becomes ready again. */
@@ -285,7 +231,7 @@ public final class Node {
 
     /** The port for clients. */
     public int httpPort() {
-        return gateways.port();
+        return parts.gateways().port();
     }
 
     /** The port for health, metrics and administration. */
@@ -295,21 +241,22 @@ public final class Node {
 
     /** The address of this node on the event bus. */
     public String busAddress() {
-        return bus.address();
+        return parts.bus().address();
     }
 
     /** The numbers of connections, sessions and subscriptions of this node. */
     public Future<GatewayVerticle.Counts> counts() {
-        return gateways.counts();
+        return parts.gateways().counts();
     }
 
     public Vertx vertx() {
-        return vertx;
+        return parts.vertx();
     }
 
     /** Completes when the disk has failed. The node cannot continue then, so the caller must end the process. */
     public Future<Void> failed() {
-        return failed.future();
+        DataFolder data = parts.data();
+        return data == null ? Promise.<Void>promise().future() : data.failed();
     }
 
     /**
@@ -318,47 +265,69 @@ public final class Node {
      */
     public Future<Void> drain() {
         updateState(DRAINING);
-        return (clusterTasks == null ? gateways.drain() : clusterTasks.drain()).compose(v -> clearNote());
+        return (clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain()).compose(v -> clearNote());
     }
 
     /** The next process need not wait if no client owns a lock of a shard that this node leads. */
     private Future<Void> clearNote() {
-        return Future.all(shards.callEach(
-                        shard -> true, shard -> shard.counts().table().held()))
+        return Future.all(parts.shards()
+                        .callEach(shard -> true, shard -> shard.counts().table().held()))
                 .onSuccess(held -> {
                     if (held.<Integer>list().stream().allMatch(count -> count == 0)) {
-                        earlierGrants.clear();
+                        parts.earlierGrants().clear();
                     }
                 })
                 .mapEmpty();
     }
 
-    // For the administration
+    /** This node, as its administration API uses it. */
+    private final class LocalAdminNode implements AdminNode {
+        @Override
+        public Future<Status> status() {
+            return counts().map(counts -> new Status(
+                    Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), ""),
+                    parts.gateways().url(),
+                    parts.config().management().url(managementPort()),
+                    isReady() ? "" : state.reason(),
+                    counts.connections(),
+                    counts.httpConnections()));
+        }
 
-    Config config() {
-        return config;
-    }
+        @Override
+        public List<MemberState> members() {
+            Config.NodeSettings self = parts.config().node();
+            return clusterTasks == null
+                    ? List.of(new MemberState(
+                            self.name(),
+                            self.zone(),
+                            false,
+                            parts.shards().replicas().keySet()))
+                    : clusterTasks.members();
+        }
 
-    HostedShards shards() {
-        return shards;
-    }
+        @Override
+        public @Nullable String removalProblem(String name) {
+            return clusterTasks == null
+                    ? "it is a single node"
+                    : clusterTasks.cluster().map().removalProblem(name);
+        }
 
-    Gateways gateways() {
-        return gateways;
-    }
+        @Override
+        public void remove(String name) {
+            if (clusterTasks != null) {
+                clusterTasks.cluster().remove(name);
+            }
+        }
 
-    /** @return null for a node that runs alone */
-    @Nullable
-    ClusterTasks clusterTasks() {
-        return clusterTasks;
-    }
+        @Override
+        public Future<Integer> disconnect(BiPredicate<String, String> sessionFilter) {
+            return parts.gateways().disconnect(sessionFilter);
+        }
 
-    Readiness.State state() {
-        return state;
-    }
-
-    /** The URL of the port for clients. */
-    String clientsUrl() {
-        return clientsUrl;
+        @Override
+        public Future<Void> drain() {
+            LogEvent.DRAINING.log(LOG);
+            return Node.this.drain();
+        }
     }
 }

@@ -12,7 +12,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a node: those that verify logins, sign tickets and sign the tokens with which sessions resume.
@@ -27,10 +27,10 @@ final class NodeKeys {
     private final Config config;
     private final String nodeSecret;
 
-    /** @param nodeSecret of a single node; a member of a cluster does not use it */
-    NodeKeys(Config config, String nodeSecret) {
+    /** @param data null for a node that keeps everything in memory */
+    NodeKeys(Config config, @Nullable DataFolder data) {
         this.config = config;
-        this.nodeSecret = nodeSecret;
+        this.nodeSecret = data == null ? randomSecret() : data.resumeKey();
     }
 
     static String randomSecret() {
@@ -51,23 +51,23 @@ final class NodeKeys {
         };
     }
 
-    /** A signer for each gateway. Reads the keys again when their file changes. */
-    Supplier<TicketSigner> ticketSigners(Vertx vertx) {
+    /** Reads the keys again when their file changes. */
+    TicketSigner ticketSigner(Vertx vertx) {
         Config.ClusterSettings cluster = config.cluster();
         if (config.auth().ticketKeysFile().isEmpty()) {
-            return () -> cluster.members().isEmpty()
+            return cluster.isSingleNode()
                     ? TicketSigner.ofSecret(cluster.name(), nodeSecret)
                     : TicketSigner.ofSecret(cluster.name(), cluster.secret(), cluster.secretAlso());
         }
         KeyFile file = KeyFile.ofTicketKeys(Path.of(config.auth().ticketKeysFile()));
         file.watch(vertx);
-        return () -> TicketSigner.ofFile(cluster.name(), file);
+        return TicketSigner.ofFile(cluster.name(), file);
     }
 
     /** The first signs resume tokens, all are accepted. */
     List<String> resumeSecrets() {
         Config.ClusterSettings cluster = config.cluster();
-        String first = cluster.members().isEmpty() ? nodeSecret : RESUME_PREFIX + cluster.secret();
+        String first = cluster.isSingleNode() ? nodeSecret : RESUME_PREFIX + cluster.secret();
         return cluster.secretAlso().isEmpty() ? List.of(first) : List.of(first, RESUME_PREFIX + cluster.secretAlso());
     }
 }

@@ -19,11 +19,8 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * GET /metrics         all metrics in the text format of Prometheus
  * </pre>
  *
- * Requests for a mounted path go to its handler. Deployment fails with a {@link java.net.BindException} if the port cannot be used.
+ * Requests below {@code /admin} go to their own handler. Deployment fails with a {@link java.net.BindException} if the port cannot be used.
  */
 public final class ManagementVerticle extends VerticleBase {
     private static final Set<HttpMethod> READ_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD);
@@ -56,13 +53,11 @@ public final class ManagementVerticle extends VerticleBase {
     private final long stuckAfterMillis;
     private final Readiness readiness;
     private final PrometheusMeterRegistry metrics;
-    private final Map<String, Handler<HttpServerRequest>> mountedHandlers = new LinkedHashMap<>();
-    private final Timer eventLoopLag;
-    private final Meters.SettableMeter eventLoopStuck;
+    private Handler<HttpServerRequest> adminHandler = this::onManagementRequest;
     private Supplier<Future<?>> refreshMetrics = Future::succeededFuture;
-    private @Nullable EventLoopMonitor eventLoops;
     private Future<JvmGcMetrics> processMetrics = Future.failedFuture("not started");
-    private boolean started;
+    private volatile long stuckMillis;
+    private boolean hasBeenReady;
     private @Nullable HttpServer server;
 
     /**
@@ -81,19 +76,11 @@ public final class ManagementVerticle extends VerticleBase {
         this.configuredPort = port;
         this.readiness = readiness;
         this.metrics = metrics;
-        Meters meters = new Meters(metrics);
-        eventLoopLag = meters.histogram(Metric.EVENT_LOOP_LAG);
-        eventLoopStuck = meters.settableMeter(Metric.EVENT_LOOP_STUCK);
     }
 
-    /**
-     * Registers a handler for a path and all paths below it. The handler runs on the context of this verticle. Call this before the
-     * deployment.
-     *
-     * @param path such as {@code /admin}
-     */
-    public ManagementVerticle mount(String path, Handler<HttpServerRequest> handler) {
-        mountedHandlers.put(path, handler);
+    /** @param handler gets {@code /admin} and all paths below it, on the context of this verticle. Set it before the deployment */
+    public ManagementVerticle administerWith(Handler<HttpServerRequest> handler) {
+        adminHandler = handler;
         return this;
     }
 
@@ -110,11 +97,13 @@ public final class ManagementVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        eventLoops = new EventLoopMonitor(
+        Meters meters = new Meters(metrics);
+        Timer lag = meters.histogram(Metric.EVENT_LOOP_LAG);
+        meters.observe(Metric.EVENT_LOOP_STUCK, this::stuckSeconds);
+        probeEventLoops(new EventLoopMonitor(
                 ((VertxInternal) vertx).eventLoopGroup(),
                 System::nanoTime,
-                lagNanos -> eventLoopLag.record(lagNanos, TimeUnit.NANOSECONDS));
-        probeEventLoops(eventLoops);
+                nanos -> lag.record(nanos, TimeUnit.NANOSECONDS)));
         HttpServerOptions options =
                 new HttpServerOptions().setHost(host).setPort(configuredPort).setHttp2ClearTextEnabled(false);
         return vertx.createHttpServer(options)
@@ -129,8 +118,12 @@ public final class ManagementVerticle extends VerticleBase {
     /** Schedules single timers: a periodic timer would catch up on the probes that a suspended process has missed. */
     private void probeEventLoops(EventLoopMonitor monitor) {
         monitor.probeAll();
-        eventLoopStuck.set(TimeUnit.MILLISECONDS.toSeconds(monitor.stuckMillis()));
+        stuckMillis = monitor.stuckMillis();
         vertx.setTimer(EventLoopMonitor.PROBE_INTERVAL_MILLIS, id -> probeEventLoops(monitor));
+    }
+
+    private long stuckSeconds() {
+        return TimeUnit.MILLISECONDS.toSeconds(stuckMillis);
     }
 
     /** Takes tens of milliseconds. The metrics of garbage collection listen to the collector until they are closed. */
@@ -153,17 +146,12 @@ public final class ManagementVerticle extends VerticleBase {
     }
 
     private void onRequest(HttpServerRequest request) {
-        for (Map.Entry<String, Handler<HttpServerRequest>> mount : mountedHandlers.entrySet()) {
-            if (isAtOrBelow(request.path(), mount.getKey())) {
-                mount.getValue().handle(request);
-                return;
-            }
+        String path = request.path();
+        if (path != null && (path + "/").startsWith("/admin/")) {
+            adminHandler.handle(request);
+        } else {
+            onManagementRequest(request);
         }
-        onManagementRequest(request);
-    }
-
-    private static boolean isAtOrBelow(@Nullable String path, String root) {
-        return path != null && (path.equals(root) || path.startsWith(root + "/"));
     }
 
     private void onManagementRequest(HttpServerRequest request) {
@@ -182,15 +170,10 @@ public final class ManagementVerticle extends VerticleBase {
     }
 
     private void respondLiveness(HttpServerRequest request) {
-        long stuckMillis = Objects.requireNonNull(eventLoops).stuckMillis();
         if (stuckMillis < stuckAfterMillis) {
             respond(request, 200, "live", "");
         } else {
-            respond(
-                    request,
-                    503,
-                    "stuck",
-                    "an event loop has been blocked for " + TimeUnit.MILLISECONDS.toSeconds(stuckMillis) + " s");
+            respond(request, 503, "stuck", "an event loop has been blocked for " + stuckSeconds() + " s");
         }
     }
 
@@ -201,12 +184,16 @@ public final class ManagementVerticle extends VerticleBase {
 
     private void respondStarted(HttpServerRequest request) {
         Readiness.State state = state();
-        respond(request, started ? 200 : 503, started ? "started" : "starting", started ? "" : state.reason());
+        if (hasBeenReady) {
+            respond(request, 200, "started", "");
+        } else {
+            respond(request, 503, "starting", state.reason());
+        }
     }
 
     private Readiness.State state() {
         Readiness.State state = readiness.state();
-        started |= state.isReady();
+        hasBeenReady |= state.isReady();
         return state;
     }
 
@@ -228,17 +215,14 @@ public final class ManagementVerticle extends VerticleBase {
         send(request, httpStatus, "application/json", body.encode());
     }
 
+    /** Vert.x leaves the body out of the reply to HEAD. */
     private static void send(HttpServerRequest request, int httpStatus, String contentType, String body) {
         Buffer bytes = Buffer.buffer(body);
-        HttpServerResponse response = request.response()
+        request.response()
                 .setStatusCode(httpStatus)
                 .putHeader("content-type", contentType)
                 .putHeader("content-length", String.valueOf(bytes.length()))
-                .putHeader("cache-control", "no-store");
-        if (request.method().equals(HttpMethod.HEAD)) {
-            response.end();
-        } else {
-            response.end(bytes);
-        }
+                .putHeader("cache-control", "no-store")
+                .end(bytes);
     }
 }

@@ -9,11 +9,14 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 
 /**
  * Creates the meters of each {@link Metric}. Callers keep the meter, because a lookup costs more than an increment.
@@ -34,7 +37,7 @@ public final class Meters {
         this.registry = registry;
     }
 
-    /** Meters that nobody reads, for tests and tools. */
+    /** Meters that nobody reads, for tests. */
     public static Meters unexported() {
         return new Meters(new SimpleMeterRegistry());
     }
@@ -59,22 +62,24 @@ public final class Meters {
                 .register(registry);
     }
 
-    /** A meter whose value is set before each scrape. For a counter, the value is the total so far. */
-    public SettableMeter settableMeter(Metric metric, String... labelValues) {
-        SettableMeter meter = new SettableMeter();
+    /**
+     * Registers a gauge, or a counter whose total a component keeps.
+     *
+     * @param value called at each scrape, on a worker thread
+     */
+    public void observe(Metric metric, LongSupplier value, String... labelValues) {
+        // Micrometer refers weakly to the observed object, so the registry stands in for it.
         if (metric.kind() == Metric.Kind.COUNTER) {
-            FunctionCounter.builder(metric.prometheusName(), meter, SettableMeter::value)
+            FunctionCounter.builder(metric.prometheusName(), registry, unused -> value.getAsLong())
                     .tags(tags(metric, labelValues))
                     .description(metric.help())
                     .register(registry);
         } else {
-            Gauge.builder(metric.prometheusName(), meter, SettableMeter::value)
+            Gauge.builder(metric.prometheusName(), registry, unused -> value.getAsLong())
                     .tags(tags(metric, labelValues))
                     .description(metric.help())
-                    .strongReference(true)
                     .register(registry);
         }
-        return meter;
     }
 
     private static List<Tag> tags(Metric metric, String... labelValues) {
@@ -93,24 +98,9 @@ public final class Meters {
     }
 
     private static Duration[] micros(long... micros) {
-        Duration[] bounds = new Duration[micros.length];
-        for (int i = 0; i < micros.length; i++) {
-            bounds[i] = Duration.ofNanos(micros[i] * 1_000);
-        }
-        return bounds;
-    }
-
-    /** A value that can be set and read on any thread. */
-    public static final class SettableMeter {
-        private volatile long value;
-
-        public void set(long newValue) {
-            value = newValue;
-        }
-
-        long value() {
-            return value;
-        }
+        return Arrays.stream(micros)
+                .mapToObj(each -> Duration.of(each, ChronoUnit.MICROS))
+                .toArray(Duration[]::new);
     }
 
     /** The counters of a metric with one label: one for each constant of an enum. */

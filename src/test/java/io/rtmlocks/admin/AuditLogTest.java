@@ -56,8 +56,8 @@ class AuditLogTest {
         try (RunningNode node = RunningNode.withoutRateLimits()) {
             AdminClient operator = new AdminClient(node.node().managementPort());
 
-            List<ILoggingEvent> logged = eventsOf(
-                    "io.rtmlocks.node.LocalAdminNode", () -> operator.post("nodes/node-1/drain", new JsonObject()));
+            List<ILoggingEvent> logged =
+                    eventsOf("io.rtmlocks.node.Node", () -> operator.post("nodes/node-1/drain", new JsonObject()));
 
             assertThat(logged).singleElement().hasToString("[INFO] " + LogEvent.DRAINING.message());
         }

@@ -45,7 +45,7 @@ class FullDiskNodeTest {
 
     private Future<Node> start(Vertx vertx, Config config) {
         try {
-            return Node.startOnDisk(vertx, config, DataFolder.open(config, disk, SETTINGS));
+            return Node.startAlone(vertx, config, DataFolder.open(config, disk, SETTINGS), null);
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }

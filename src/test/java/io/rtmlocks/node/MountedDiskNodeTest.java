@@ -114,7 +114,7 @@ class MountedDiskNodeTest {
     private Future<Node> start(Vertx vertx, Config config) {
         try {
             Disk disk = Disk.ofFolder(mounted.resolve("data"));
-            return Node.startOnDisk(vertx, config, DataFolder.open(config, disk, SETTINGS));
+            return Node.startAlone(vertx, config, DataFolder.open(config, disk, SETTINGS), null);
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }

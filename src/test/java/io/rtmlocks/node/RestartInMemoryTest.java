@@ -35,7 +35,7 @@ class RestartInMemoryTest {
 
     private RunningNode startNode() {
         return RunningNode.startedBy(
-                (vertx, config) -> Node.start(vertx, config, notes),
+                (vertx, config) -> Node.startAlone(vertx, config, null, notes),
                 "http.port",
                 String.valueOf(port),
                 "lock.ttlMinSeconds",

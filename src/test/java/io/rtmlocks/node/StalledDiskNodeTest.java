@@ -45,7 +45,7 @@ class StalledDiskNodeTest {
 
     private Future<Node> start(Vertx vertx, Config config) {
         try {
-            return Node.startOnDisk(vertx, config, DataFolder.open(config, disk, StorageSettings.DEFAULTS));
+            return Node.startAlone(vertx, config, DataFolder.open(config, disk, StorageSettings.DEFAULTS), null);
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }

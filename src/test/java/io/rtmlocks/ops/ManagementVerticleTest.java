@@ -111,9 +111,9 @@ class ManagementVerticleTest {
     }
 
     @Test
-    void mountedHandler_getsItsPathAndPathsBelow() throws Exception {
+    void adminHandler_getsItsPathAndPathsBelow() throws Exception {
         ManagementVerticle verticle = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics)
-                .mount("/admin", request -> request.response().end(request.method() + " " + request.path()));
+                .administerWith(request -> request.response().end(request.method() + " " + request.path()));
         await(vertx.deployVerticle(verticle));
         management = verticle;
 

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.node;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.cluster.Member;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.log.EarlierGrants;
+import io.rtmlocks.shard.HostedShards;
+import io.rtmlocks.shard.ShardMeters;
+import io.rtmlocks.telemetry.Meters;
+import io.rtmlocks.time.AlignedTimers;
+import io.rtmlocks.time.NodeClocks;
+import io.vertx.core.Vertx;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The components that every node has, alone or as a member of a cluster.
+ *
+ * @param data null for a node that keeps everything in memory
+ * @param earlierGrants of the last process, if it kept everything in memory
+ */
+record NodeParts(
+        Vertx vertx,
+        Config config,
+        Member self,
+        @Nullable DataFolder data,
+        EarlierGrants earlierGrants,
+        PrometheusMeterRegistry metrics,
+        NodeBus bus,
+        HostedShards shards,
+        Gateways gateways) {
+
+    private static final long PROCESS_PAUSE_MILLIS = 3_000;
+
+    /** Creates the components without starting them. */
+    static NodeParts of(
+            Vertx vertx, Config config, Member self, @Nullable DataFolder data, EarlierGrants earlierGrants) {
+        PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        Meters meters = new Meters(metrics);
+        NodeBus bus = new NodeBus(vertx, self.id());
+        bus.setLimits(config.lockTable());
+        HostedShards shards = new HostedShards(
+                vertx,
+                bus,
+                config.lockTable(),
+                () -> NodeClocks.SYSTEM.clock(
+                        PROCESS_PAUSE_MILLIS, config.session().offlineAfterMs()),
+                new ShardMeters(meters, NodeClocks.SYSTEM.nanos()),
+                earlierGrants);
+        Gateways gateways = new Gateways(vertx, config, new NodeKeys(config, data), bus, meters);
+        return new NodeParts(vertx, config, self, data, earlierGrants, metrics, bus, shards, gateways);
+    }
+
+    /** Runs a task periodically on the context of the caller. */
+    void every(long periodMillis, Runnable task) {
+        new AlignedTimers(vertx, NodeClocks.SYSTEM.nanos()).schedulePeriodic(periodMillis, task);
+    }
+
+    boolean isDiskStalled() {
+        return data != null && data.isStalled();
+    }
+
+    boolean isDiskFull() {
+        return data != null && data.isFull();
+    }
+}
