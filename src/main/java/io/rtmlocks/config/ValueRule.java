@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ValueRule(
         String description, Predicate<String> condition, UnaryOperator<String> canonicalForm, boolean isList) {
 
-    static final int PORT_MAX = 65_535;
+    public static final int PORT_MAX = 65_535;
 
     static final ValueRule TEXT = new ValueRule("text", value -> true);
 

@@ -36,7 +36,7 @@ final class ClusterReadiness {
      * @param hasBegun whether the cluster has begun
      * @param isCaughtUp whether all replicas on this node vote
      * @param shardsWithoutLeader the number of shards whose leader this node cannot reach
-     * @param networkProblem what may keep messages between the nodes from working; empty for nothing
+     * @param networkProblem a likely reason why messages between the nodes fail; empty for none
      */
     record Observation(
             boolean hasQuorum,
@@ -95,7 +95,7 @@ final class ClusterReadiness {
                         + ". Start them. If their disks are lost, start them with empty folders, or use data restore";
     }
 
-    /** Logs them once, when they have been missing for longer than a restart takes. */
+    /** Logs the nodes once, when they have been missing for longer than a restart takes. */
     private void logMissingNodes(Set<String> missing, long elapsedMillis) {
         missingMillis = missing.equals(missingNodes) ? missingMillis + elapsedMillis : 0;
         missingNodes = missing;

@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,20 +59,18 @@ final class DataFolder extends VerticleBase {
     private final ReplicaRecovery recovery;
     private AlignedTimers.@Nullable PeriodicTask diskCheck;
 
-    private DataFolder(
-            DurableLog log,
-            ShardStorage nodeStorage,
-            NodeState state,
-            Path folder,
-            String node,
-            FolderListener listener) {
+    private DataFolder(Config config, Disk disk, DurableLog log, FolderListener listener) throws StorageException {
         this.log = log;
-        this.nodeStorage = nodeStorage;
-        this.state = state;
-        this.folder = folder;
         this.listener = listener;
-        this.recovery =
-                new ReplicaRecovery(folder, Member.withFolder(node, state.folderId(), ""), log, nodeStorage, replicas);
+        this.folder = folderOf(config);
+        this.nodeStorage = log.shard(NodeState.STORAGE, Runnable::run);
+        ShardContents stored = nodeStorage.restore();
+        this.state = readOrCreate(stored, config.cluster());
+        checkState(disk, config.cluster());
+        this.recovery = new ReplicaRecovery(folder, newMember(config.node().name()), log, nodeStorage, replicas);
+        if (state.isClusterMember()) {
+            openReplicas(stored);
+        }
     }
 
     /**
@@ -91,16 +88,7 @@ final class DataFolder extends VerticleBase {
         LogOwner owner = new LogOwner(config.cluster().name(), config.node().name());
         DurableLog log = openLog(disk, owner, settings, listener);
         try {
-            ShardStorage nodeStorage = log.shard(NodeState.STORAGE, Runnable::run);
-            ShardContents stored = nodeStorage.restore();
-            NodeState state = readOrCreate(stored, nodeStorage, config.cluster());
-            check(state, disk, config.cluster());
-            DataFolder data = new DataFolder(
-                    log, nodeStorage, state, folderOf(config), config.node().name(), listener);
-            if (state.isClusterMember()) {
-                data.openReplicas(stored);
-            }
-            return data;
+            return new DataFolder(config, disk, log, listener);
         } catch (DamagedShardException e) {
             log.close();
             throw new StorageException(e.damage() + remedy(config.cluster()), null);
@@ -110,19 +98,16 @@ final class DataFolder extends VerticleBase {
         }
     }
 
-    /** Logs if it takes long: the node has no port yet that could tell why it does not start. */
+    /** Logs a slow read, because the management port is not open yet to tell why the node does not start. */
     private static DurableLog openLog(Disk disk, LogOwner owner, StorageSettings settings, FolderListener listener)
             throws StorageException {
-        AtomicBoolean isDone = new AtomicBoolean();
-        CompletableFuture.delayedExecutor(SLOW_START_SECONDS, TimeUnit.SECONDS).execute(() -> {
-            if (!isDone.get()) {
-                LogEvent.DATA_READ_SLOWLY.log(LOG, "folder", disk);
-            }
-        });
+        CompletableFuture<Void> warning = CompletableFuture.runAsync(
+                () -> LogEvent.DATA_READ_SLOWLY.log(LOG, "folder", disk),
+                CompletableFuture.delayedExecutor(SLOW_START_SECONDS, TimeUnit.SECONDS));
         try {
             return DurableLog.open(disk, owner, settings, listener);
         } finally {
-            isDone.set(true);
+            warning.cancel(false);
         }
     }
 
@@ -131,31 +116,29 @@ final class DataFolder extends VerticleBase {
     }
 
     private static String remedy(ClusterSettings cluster) {
-        return cluster.members().isEmpty()
+        return cluster.isSingleNode()
                 ? ". Restore the folder from a backup with data restore"
                 : ". Start with an empty folder: the others send everything. Keep this one until the cluster is ready";
     }
 
-    private static NodeState readOrCreate(ShardContents stored, ShardStorage nodeStorage, ClusterSettings cluster)
-            throws StorageException {
+    private NodeState readOrCreate(ShardContents stored, ClusterSettings cluster) throws StorageException {
         NodeState found = NodeState.read(stored);
         if (found != null) {
             return found;
         }
-        NodeState created =
-                NodeState.create(cluster.shards(), !cluster.members().isEmpty(), 0);
+        NodeState created = NodeState.create(cluster.shards(), !cluster.isSingleNode(), 0);
         created.write(nodeStorage);
         return created;
     }
 
-    private static void check(NodeState state, Disk disk, ClusterSettings cluster) throws StorageException {
+    private void checkState(Disk disk, ClusterSettings cluster) throws StorageException {
         if (state.shardCount() != cluster.shards()) {
             throw new StorageException(
                     "%s was written with %d shards, cluster.shards is %d: set it back, or choose another data.dir"
                             .formatted(disk, state.shardCount(), cluster.shards()),
                     null);
         }
-        if (state.isClusterMember() == cluster.members().isEmpty()) {
+        if (state.isClusterMember() == cluster.isSingleNode()) {
             throw new StorageException(
                     "%s was written by %s, this is %s: choose another data.dir"
                             .formatted(disk, role(state.isClusterMember()), role(!state.isClusterMember())),
@@ -240,7 +223,7 @@ final class DataFolder extends VerticleBase {
         return storedBootstraps;
     }
 
-    /** Lets shards of a cluster begin anew without losing what is on the disk. */
+    /** Saves the state on this disk when shards of a cluster get another bootstrap. */
     ReplicaRecovery recovery() {
         return recovery;
     }
@@ -263,7 +246,7 @@ final class DataFolder extends VerticleBase {
         try {
             return ShardBootstrap.decode(replica.bootstrap());
         } catch (BadMessageException e) {
-            throw new StorageException(NodeState.LATER_RELEASE.formatted(e.getMessage()), null);
+            throw NodeState.ofLaterRelease(e);
         }
     }
 

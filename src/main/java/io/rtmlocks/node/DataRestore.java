@@ -40,11 +40,7 @@ import java.util.concurrent.TimeUnit;
  * others lack, and vote a second time. So all begin as initial members of new Raft groups, with the same tables.
  */
 public final class DataRestore {
-    private static final TableLimits DEFAULT_LIMITS = Config.of(Map.of()).lockTable();
-
-    private final String clusterName;
-    private final String nodeName;
-    private final int shardCount;
+    private final LogOwner owner;
     private final boolean isClusterMember;
     private final List<Snapshot> tables = new ArrayList<>();
 
@@ -57,31 +53,35 @@ public final class DataRestore {
     public DataRestore(List<Path> backups) throws StorageException {
         List<StoredNode> nodes = new ArrayList<>();
         for (Path backup : backups) {
-            StoredNode node = StoredNode.read(backup);
-            if (!node.isNodeKnown()
-                    || (!node.isClusterMember() && !node.folder().isWhole())) {
-                throw new StorageException(backup + " is damaged: use another backup", null);
-            }
-            nodes.add(node);
+            nodes.add(read(backup));
         }
         StoredNode first = nodes.get(0);
-        clusterName = first.folder().owner().cluster();
-        nodeName = first.folder().owner().node();
-        isClusterMember = first.isClusterMember();
-        shardCount = first.shardCount();
         for (int i = 1; i < nodes.size(); i++) {
-            StoredNode other = nodes.get(i);
-            if (!first.isClusterMember()
-                    || !other.isClusterMember()
-                    || !other.folder().owner().cluster().equals(clusterName)
-                    || other.shardCount() != shardCount) {
+            if (!isSameCluster(first, nodes.get(i))) {
                 throw new StorageException(
                         "%s and %s are not of the same cluster".formatted(backups.get(0), backups.get(i)), null);
             }
         }
-        for (int shard = 0; shard < shardCount; shard++) {
+        owner = first.folder().owner();
+        isClusterMember = first.isClusterMember();
+        for (int shard = 0; shard < first.shardCount(); shard++) {
             tables.add(latestTable(nodes, shard).afterRestore());
         }
+    }
+
+    private static StoredNode read(Path backup) throws StorageException {
+        StoredNode node = StoredNode.read(backup);
+        if (!node.isNodeKnown() || (!node.isClusterMember() && !node.folder().isWhole())) {
+            throw new StorageException(backup + " is damaged: use another backup", null);
+        }
+        return node;
+    }
+
+    private static boolean isSameCluster(StoredNode one, StoredNode other) {
+        return one.isClusterMember()
+                && other.isClusterMember()
+                && one.folder().owner().cluster().equals(other.folder().owner().cluster())
+                && one.shardCount() == other.shardCount();
     }
 
     /** The latest table of a shard in these backups. */
@@ -92,22 +92,22 @@ public final class DataRestore {
                 .toList();
         ShardContents latest = copies.stream()
                 .filter(copy -> copy.damage() == null)
-                .max(Comparator.comparingLong(copy -> copy.lastIndex()))
+                .max(Comparator.comparingLong(ShardContents::lastIndex))
                 .orElse(null);
         try {
             if (latest != null && latest.lastIndex() > 0) {
                 return nodes.get(0).isClusterMember()
-                        ? StoredReplica.read(latest, DEFAULT_LIMITS)
-                        : StoredTable.read(latest, DEFAULT_LIMITS);
+                        ? StoredReplica.read(latest, TableLimits.STANDARD)
+                        : StoredTable.read(latest, TableLimits.STANDARD);
             }
         } catch (BadMessageException e) {
-            throw new StorageException(NodeState.LATER_RELEASE.formatted(e.getMessage()), null);
+            throw NodeState.ofLaterRelease(e);
         }
         if ((latest == null && !copies.isEmpty()) || nodes.get(0).isClusterMember()) {
             throw new StorageException(
                     "shard %d is missing or damaged in the backups: add that of another node".formatted(shard), null);
         }
-        return new LockTable(DEFAULT_LIMITS).snapshot();
+        return new LockTable(TableLimits.STANDARD).snapshot();
     }
 
     /** Whether the backups are of a cluster. */
@@ -117,7 +117,7 @@ public final class DataRestore {
 
     /** Makes the folder of a single node, which has the name of the one in the backup. */
     public void writeSingleNode(Path folder) throws StorageException {
-        write(folder, nodeName, newState(false), (disk, shard, whenDurable) -> {
+        write(folder, owner.node(), newState(false), (disk, shard, whenDurable) -> {
             ShardStorage storage = disk.shard(shard, Runnable::run);
             StoredTable.write(storage, tables.get(shard));
             storage.whenDurable(whenDurable);
@@ -156,7 +156,7 @@ public final class DataRestore {
                 .mapToInt(table -> table.header().version())
                 .max()
                 .orElse(0);
-        return NodeState.create(shardCount, isMember, usedVersion);
+        return NodeState.create(tables.size(), isMember, usedVersion);
     }
 
     private interface ShardWriter {
@@ -168,16 +168,16 @@ public final class DataRestore {
         if (Files.exists(folder) && (files == null || files.length > 0)) {
             throw new StorageException(folder + " is not empty: choose a new folder", null);
         }
-        CountDownLatch written = new CountDownLatch(shardCount + 1);
+        CountDownLatch written = new CountDownLatch(tables.size() + 1);
         try (DurableLog disk = DurableLog.open(
                 Disk.ofFolder(folder),
-                new LogOwner(clusterName, node),
+                new LogOwner(owner.cluster(), node),
                 StorageSettings.DEFAULTS,
                 new StorageListener() {})) {
             ShardStorage nodeStorage = disk.shard(NodeState.STORAGE, Runnable::run);
             state.write(nodeStorage);
             nodeStorage.whenDurable(written::countDown);
-            for (int shard = 0; shard < shardCount; shard++) {
+            for (int shard = 0; shard < tables.size(); shard++) {
                 shards.write(disk, shard, written::countDown);
             }
             while (!written.await(1, TimeUnit.SECONDS)) {

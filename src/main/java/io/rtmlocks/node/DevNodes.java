@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import static io.rtmlocks.config.ValueRule.PORT_MAX;
+
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.config.ResolvedSettings;
@@ -10,6 +12,7 @@ import io.rtmlocks.gateway.DemoNodes.DemoNode;
 import io.rtmlocks.gateway.socket.OriginPolicy;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +33,6 @@ public final class DevNodes {
     private static final int MANAGEMENT_PORT_OFFSET = 1_000;
     private static final int CLUSTER_PORT_OFFSET = 2_000;
     private static final int BUS_PORT_OFFSET = 2_100;
-    private static final int PORT_MAX = 65_535;
 
     private final int size;
     private final @Nullable Integer port;
@@ -49,10 +51,7 @@ public final class DevNodes {
         this.size = size;
         this.port = port;
         this.environment = Map.copyOf(environment);
-        this.configs = IntStream.range(0, size)
-                .mapToObj(nodeIndex -> ResolvedSettings.read(null, this.environment, settingsOf(nodeIndex))
-                        .toConfig())
-                .toList();
+        this.configs = IntStream.range(0, size).mapToObj(this::configOf).toList();
     }
 
     public List<Config> configs() {
@@ -78,29 +77,36 @@ public final class DevNodes {
                             configs.get(size - 1).cluster().busPort()));
         }
         if (configs.get(0).auth().mode() == Config.AuthSettings.Mode.JWT) {
-            hints.add("Clients need a login token, also the demo page, which has none. To make one for alice:");
-            hints.add("  "
-                    + (isLoginSecretOwn()
-                            ? ConfigKey.AUTH_HMAC_SECRET.environmentVariable() + "=" + loginSecret + " "
-                            : "")
-                    + "java -jar " + System.getProperty("java.class.path") + " token create -u alice");
-            hints.add(
-                    "In a page: new RTM({ url, userId: \"alice\", getToken: () => \"TOKEN\" }). For exec: RTM_LOGIN_TOKEN=TOKEN.");
-            if (isLoginSecretOwn()) {
-                hints.add("The next start has another secret, unless you set the same one.");
-            }
+            hints.addAll(loginHints());
         }
         return hints;
     }
 
-    /** Whether clients log in with tokens, and no variable has the secret that signs them. */
-    private boolean isLoginSecretOwn() {
-        return "jwt".equalsIgnoreCase(environment.get(ConfigKey.AUTH_MODE.environmentVariable()))
-                && isUnset(ConfigKey.AUTH_HMAC_SECRET);
+    private List<String> loginHints() {
+        String secret =
+                isLoginSecretOwn() ? ConfigKey.AUTH_HMAC_SECRET.environmentVariable() + "=" + loginSecret + " " : "";
+        List<String> hints = new ArrayList<>();
+        hints.add("Clients need a login token, also the demo page, which has none. To make one for alice:");
+        hints.add("  " + secret + "java -jar " + System.getProperty("java.class.path") + " token create -u alice");
+        hints.add(
+                "In a page: new RTM({ url, userId: \"alice\", getToken: () => \"TOKEN\" }). For exec: RTM_LOGIN_TOKEN=TOKEN.");
+        if (isLoginSecretOwn()) {
+            hints.add("The next start has another secret, unless you set the same one.");
+        }
+        return hints;
     }
 
-    private boolean isUnset(ConfigKey secret) {
-        return environment.keySet().stream().noneMatch(name -> name.startsWith(secret.environmentVariable()));
+    private @Nullable String variable(ConfigKey key) {
+        return environment.get(key.environmentVariable());
+    }
+
+    /** Whether clients log in with tokens, and no variable has the secret that signs them. */
+    private boolean isLoginSecretOwn() {
+        return "jwt".equalsIgnoreCase(variable(ConfigKey.AUTH_MODE)) && isUnset(ConfigKey.AUTH_HMAC_SECRET);
+    }
+
+    private boolean isUnset(ConfigKey key) {
+        return environment.keySet().stream().noneMatch(name -> name.startsWith(key.environmentVariable()));
     }
 
     private static DemoNode demoNode(Config config) {
@@ -108,58 +114,62 @@ public final class DevNodes {
         return new DemoNode(config.node().name(), clientsUrl.replaceFirst("http", "ws") + "rtm");
     }
 
-    private Map<String, String> settingsOf(int nodeIndex) {
-        Map<String, String> settings = new HashMap<>();
-        // Other devices connect only if the developer says that anybody may.
-        if (!"true".equals(environment.get(ConfigKey.INSECURE_ANONYMOUS.environmentVariable()))) {
-            settings.put(ConfigKey.HTTP_HOST.path(), "127.0.0.1");
+    private Config configOf(int nodeIndex) {
+        Map<String, String> byPath = new HashMap<>();
+        settingsOf(nodeIndex).forEach((key, value) -> byPath.put(key.path(), value.toString()));
+        return ResolvedSettings.read(null, environment, byPath).toConfig();
+    }
+
+    private Map<ConfigKey, Object> settingsOf(int nodeIndex) {
+        Map<ConfigKey, Object> settings = new EnumMap<>(ConfigKey.class);
+        // Other devices may connect only with insecure.anonymous.
+        if (!"true".equals(variable(ConfigKey.INSECURE_ANONYMOUS))) {
+            settings.put(ConfigKey.HTTP_HOST, "127.0.0.1");
         }
-        settings.put(ConfigKey.MANAGEMENT_HOST.path(), "127.0.0.1");
+        settings.put(ConfigKey.MANAGEMENT_HOST, "127.0.0.1");
         if (isLoginSecretOwn()) {
-            settings.put(ConfigKey.AUTH_HMAC_SECRET.path(), loginSecret);
+            settings.put(ConfigKey.AUTH_HMAC_SECRET, loginSecret);
         }
-        String origins = environment.get(ConfigKey.HTTP_ALLOWED_ORIGINS.environmentVariable());
+        String origins = variable(ConfigKey.HTTP_ALLOWED_ORIGINS);
         if (origins == null) {
-            settings.put(ConfigKey.HTTP_ALLOWED_ORIGINS.path(), OriginPolicy.LOOPBACK + "," + OriginPolicy.NULL);
+            settings.put(ConfigKey.HTTP_ALLOWED_ORIGINS, OriginPolicy.LOOPBACK + "," + OriginPolicy.NULL);
+        } else if (size > 1) {
+            settings.put(ConfigKey.HTTP_ALLOWED_ORIGINS, withOriginsOfAllNodes(origins));
         }
         if (size > 1) {
             addMemberSettings(settings, nodeIndex);
-            if (origins != null) {
-                settings.put(ConfigKey.HTTP_ALLOWED_ORIGINS.path(), withOriginsOfAllNodes(origins));
-            }
         } else if (port != null) {
             addPortSettings(settings, port);
         }
         return settings;
     }
 
-    private void addMemberSettings(Map<String, String> settings, int nodeIndex) {
+    private void addMemberSettings(Map<ConfigKey, Object> settings, int nodeIndex) {
         addPortSettings(settings, firstPort() + nodeIndex);
         if (isUnset(ConfigKey.CLUSTER_SECRET)) {
-            settings.put(ConfigKey.CLUSTER_SECRET.path(), clusterSecret);
+            settings.put(ConfigKey.CLUSTER_SECRET, clusterSecret);
         }
         if (isUnset(ConfigKey.HTTP_THREADS)) {
-            settings.put(ConfigKey.HTTP_THREADS.path(), "1");
+            settings.put(ConfigKey.HTTP_THREADS, 1);
         }
         String name = "node-" + (nodeIndex + 1);
-        settings.put(ConfigKey.NODE_NAME.path(), name);
+        settings.put(ConfigKey.NODE_NAME, name);
         String folder = environment.getOrDefault(ConfigKey.DATA_DIR.environmentVariable(), "");
         if (!folder.isEmpty()) {
-            settings.put(ConfigKey.DATA_DIR.path(), Path.of(folder, name).toString());
+            settings.put(ConfigKey.DATA_DIR, Path.of(folder, name));
         }
-        settings.put(ConfigKey.CLUSTER_HOST.path(), "127.0.0.1");
-        settings.put(ConfigKey.CLUSTER_PORT.path(), String.valueOf(clusterPort(nodeIndex)));
-        settings.put(ConfigKey.CLUSTER_SIZE.path(), String.valueOf(size));
+        settings.put(ConfigKey.CLUSTER_HOST, "127.0.0.1");
+        settings.put(ConfigKey.CLUSTER_PORT, clusterPort(nodeIndex));
+        settings.put(ConfigKey.CLUSTER_SIZE, size);
         settings.put(
-                ConfigKey.CLUSTER_MEMBERS.path(),
+                ConfigKey.CLUSTER_MEMBERS,
                 IntStream.range(0, size)
                         .mapToObj(memberIndex -> "127.0.0.1:" + clusterPort(memberIndex))
                         .collect(Collectors.joining(",")));
     }
 
     private String withOriginsOfAllNodes(String origins) {
-        String scheme =
-                environment.containsKey(ConfigKey.HTTP_TLS_CERTIFICATE.environmentVariable()) ? "https" : "http";
+        String scheme = variable(ConfigKey.HTTP_TLS_CERTIFICATE) == null ? "http" : "https";
         Stream<String> nodeOrigins = IntStream.range(0, size)
                 .boxed()
                 .flatMap(nodeIndex -> Stream.of("localhost", "127.0.0.1")
@@ -167,11 +177,10 @@ public final class DevNodes {
         return Stream.concat(ValueRule.splitList(origins).stream(), nodeOrigins).collect(Collectors.joining(","));
     }
 
-    private void addPortSettings(Map<String, String> settings, int port) {
-        settings.put(ConfigKey.HTTP_PORT.path(), String.valueOf(port));
-        if (size > 1 || !environment.containsKey(ConfigKey.MANAGEMENT_PORT.environmentVariable())) {
-            settings.put(
-                    ConfigKey.MANAGEMENT_PORT.path(), String.valueOf(port == 0 ? 0 : port + MANAGEMENT_PORT_OFFSET));
+    private void addPortSettings(Map<ConfigKey, Object> settings, int port) {
+        settings.put(ConfigKey.HTTP_PORT, port);
+        if (size > 1 || variable(ConfigKey.MANAGEMENT_PORT) == null) {
+            settings.put(ConfigKey.MANAGEMENT_PORT, port == 0 ? 0 : port + MANAGEMENT_PORT_OFFSET);
         }
     }
 

@@ -28,11 +28,8 @@ record NodeState(
         byte[] resumeKey,
         @Since(13) int usedVersion) {
 
-    /** The storage in which it is. The number is above those of all shards. */
+    /** The number of its storage in the log, above those of all shards. */
     static final int STORAGE = 1_024;
-
-    static final String LATER_RELEASE =
-            "a later release wrote the folder: start that one, or restore a backup that this one has made (%s)";
 
     private static final int KEY = 0;
     private static final int RESUME_KEY_BYTES = 32;
@@ -62,8 +59,16 @@ record NodeState(
             }
             return state;
         } catch (BadMessageException e) {
-            throw new StorageException(LATER_RELEASE.formatted(e.getMessage()), null);
+            throw ofLaterRelease(e);
         }
+    }
+
+    /** The checksums of the folder were right, so data that cannot be decoded comes from a later release. */
+    static StorageException ofLaterRelease(BadMessageException e) {
+        return new StorageException(
+                "a later release wrote the folder: start that one, or restore a backup that this one has made (%s)"
+                        .formatted(e.getMessage()),
+                null);
     }
 
     NodeState withUsedVersion(int version) {

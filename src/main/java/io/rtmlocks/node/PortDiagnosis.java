@@ -25,15 +25,13 @@ public final class PortDiagnosis {
 
     /** Tries to listen on each port. The list is empty if all ports are usable. */
     public static List<PortProblem> problems(Config config) {
-        Config.ClusterSettings cluster = config.cluster();
+        Config.HttpSettings http = config.http();
+        Config.ManagementSettings management = config.management();
         Stream<Optional<PortProblem>> nodePorts = Stream.of(
-                checkPort(config.http().host(), config.http().port(), ConfigKey.HTTP_HOST, ConfigKey.HTTP_PORT),
-                checkPort(
-                        config.management().host(),
-                        config.management().port(),
-                        ConfigKey.MANAGEMENT_HOST,
-                        ConfigKey.MANAGEMENT_PORT));
-        return Stream.concat(nodePorts, cluster.members().isEmpty() ? Stream.of() : checkClusterPorts(cluster))
+                checkPort(http.host(), http.port(), ConfigKey.HTTP_HOST, ConfigKey.HTTP_PORT),
+                checkPort(management.host(), management.port(), ConfigKey.MANAGEMENT_HOST, ConfigKey.MANAGEMENT_PORT));
+        return Stream.concat(
+                        nodePorts, config.cluster().isSingleNode() ? Stream.of() : checkClusterPorts(config.cluster()))
                 .flatMap(Optional::stream)
                 .toList();
     }

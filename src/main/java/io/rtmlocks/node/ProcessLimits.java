@@ -9,14 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the system allows this process.
+ * The limits of this process for files and memory.
  *
  * @param fileDescriptors {@code Long.MAX_VALUE} if the system does not say
  */
 public record ProcessLimits(long fileDescriptors, long heapBytes) {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessLimits.class);
 
-    /** For health checks, operators, other nodes, the data folder and the jar: they work even when clients take all that they can get. */
+    /** Reserved for health checks, operators, other nodes, the data folder and the jar, so that clients cannot exhaust them. */
     private static final int RESERVED_DESCRIPTORS = 150;
 
     /** If the operator has not chosen a limit, a node should be able to serve this many. */
@@ -32,7 +32,7 @@ public record ProcessLimits(long fileDescriptors, long heapBytes) {
         return new ProcessLimits(fileDescriptors, Runtime.getRuntime().maxMemory());
     }
 
-    /** How many connections clients may have: those that the configuration allows, if there are enough descriptors. */
+    /** The limit for connections of clients: the configured one, or a lower one if descriptors are short. */
     int connectionsMax(int configured) {
         long free = fileDescriptors - RESERVED_DESCRIPTORS;
         long withoutRefusedOnes = free - free / 9; // a gateway accepts an eighth more, to refuse them with a reason

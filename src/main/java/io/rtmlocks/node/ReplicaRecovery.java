@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets shards of a member begin anew without losing what its disk has of them.
+ * Saves the state that a member has on its disk when a shard gets another bootstrap.
  *
  * <pre>
  * the shard gets another bootstrap, and the disk | what happens
@@ -58,7 +58,7 @@ final class ReplicaRecovery {
     @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
     private record Note(byte[] bootstrap, byte[] shards, String backup) {}
 
-    /** @param self the node, in any of its starts */
+    /** @param self the node, in any of its incarnations */
     ReplicaRecovery(
             Path folder, Member self, DurableLog log, ShardStorage nodeStorage, Map<Integer, ReplicaStorage> replicas) {
         this.folder = folder;
@@ -82,7 +82,9 @@ final class ReplicaRecovery {
         if (replaced.isEmpty()) {
             return;
         }
-        awaitDurable(1, written -> nodeStorage.whenDurable(written::countDown));
+        CountDownLatch synced = new CountDownLatch(1);
+        nodeStorage.whenDurable(synced::countDown);
+        await(synced);
         String backup = String.valueOf(System.currentTimeMillis());
         FolderBackup.create(folder, backups().resolve(backup));
         LogEvent.DATA_SET_ASIDE.log(LOG, "shards", replaced, "backup", backups().resolve(backup));
@@ -93,7 +95,7 @@ final class ReplicaRecovery {
         }
     }
 
-    /** Repeats what a process has begun and not completed. Call it before any replica starts. */
+    /** Repeats a restore that the last process did not complete. Call it before any replica starts. */
     void resume(Map<Integer, byte[]> nodeState) throws StorageException {
         byte[] stored = nodeState.getOrDefault(NOTE_KEY, NO_NOTE);
         if (stored.length > 0) {
@@ -101,7 +103,7 @@ final class ReplicaRecovery {
                 Note note = NOTE.decode(new BinaryReader(stored));
                 restore(note, ShardBootstrap.decode(note.bootstrap));
             } catch (BadMessageException e) {
-                throw new StorageException(NodeState.LATER_RELEASE.formatted(e.getMessage()), null);
+                throw NodeState.ofLaterRelease(e);
             }
         }
     }
@@ -109,17 +111,17 @@ final class ReplicaRecovery {
     private void restore(Note note, ShardBootstrap bootstrap) throws StorageException {
         List<StoredNode> backup = List.of(StoredNode.read(backups().resolve(note.backup)));
         int[] shards = BitSet.valueOf(note.shards).stream().toArray();
-        awaitDurable(shards.length, written -> {
-            for (int shard : shards) {
-                StoredReplica.write(
-                        replica(shard),
-                        note.bootstrap,
-                        self.name(),
-                        bootstrap.initialMembersOf(shard),
-                        DataRestore.latestTable(backup, shard).afterRestore(),
-                        written::countDown);
-            }
-        });
+        CountDownLatch written = new CountDownLatch(shards.length);
+        for (int shard : shards) {
+            StoredReplica.write(
+                    replica(shard),
+                    note.bootstrap,
+                    self.name(),
+                    bootstrap.initialMembersOf(shard),
+                    DataRestore.latestTable(backup, shard).afterRestore(),
+                    written::countDown);
+        }
+        await(written);
         nodeStorage.saveState(NOTE_KEY, NO_NOTE);
     }
 
@@ -131,14 +133,8 @@ final class ReplicaRecovery {
         return Objects.requireNonNull(replicas.get(shard));
     }
 
-    private interface Writing {
-        void write(CountDownLatch written) throws StorageException;
-    }
-
-    /** Runs a task, and waits until so many writes are on the disk. */
-    private void awaitDurable(int writes, Writing task) throws StorageException {
-        CountDownLatch written = new CountDownLatch(writes);
-        task.write(written);
+    /** Waits until the writes are durable, or the disk has failed. */
+    private void await(CountDownLatch written) throws StorageException {
         try {
             while (!written.await(1, TimeUnit.SECONDS)) {
                 if (log.status() == StorageStatus.FAILED || log.status() == StorageStatus.CLOSED) {

@@ -26,7 +26,7 @@ public final class StoredNode {
         return new StoredNode(folder, node == null ? null : NodeState.read(node));
     }
 
-    /** Owner, files, and everything stored, also what is no shard. */
+    /** The owner, the files and all storages, also that of the {@link NodeState}. */
     public FolderCheck folder() {
         return folder;
     }
@@ -38,7 +38,7 @@ public final class StoredNode {
         return shards;
     }
 
-    /** How many shards there are, also those without data in the folder. */
+    /** The number of shards, including those without data in the folder. */
     public int shardCount() {
         return state().shardCount();
     }
@@ -55,7 +55,7 @@ public final class StoredNode {
                                 && each.getValue().damage() != null);
     }
 
-    NodeState state() {
+    private NodeState state() {
         if (state == null) {
             throw new IllegalStateException("the properties of the node are damaged");
         }
