@@ -79,31 +79,26 @@ final class KeyParser {
                         + " is needed: convert it with openssl pkey");
             }
             byte[] bytes = Base64.getMimeDecoder().decode(block.group(2));
-            keys.add(TokenKey.of(null, expectedType.equals(PUBLIC) ? publicKey(bytes) : privateKey(bytes)));
+            keys.add(TokenKey.of(null, decode(bytes, expectedType.equals(PUBLIC))));
         }
         return keys;
     }
 
-    private static Key publicKey(byte[] bytes) {
+    private static Key decode(byte[] bytes, boolean isPublic) {
         for (String keyType : KEY_TYPES) {
             try {
-                return KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(bytes));
+                KeyFactory factory = KeyFactory.getInstance(keyType);
+                return isPublic
+                        ? factory.generatePublic(new X509EncodedKeySpec(bytes))
+                        : factory.generatePrivate(new PKCS8EncodedKeySpec(bytes));
             } catch (GeneralSecurityException e) {
                 // try the next type
             }
         }
-        throw new IllegalArgumentException("the file contains a public key that is neither RSA nor EC");
-    }
-
-    private static Key privateKey(byte[] bytes) {
-        for (String keyType : KEY_TYPES) {
-            try {
-                return KeyFactory.getInstance(keyType).generatePrivate(new PKCS8EncodedKeySpec(bytes));
-            } catch (GeneralSecurityException e) {
-                // try the next type
-            }
-        }
-        throw new IllegalArgumentException("the private key is neither RSA nor EC");
+        throw new IllegalArgumentException(
+                isPublic
+                        ? "the file contains a public key that is neither RSA nor EC"
+                        : "the private key is neither RSA nor EC");
     }
 
     /** Ignores keys for other algorithms and for encryption, as RFC 7517 requires. */
@@ -149,7 +144,7 @@ final class KeyParser {
             return new RSAPublicKeySpec(number(jwk, "n"), number(jwk, "e"));
         }
         if ("EC".equals(jwk.getString("kty")) && "P-256".equals(jwk.getString("crv"))) {
-            return new ECPublicKeySpec(new ECPoint(number(jwk, "x"), number(jwk, "y")), TokenKey.p256());
+            return new ECPublicKeySpec(new ECPoint(number(jwk, "x"), number(jwk, "y")), TokenKey.P_256);
         }
         return null;
     }

@@ -3,7 +3,7 @@ package io.rtmlocks.auth;
 
 import io.rtmlocks.wire.ErrorCode;
 
-/** A login was refused, or a ticket. The message is the reason for the user, and contains no secret. */
+/** A login or a ticket was refused. The message is the reason for the user, and contains no secret. */
 public final class LoginRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class LoginRefusedException extends RuntimeException {
         this.code = code;
     }
 
-    /** Of a login {@link ErrorCode#TOKEN_INVALID} or {@link ErrorCode#TOKEN_EXPIRED}. */
+    /** For a login {@link ErrorCode#TOKEN_INVALID} or {@link ErrorCode#TOKEN_EXPIRED}. */
     public ErrorCode code() {
         return code;
     }

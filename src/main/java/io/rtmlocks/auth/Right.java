@@ -3,10 +3,7 @@ package io.rtmlocks.auth;
 
 import io.rtmlocks.lock.Operation;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** A right that a token can grant, with its name in the token. */
 enum Right {
@@ -26,9 +23,6 @@ enum Right {
         LOCK
     }
 
-    private static final Map<String, Right> BY_TOKEN_NAME =
-            Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Right::tokenName, Function.identity()));
-
     private final String tokenName;
     private final Scope scope;
 
@@ -38,7 +32,9 @@ enum Right {
     }
 
     static Optional<Right> ofTokenName(String tokenName) {
-        return Optional.ofNullable(BY_TOKEN_NAME.get(tokenName));
+        return Arrays.stream(values())
+                .filter(right -> right.tokenName.equals(tokenName))
+                .findFirst();
     }
 
     /** The right that an operation requires; empty for operations that every client may use. */

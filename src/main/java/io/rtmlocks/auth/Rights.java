@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  *       storage.write. The rights for a whole channel (subscribe, get and storage) need a rule for all its locks.
  * </ul>
  *
- * <p>The claim {@code atMost} has lines {@code CHANNEL=NUMBER}: so many locks of the channel the user may have or wait for.
+ * <p>The claim {@code atMost} has lines {@code CHANNEL=NUMBER}: the user may own or wait for at most this number of locks of the channel.
  *
  * @param isUnrestricted whether the token has no claim {@code allow}; then there are no rules
  */
@@ -43,7 +43,7 @@ public record Rights(
     }
 
     /**
-     * The same rights for at most so many locks.
+     * The same rights, with the lines of the claim {@code atMost}.
      *
      * @throws IllegalArgumentException with the invalid line and the reason
      */
@@ -52,7 +52,7 @@ public record Rights(
                 isUnrestricted, rules, lines.stream().map(LocksMax::parse).toList());
     }
 
-    /** The request with the smallest number of locks that a line gives for its channel. The shard counts. */
+    /** Adds to an acquire the lowest limit of {@code atMost} that matches its channel. The shard enforces it. */
     public Request limited(Request request) {
         if (locksMax.isEmpty() || !(request instanceof Request.AcquireLock acquire)) {
             return request;

@@ -53,7 +53,7 @@ public final class TicketSigner {
     }
 
     /**
-     * A signer with keys derived from secrets. A short secret gives none: the public key would allow to guess it.
+     * A signer with keys derived from secrets. A short secret gives none: the public key would let attackers test guesses of it.
      *
      * @param secrets the same on all nodes; the first signs
      */
@@ -90,9 +90,8 @@ public final class TicketSigner {
 
     /** The public keys as a JSON Web Key Set (RFC 7517). */
     public JsonObject keySet() {
-        JsonArray publicKeys = new JsonArray();
-        keys().forEach(key -> publicKeys.add(key.publicKey()));
-        return new JsonObject().put("keys", publicKeys);
+        return JsonObject.of(
+                "keys", new JsonArray(keys().stream().map(TicketKey::publicKey).toList()));
     }
 
     /** @return why there can be no ticket for this lock, null if there can be one */
@@ -111,8 +110,8 @@ public final class TicketSigner {
     /**
      * Prepares a ticket; see {@link #refusal} first.
      *
-     * @param lock as its shard showed it to its owner
-     * @param utcMillis when the shard did
+     * @param lock the view that the shard sent to the owner
+     * @param utcMillis the time of that view
      * @param mayWriteStorage whether the user has the right to write to the storage of the channel
      * @return signs the ticket, on any thread; it takes a millisecond or more
      */
@@ -141,7 +140,7 @@ public final class TicketSigner {
      *
      * @param signer its id is the thumbprint of the public key (RFC 7638)
      * @param verifier the public key, with the same id
-     * @param publicKey the same for others, as JSON
+     * @param publicKey the public key as JSON
      */
     record TicketKey(TokenKey signer, TokenKey verifier, JsonObject publicKey) {
         private static final int COORDINATE_BYTES = 32;
@@ -172,25 +171,25 @@ public final class TicketSigner {
                 Mac mac = Mac.getInstance(MAC);
                 mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), MAC));
                 byte[] bytes = mac.doFinal("rtm-locks ticket key".getBytes(StandardCharsets.US_ASCII));
-                BigInteger orderMinusOne = TokenKey.p256().getOrder().subtract(BigInteger.ONE);
+                BigInteger orderMinusOne = TokenKey.P_256.getOrder().subtract(BigInteger.ONE);
                 BigInteger scalar = new BigInteger(1, bytes).mod(orderMinusOne).add(BigInteger.ONE);
                 return (ECPrivateKey)
-                        KeyFactory.getInstance("EC").generatePrivate(new ECPrivateKeySpec(scalar, TokenKey.p256()));
+                        KeyFactory.getInstance("EC").generatePrivate(new ECPrivateKeySpec(scalar, TokenKey.P_256));
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("every Java has this curve", e);
             }
         }
 
         /**
-         * Java has no method for it. But a key agreement with the generator of the curve multiplies it by the private key and gives x. Two
-         * points have this x: the public key is the one that verifies a signature.
+         * Computes the public key, for which Java has no method. A key agreement with the generator of the curve multiplies it by the
+         * private key and gives x. Two points have this x: the public key is the one that verifies a signature.
          */
         private static ECPoint publicPoint(ECPrivateKey key) throws GeneralSecurityException {
             KeyAgreement multiplication = KeyAgreement.getInstance("ECDH");
             multiplication.init(key);
-            multiplication.doPhase(publicKeyAt(TokenKey.p256().getGenerator()), true);
+            multiplication.doPhase(publicKeyAt(TokenKey.P_256.getGenerator()), true);
             BigInteger x = new BigInteger(1, multiplication.generateSecret());
-            EllipticCurve curve = TokenKey.p256().getCurve();
+            EllipticCurve curve = TokenKey.P_256.getCurve();
             BigInteger prime = ((ECFieldFp) curve.getField()).getP();
             BigInteger ySquared = x.pow(3).add(curve.getA().multiply(x)).add(curve.getB());
             BigInteger y = ySquared.modPow(prime.add(BigInteger.ONE).shiftRight(2), prime);
@@ -205,7 +204,7 @@ public final class TicketSigner {
         }
 
         private static PublicKey publicKeyAt(ECPoint point) throws GeneralSecurityException {
-            return KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(point, TokenKey.p256()));
+            return KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(point, TokenKey.P_256));
         }
 
         /** The number in exactly 32 bytes, as base64url. */

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 public final class TicketVerifier {
     static final String MAY_WRITE_STORAGE = "mayWriteStorage";
 
-    /** Limits for how long a user who has lost the right to write can still do so. */
+    /** Bounds the time for which a user who has lost the right to write can still write. */
     private static final long LEEWAY_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final TokenVerifier tokens;

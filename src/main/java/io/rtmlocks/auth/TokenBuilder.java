@@ -36,7 +36,7 @@ public final class TokenBuilder {
         return putIfSet("aud", audience);
     }
 
-    /** @param value a text or a number */
+    /** @param value a text, a number or a boolean */
     TokenBuilder claim(String name, Object value) {
         claims.put(name, value);
         return this;
@@ -61,7 +61,7 @@ public final class TokenBuilder {
     }
 
     /**
-     * Lets the user have or wait for so many locks of a channel.
+     * Limits the locks of a channel that the user may own or wait for.
      *
      * @throws IllegalArgumentException with the invalid line and the reason
      */

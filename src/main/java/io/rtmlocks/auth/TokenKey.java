@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * @param id the name that a token can refer to ({@code kid}); null for a key without a name
  */
 public record TokenKey(@Nullable String id, TokenAlgorithm algorithm, Key key) {
-    /** A secret with which somebody signs, or proves to belong to the cluster, has at least this length. */
+    /** The least length of every secret: for tokens, for operators and for the cluster. */
     public static final int SECRET_BYTES_MIN = 32;
 
+    static final ECParameterSpec P_256 = curve();
+
     private static final int RSA_BITS_MIN = 2_048;
-    private static final ECParameterSpec P_256 = curve();
 
     /** @throws IllegalArgumentException if the secret is too short */
     public static TokenKey ofSecret(String secret) {
@@ -49,10 +50,6 @@ public record TokenKey(@Nullable String id, TokenAlgorithm algorithm, Key key) {
             return new TokenKey(id, TokenAlgorithm.ES256, key);
         }
         throw new IllegalArgumentException("a key must be RSA or on the curve P-256");
-    }
-
-    static ECParameterSpec p256() {
-        return P_256;
     }
 
     private static ECParameterSpec curve() {

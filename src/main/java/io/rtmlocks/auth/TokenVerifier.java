@@ -9,12 +9,12 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SignatureException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +103,9 @@ public final class TokenVerifier {
         TokenAlgorithm algorithm = algorithm(header);
         String keyId = keyId(header);
         byte[] signed = (parts[0] + '.' + parts[1]).getBytes(StandardCharsets.US_ASCII);
-        checkSignature(candidates(algorithm, keyId), signed, signature);
+        if (candidates(algorithm, keyId).stream().noneMatch(key -> isSignedBy(key, signed, signature))) {
+            throw refusal("no key of this server matches the token's signature");
+        }
         JsonObject claims = json("content", content);
         String userId = checkClaims(claims, nowUtcMillis);
         long expiresAtUtcMillis = expiresAtUtcMillis(claims, nowUtcMillis);
@@ -113,7 +115,7 @@ public final class TokenVerifier {
     private static byte[] bytes(String name, String part) {
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(part);
-            if (Base64.getUrlEncoder().withoutPadding().encodeToString(bytes).equals(part)) {
+            if (TokenBuilder.base64(bytes).equals(part)) {
                 return bytes;
             }
         } catch (IllegalArgumentException e) {
@@ -165,15 +167,6 @@ public final class TokenVerifier {
                             : "this server does not have the token's key (kid)");
         }
         return candidates;
-    }
-
-    private static void checkSignature(List<TokenKey> candidates, byte[] signed, byte[] signature) {
-        for (TokenKey key : candidates) {
-            if (isSignedBy(key, signed, signature)) {
-                return;
-            }
-        }
-        throw refusal("no key of this server matches the token's signature");
     }
 
     private static boolean isSignedBy(TokenKey key, byte[] signed, byte[] signature) {
@@ -234,28 +227,26 @@ public final class TokenVerifier {
     }
 
     private static Rights rights(JsonObject claims) {
-        String claim = ALLOW;
+        Rights allowed = claims.containsKey(ALLOW) ? parseClaim(claims, ALLOW, Rights::of) : Rights.ALL;
+        return claims.containsKey(AT_MOST) ? parseClaim(claims, AT_MOST, allowed::atMost) : allowed;
+    }
+
+    private static Rights parseClaim(JsonObject claims, String name, Function<List<String>, Rights> parser) {
         try {
-            Rights rights = claims.containsKey(ALLOW) ? Rights.of(lines(claims.getValue(ALLOW))) : Rights.ALL;
-            claim = AT_MOST;
-            return claims.containsKey(AT_MOST) ? rights.atMost(lines(claims.getValue(AT_MOST))) : rights;
+            return parser.apply(lines(claims.getValue(name)));
         } catch (IllegalArgumentException e) {
-            throw refusal("the token's claim \"" + claim + "\" is invalid: " + e.getMessage());
+            throw refusal("the token's claim \"" + name + "\" is invalid: " + e.getMessage());
         }
     }
 
     private static List<String> lines(@Nullable Object claim) {
-        List<String> lines = new ArrayList<>();
         if (!(claim instanceof JsonArray list)) {
             throw new IllegalArgumentException("it is not a list");
         }
-        for (Object line : list) {
-            if (!(line instanceof String text)) {
-                throw new IllegalArgumentException("it is not a list of strings");
-            }
-            lines.add(text);
+        if (!list.stream().allMatch(String.class::isInstance)) {
+            throw new IllegalArgumentException("it is not a list of strings");
         }
-        return lines;
+        return list.stream().map(String.class::cast).toList();
     }
 
     /** Converts seconds, which can have a fraction, and limits huge values to avoid an overflow. */
