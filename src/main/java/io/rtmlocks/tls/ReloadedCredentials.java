@@ -47,13 +47,8 @@ public final class ReloadedCredentials {
 
     /** Reads the options for starting the server, with TLS 1.2 and 1.3. Fails with an exception that names the unusable file. */
     public Future<ServerSSLOptions> load(Vertx vertx) {
-        return vertx.executeBlocking(this::readFiles).map(files -> {
-            if (files.problem != null) {
-                throw new IllegalStateException(files.problem);
-            }
-            activate(files);
-            return files.sslOptions();
-        });
+        return vertx.executeBlocking(this::readFiles)
+                .compose(files -> files.credentials.map(credentials -> activate(files.content, credentials)));
     }
 
     /** Checks the files for changes until the {@link Vertx} is closed. */
@@ -62,29 +57,31 @@ public final class ReloadedCredentials {
                 CHECK_INTERVAL_MILLIS,
                 id -> vertx.executeBlocking(this::readFiles)
                         .onSuccess(files -> onFilesRead(files, server))
-                        .onFailure(failure -> logUnusable(failure)));
+                        .onFailure(this::logUnusable));
     }
 
-    private void activate(LoadedFiles files) {
-        activeContent = files.content;
-        expiresAt = files.credentials == null ? Instant.MAX : files.credentials.expiresAt();
+    private ServerSSLOptions activate(Buffer content, Credentials credentials) {
+        activeContent = content;
+        expiresAt = credentials.expiresAt();
+        ServerSSLOptions options = new ServerSSLOptions().setKeyCertOptions(credentials.keyStoreOptions());
+        options.setEnabledSecureTransportProtocols(Set.of("TLSv1.3", "TLSv1.2"));
+        return options;
     }
 
     private void onFilesRead(LoadedFiles files, HttpServer server) {
         warnIfExpiringSoon();
         if (files.content.equals(activeContent)) {
             unusableContent = null;
-        } else if (files.problem == null) {
-            activate(files);
-            server.updateSSLOptions(files.sslOptions())
+        } else if (files.credentials.succeeded()) {
+            server.updateSSLOptions(activate(files.content, files.credentials.result()))
                     .onSuccess(v -> LogEvent.CERTIFICATE_CHANGED.log(LOG, "file", certificateFile))
-                    .onFailure(failure -> logUnusable(failure));
+                    .onFailure(this::logUnusable);
         } else if (!files.content.equals(unusableContent)) {
             unusableContent = files.content;
             isProblemLogged = false;
         } else if (!isProblemLogged) {
             isProblemLogged = true;
-            logUnusable(files.problem);
+            logUnusable(String.valueOf(files.credentials.cause().getMessage()));
         }
     }
 
@@ -106,29 +103,15 @@ public final class ReloadedCredentials {
             byte[] certificateBytes = PemFiles.readBytes(certificateFile);
             byte[] privateKeyBytes = PemFiles.readBytes(privateKeyFile);
             content.appendBytes(certificateBytes).appendBytes(privateKeyBytes);
-            return new LoadedFiles(
-                    content,
-                    Credentials.of(certificateFile, certificateBytes, privateKeyFile, privateKeyBytes, clock.instant()),
-                    null);
+            Credentials credentials =
+                    Credentials.of(certificateFile, certificateBytes, privateKeyFile, privateKeyBytes, clock.instant());
+            return new LoadedFiles(content, Future.succeededFuture(credentials));
         } catch (UnusablePemException e) {
-            return new LoadedFiles(content, null, e.file() + ": " + e.getMessage());
+            return new LoadedFiles(
+                    content, Future.failedFuture(new IllegalStateException(e.file() + ": " + e.getMessage())));
         }
     }
 
-    /** The content of both files, with the credentials or the problem. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record LoadedFiles(
-            Buffer content,
-            @Nullable Credentials credentials,
-            @Nullable String problem) {
-
-        ServerSSLOptions sslOptions() {
-            if (credentials == null) {
-                throw new IllegalStateException(problem);
-            }
-            ServerSSLOptions options = new ServerSSLOptions().setKeyCertOptions(credentials.keyStoreOptions());
-            options.setEnabledSecureTransportProtocols(Set.of("TLSv1.3", "TLSv1.2"));
-            return options;
-        }
-    }
+    /** @param credentials complete: failed with the problem if the content is unusable */
+    private record LoadedFiles(Buffer content, Future<Credentials> credentials) {}
 }
