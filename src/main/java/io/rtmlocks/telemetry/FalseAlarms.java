@@ -7,6 +7,8 @@ import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +24,11 @@ public final class FalseAlarms extends Filter<ILoggingEvent> {
     private static final String EXCEPTION_CLASS = IllegalStateException.class.getName();
     private static final String MESSAGE = "Promise already completed";
 
-    /** Prefixes of the top frames. The third frame depends on whether the connection has already ended. */
-    private static final String[] TOP_FRAMES = {
-        "io.vertx.core.Promise.fail", "io.vertx.core.Promise.complete", "io.vertx.core.impl.future.FutureBase"
-    };
+    /** The top of the stack. The third frame depends on whether the connection has already ended. */
+    private static final Pattern TOP_FRAMES = Pattern.compile("""
+            io.vertx.core.Promise.fail.*
+            io.vertx.core.Promise.complete.*
+            io.vertx.core.impl.future.FutureBase""");
 
     private static final String OUTBOUND_CONNECTION = "io.vertx.core.eventbus.impl.clustered.OutboundConnection";
     private static final String OWN_PACKAGE = "io.rtmlocks.";
@@ -42,26 +45,11 @@ public final class FalseAlarms extends Filter<ILoggingEvent> {
                 || !MESSAGE.equals(exception.getMessage())) {
             return false;
         }
-        String[] stack = Arrays.stream(exception.getStackTraceElementProxyArray())
+        String stack = Arrays.stream(exception.getStackTraceElementProxyArray())
                 .map(StackTraceElementProxy::getStackTraceElement)
                 .map(each -> each.getClassName() + '.' + each.getMethodName())
-                .toArray(String[]::new);
-        return hasTopFrames(stack) && (hasFrameIn(OUTBOUND_CONNECTION, stack) || !hasFrameIn(OWN_PACKAGE, stack));
-    }
-
-    private static boolean hasTopFrames(String... stack) {
-        if (stack.length < TOP_FRAMES.length) {
-            return false;
-        }
-        for (int i = 0; i < TOP_FRAMES.length; i++) {
-            if (!stack[i].startsWith(TOP_FRAMES[i])) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean hasFrameIn(String prefix, String... stack) {
-        return Arrays.stream(stack).anyMatch(each -> each.startsWith(prefix));
+                .collect(Collectors.joining("\n"));
+        return TOP_FRAMES.matcher(stack).lookingAt()
+                && (stack.contains(OUTBOUND_CONNECTION) || !stack.contains(OWN_PACKAGE));
     }
 }

@@ -16,21 +16,16 @@ public enum Label {
     DIRECTION("direction", List.of(Label.IN, Label.OUT)),
     STATE("state", List.of(Label.ONLINE, Label.OFFLINE)),
     /** The operation of a request; {@code none} for a request without a known one. */
-    OP("op", prepend(Label.NONE, valuesOf(Operation.values(), Operation::op))),
+    OP("op", valuesOf(Operation.values(), Operation::op, Label.NONE)),
     /** {@code 0} for success, else the error code of the reply. */
-    CODE("code", prepend(Label.SUCCESS, valuesOf(ErrorCode.values(), code -> String.valueOf(code.number())))),
+    CODE("code", valuesOf(ErrorCode.values(), ErrorCode::number, Label.SUCCESS)),
     /** The code with which this node closed a connection; {@code peer} if the client closed it. */
-    CLOSE_CODE(
-            "code",
-            Stream.concat(
-                            Stream.of(Label.PEER, "1002", "1007"),
-                            valuesOf(CloseCode.values(), code -> String.valueOf(code.number())))
-                    .toList()),
-    LOGIN("result", valuesOf(LoginResult.values(), Label::lowerCaseName).toList()),
-    LIMIT("limit", valuesOf(Limit.values(), Label::lowerCaseName).toList()),
+    CLOSE_CODE("code", valuesOf(CloseCode.values(), CloseCode::number, Label.PEER, "1002", "1007")),
+    LOGIN("result", valuesOf(LoginResult.values(), Label::lowerCaseName)),
+    LIMIT("limit", valuesOf(Limit.values(), Label::lowerCaseName)),
     STREAM("stream", List.of("lock", "storage", "queue")),
-    EVENT_TYPE("type", valuesOf(LockEvent.Type.values(), Label::lowerCaseName).toList()),
-    CAUSE("cause", valuesOf(LockEvent.Cause.values(), Label::lowerCaseName).toList()),
+    EVENT_TYPE("type", valuesOf(LockEvent.Type.values(), Label::lowerCaseName)),
+    CAUSE("cause", valuesOf(LockEvent.Cause.values(), Label::lowerCaseName)),
     CHANGE("change", List.of(Label.GAINED, Label.LOST)),
     MESSAGE("kind", List.of(Label.NODE, Label.REPLICA, Label.REPORT));
 
@@ -70,12 +65,12 @@ public enum Label {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    private static <T> Stream<String> valuesOf(T[] constants, Function<T, String> value) {
-        return Arrays.stream(constants).map(value);
-    }
-
-    private static List<String> prepend(String first, Stream<String> rest) {
-        return Stream.concat(Stream.of(first), rest).toList();
+    /** @param others values without a constant; they come first */
+    private static <T> List<String> valuesOf(T[] constants, Function<T, Object> value, String... others) {
+        return Stream.concat(
+                        Arrays.stream(others),
+                        Arrays.stream(constants).map(value).map(String::valueOf))
+                .toList();
     }
 
     /** The result of a login. */

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps others from flooding the log: the same line is repeated after {@value #REPEAT_AFTER_SECONDS} seconds at the earliest, and in that
+ * Protects the log from floods: the same line is repeated after {@value #REPEAT_AFTER_SECONDS} seconds at the earliest, and in that
  * time there are at most {@value #ENTRIES_MAX} different ones. Thread-safe.
  */
 public final class LogThrottle {

@@ -126,15 +126,7 @@ public enum Metric {
         /** Durations from 100 µs to 5 s. */
         HISTOGRAM,
         /** Durations from 10 ms to 1 h. */
-        LONG_HISTOGRAM;
-
-        public boolean isHistogram() {
-            return this == HISTOGRAM || this == LONG_HISTOGRAM;
-        }
-
-        public String prometheusType() {
-            return isHistogram() ? "histogram" : Label.lowerCaseName(this);
-        }
+        LONG_HISTOGRAM
     }
 
     private final Kind kind;

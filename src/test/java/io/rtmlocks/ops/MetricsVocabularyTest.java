@@ -74,7 +74,7 @@ class MetricsVocabularyTest {
     void namesAndTypes_matchVocabulary() {
         Map<String, String> expected = new TreeMap<>();
         for (Metric metric : Metric.values()) {
-            addExpectedTypes(expected, metric.prometheusName(), metric.kind().prometheusType());
+            addExpectedTypes(expected, metric.prometheusName(), ProcessMetric.prometheusTypeOf(metric));
         }
         ProcessMetric.documented()
                 .forEach(each -> addExpectedTypes(expected, each.prometheusName(), each.prometheusType()));

@@ -130,7 +130,7 @@ class AlertsTest {
     private static Map<String, List<Label>> exportedMetrics() {
         Map<String, List<Label>> exported = new HashMap<>();
         for (Metric metric : Metric.values()) {
-            if (metric.kind().isHistogram()) {
+            if (ProcessMetric.prometheusTypeOf(metric).equals("histogram")) {
                 Stream.of("_bucket", "_count", "_sum", "_max")
                         .forEach(suffix -> exported.put(metric.prometheusName() + suffix, metric.labels()));
             } else {

@@ -43,7 +43,7 @@ class DocumentedVocabularyTest {
         String labels = metric.labels().stream()
                 .map(each -> "`" + each.prometheusName() + "`")
                 .collect(Collectors.joining(" "));
-        return row("`" + metric.prometheusName() + "`", metric.kind().prometheusType(), labels, metric.help());
+        return row("`" + metric.prometheusName() + "`", ProcessMetric.prometheusTypeOf(metric), labels, metric.help());
     }
 
     private static String row(Label label) {

@@ -10,6 +10,11 @@ import java.util.List;
 /** A metric of the process, which Micrometer provides and METRICS.md lists. */
 public record ProcessMetric(String prometheusName, String prometheusType, String line) {
 
+    /** The type in Prometheus of a metric of the service. */
+    public static String prometheusTypeOf(Metric metric) {
+        return Label.lowerCaseName(metric.kind()).replace("long_", "");
+    }
+
     public static List<ProcessMetric> documented() {
         try {
             return Files.readAllLines(Path.of("src/docs/METRICS.md")).stream()
