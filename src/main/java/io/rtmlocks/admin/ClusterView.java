@@ -26,21 +26,7 @@ import java.util.stream.Stream;
  * Queries all nodes and merges their replies into a view of the whole cluster. If two nodes claim to lead a shard, the one with the higher
  * term counts. Nodes that do not reply are listed in {@code silentNodes}.
  */
-final class ClusterView {
-
-    private final Config config;
-    private final AdminNode node;
-    private final NodeBus bus;
-    private final NodeQueries nodes;
-    private final ShardMap shardMap;
-
-    ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries nodes) {
-        this.config = config;
-        this.node = node;
-        this.bus = bus;
-        this.nodes = nodes;
-        this.shardMap = new ShardMap(config.cluster().shards());
-    }
+record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queries) {
 
     Future<JsonObject> nodes() {
         return queryStatus().map(replies -> {
@@ -59,7 +45,7 @@ final class ClusterView {
 
     /** Queries the status of all nodes. Adds to each replica its node and its lag: the number of entries that it lacks. */
     private Future<Replies> queryStatus() {
-        return nodes.queryAll(NodeQuery.of(Kind.NODE)).map(replies -> {
+        return queries.queryAll(NodeQuery.of(Kind.NODE)).map(replies -> {
             Map<Integer, Long> lastIndexes = replies.objects("shards")
                     .collect(Collectors.toMap(
                             each -> each.getInteger("shard"), each -> each.getLong("lastIndex"), Math::max));
@@ -73,7 +59,7 @@ final class ClusterView {
         });
     }
 
-    /** Adds what the queried node knows of the cluster, also the nodes that are down. */
+    /** Adds zone and placement of each member as this node knows them, and the members that are down. */
     private void addMembers(Map<String, JsonObject> nodes) {
         for (AdminNode.MemberState member : node.members()) {
             nodes.computeIfAbsent(member.name(), name -> missingNode(name, "the node is down or unreachable: start it"))
@@ -111,23 +97,17 @@ final class ClusterView {
     private static JsonObject respondingNode(String address, JsonObject reply) {
         String notReadyReason = reply.getString("whyNotReady");
         List<JsonObject> shards = objects(reply, "shards").toList();
+        long lag = shards.stream().mapToLong(each -> each.getLong("lag")).max().orElse(0);
         return nodeIdentity(address)
                 .put("answers", true)
                 .put("ready", notReadyReason.isEmpty())
                 .put("why", notReadyReason)
-                .put("release", reply.getString("release"))
-                .put("clientsUrl", reply.getString("clientsUrl"))
-                .put("managementUrl", reply.getString("managementUrl"))
+                .mergeIn(select(reply, "release", "clientsUrl", "managementUrl"))
                 .put("connections", reply.getInteger("connections", 0))
                 .put("httpConnections", reply.getInteger("httpConnections", 0))
                 .put("leads", shards.stream().filter(ClusterView::isLeader).count())
                 .put("replicas", shards.size())
-                .put(
-                        "lag",
-                        shards.stream()
-                                .mapToLong(each -> each.getLong("lag"))
-                                .max()
-                                .orElse(0));
+                .put("lag", lag);
     }
 
     private static JsonObject unresponsiveNode(String address) {
@@ -201,24 +181,24 @@ final class ClusterView {
     /** Lists channels or locks. Requests one entry more than it returns, to know whether there is another page. */
     Future<JsonObject> list(Kind kind, JsonObject filter) {
         int limit = filter.getInteger("limit");
-        return nodes.queryAll(new NodeQuery(kind, filter.put("limit", limit + 1)))
-                .map(replies -> {
-                    List<JsonObject> leaders = replicasByShard(replies).values().stream()
-                            .map(ClusterView::currentLeader)
-                            .filter(ClusterView::isLeader)
-                            .toList();
-                    List<JsonObject> all = leaders.stream()
-                            .flatMap(shard -> objects(shard, "entries"))
-                            .sorted(Comparator.comparing(NodeQuery::cursor))
-                            .toList();
-                    JsonObject body = new JsonObject()
-                            .put(
-                                    kind == Kind.LOCKS ? "locks" : "channels",
-                                    all.stream().limit(limit).toList())
-                            .put("shardsWithoutLeader", config.cluster().shards() - leaders.size());
-                    return replies.withUnresponsive(
-                            all.size() > limit ? body.put("next", cursor(all.get(limit - 1))) : body);
-                });
+        return queries.queryAll(new NodeQuery(kind, filter.put("limit", limit + 1)))
+                .map(replies ->
+                        replies.withUnresponsive(page(replies, kind == Kind.LOCKS ? "locks" : "channels", limit)));
+    }
+
+    private JsonObject page(Replies replies, String name, int limit) {
+        List<JsonObject> leaders = replicasByShard(replies).values().stream()
+                .map(ClusterView::currentLeader)
+                .filter(ClusterView::isLeader)
+                .toList();
+        List<JsonObject> all = leaders.stream()
+                .flatMap(shard -> objects(shard, "entries"))
+                .sorted(Comparator.comparing(NodeQuery::cursor))
+                .toList();
+        JsonObject page = new JsonObject()
+                .put(name, all.stream().limit(limit).toList())
+                .put("shardsWithoutLeader", config.cluster().shards() - leaders.size());
+        return all.size() > limit ? page.put("next", cursor(all.get(limit - 1))) : page;
     }
 
     /** The position of an entry; the next page begins after it. */
@@ -232,7 +212,7 @@ final class ClusterView {
 
     /** @param position the lock, see {@link NodeQuery#position} */
     Future<JsonObject> lock(JsonObject position) {
-        return nodes.queryAll(lockQuery(Kind.LOCK, position)).map(replies -> {
+        return queries.queryAll(lockQuery(Kind.LOCK, position)).map(replies -> {
             JsonObject leader = currentLeader(replies.byAddress().values());
             JsonObject lock = leader.getJsonObject("lock");
             List<JsonObject> history = MergedLockHistory.merge(replies.objects("history"));
@@ -250,7 +230,8 @@ final class ClusterView {
     }
 
     private NodeQuery lockQuery(Kind kind, JsonObject parameters) {
-        return new NodeQuery(kind, parameters.copy().put("shard", shardMap.shardOf(NodeQuery.channel(parameters))));
+        int shard = new ShardMap(config.cluster().shards()).shardOf(NodeQuery.channel(parameters));
+        return new NodeQuery(kind, parameters.copy().put("shard", shard));
     }
 
     private static JsonObject withNodeNames(JsonObject lock) {
@@ -265,8 +246,8 @@ final class ClusterView {
      * @param parameters the {@link NodeQuery#position} of the lock, and the fields of the action
      */
     Future<JsonObject> execute(Kind kind, JsonObject parameters) {
-        return nodes.queryAll(lockQuery(Kind.LOCK, parameters))
-                .compose(replies -> nodes.execute(leaderAddress(replies), lockQuery(kind, parameters)))
+        return queries.queryAll(lockQuery(Kind.LOCK, parameters))
+                .compose(replies -> queries.execute(leaderAddress(replies), lockQuery(kind, parameters)))
                 .map(ClusterView::resultOrThrow);
     }
 
@@ -289,7 +270,7 @@ final class ClusterView {
 
     /** @param selector a {@code userId} or a {@code sessionId} */
     Future<JsonObject> disconnect(JsonObject selector) {
-        return nodes.queryAll(new NodeQuery(Kind.DISCONNECT, selector)).map(replies -> {
+        return queries.queryAll(new NodeQuery(Kind.DISCONNECT, selector)).map(replies -> {
             int count = replies.byAddress().values().stream()
                     .mapToInt(reply -> reply.getInteger("disconnected"))
                     .sum();
@@ -301,12 +282,12 @@ final class ClusterView {
         return bus.liveNodes().addresses().stream()
                 .filter(address -> nameOf(address).equals(name))
                 .findFirst()
-                .map(address -> nodes.execute(address, NodeQuery.of(Kind.DRAIN)))
+                .map(address -> queries.execute(address, NodeQuery.of(Kind.DRAIN)))
                 .orElseGet(() -> Future.failedFuture(new AdminException(404, "no such node is running")))
                 .map(done -> JsonObject.of("node", name, "draining", true));
     }
 
-    /** Tells all nodes to give the replicas of a node away. Can be repeated. */
+    /** Tells all nodes to move the replicas away from a node. Idempotent. */
     Future<JsonObject> removeNode(String name) {
         if (node.members().stream().noneMatch(each -> each.name().equals(name))) {
             return Future.failedFuture(new AdminException(404, "no node of this name belongs to the cluster"));
@@ -315,12 +296,12 @@ final class ClusterView {
         if (problem != null) {
             return Future.failedFuture(new AdminException(409, problem));
         }
-        return nodes.queryAll(new NodeQuery(Kind.REMOVE_NODE, JsonObject.of("node", name)))
+        return queries.queryAll(new NodeQuery(Kind.REMOVE_NODE, JsonObject.of("node", name)))
                 .map(replies -> replies.withUnresponsive(JsonObject.of("node", name, "leaving", true)));
     }
 
     Future<JsonObject> actions() {
-        return nodes.queryAll(NodeQuery.of(Kind.ACTIONS)).map(replies -> {
+        return queries.queryAll(NodeQuery.of(Kind.ACTIONS)).map(replies -> {
             List<JsonObject> latest = replies.objects("actions")
                     .sorted(Comparator.comparing((JsonObject action) -> -action.getLong("timestamp")))
                     .limit(AuditLog.ENTRIES_MAX)

@@ -120,11 +120,8 @@ final class ClusterTasks {
     /** A client that is cut off trusts its lock for the ttl. The copy from which a shard goes on may not know the lock. */
     private void holdGrants(int shard, ShardBootstrap bootstrap) {
         long ttlMaxMillis = TimeUnit.SECONDS.toMillis(node.config().lockTable().ttlMaxSeconds());
-        long trustedUntilUtcMillis = bootstrap.recoveredUtcMillis() + ttlMaxMillis;
-        node.bus()
-                .setHoldsGrants(
-                        shard,
-                        trustedUntilUtcMillis > NodeClocks.SYSTEM.utcMillis().getAsLong());
+        long nowUtcMillis = NodeClocks.SYSTEM.utcMillis().getAsLong();
+        node.bus().setHoldsGrants(shard, nowUtcMillis < bootstrap.recoveredUtcMillis() + ttlMaxMillis);
     }
 
     /** @param onReadiness gets each evaluation; none while the node drains */
