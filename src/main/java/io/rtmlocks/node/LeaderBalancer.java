@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Spreads the leadership of shards evenly over the nodes that do not drain and whose disk is neither full nor stalled. A draining node transfers it to any such
- * node. Can be called on any context.
+ * Spreads the leadership of shards evenly over the nodes that do not drain and whose disk is neither full nor stalled. A draining node
+ * transfers it to any such node. Can be called on any context.
  */
 record LeaderBalancer(Vertx vertx, HostedShards shards, Cluster cluster) {
 
