@@ -5,6 +5,7 @@ import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.function.Consumer;
@@ -24,7 +25,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private final ShardSender shardSender;
     private final Consumer<ClientConnection> onClosed;
     private final TokenExpiry tokenExpiry;
-    private long loginTimer = TimerWheel.NONE;
+    private Timer loginTimer = Timer.NONE;
     private @Nullable ClientSession session;
 
     ClientConnection(
@@ -62,7 +63,7 @@ final class ClientConnection implements ClientSocket.Listener {
 
     void logIn(ClientSession newSession) {
         session = newSession;
-        timers.cancel(loginTimer);
+        loginTimer.cancel();
     }
 
     /** @param expiresAtUtcMillis {@code Access#NEVER} for a token that does not expire */
@@ -134,7 +135,7 @@ final class ClientConnection implements ClientSocket.Listener {
 
     @Override
     public void onClosed(ClientSocket.Closure closure) {
-        timers.cancel(loginTimer);
+        loginTimer.cancel();
         tokenExpiry.cancel();
         onClosed.accept(this);
         if (session != null && session.isConnectedBy(socket)) {
@@ -154,8 +155,8 @@ final class ClientConnection implements ClientSocket.Listener {
         private final ClientSocket socket;
         private final TimerWheel timers;
         private boolean isRenewal;
-        private long warningTimer = TimerWheel.NONE;
-        private long closeTimer = TimerWheel.NONE;
+        private Timer warningTimer = Timer.NONE;
+        private Timer closeTimer = Timer.NONE;
 
         TokenExpiry(ClientSocket socket, TimerWheel timers) {
             this.socket = socket;
@@ -183,8 +184,8 @@ final class ClientConnection implements ClientSocket.Listener {
         }
 
         void cancel() {
-            timers.cancel(warningTimer);
-            timers.cancel(closeTimer);
+            warningTimer.cancel();
+            closeTimer.cancel();
         }
     }
 }

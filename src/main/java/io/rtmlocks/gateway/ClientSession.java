@@ -7,6 +7,7 @@ import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.RateLimit;
 import io.rtmlocks.lock.Caller;
 import io.rtmlocks.lock.Operation;
+import io.rtmlocks.time.TimerWheel.Timer;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class ClientSession {
     private boolean isOnline = true;
     private int reloadMillis;
     private ClientSocket.Closure lastClosure = ClientSocket.Closure.OTHER;
+    private Timer logoutTimer = Timer.NONE;
 
     ClientSession(String id, String userId, Access access, RateLimit acquireLimit, RateLimit otherOpsLimit) {
         this.id = id;
@@ -147,6 +149,16 @@ final class ClientSession {
 
     void ignoreLastClosure() {
         lastClosure = ClientSocket.Closure.OTHER;
+    }
+
+    /** @param timer logs the session out unless its client returns; replaces the former timer */
+    void scheduleLogout(Timer timer) {
+        cancelLogout();
+        logoutTimer = timer;
+    }
+
+    void cancelLogout() {
+        logoutTimer.cancel();
     }
 
     /** Whether the client reads events as fast as they come. */

@@ -9,8 +9,6 @@ import io.rtmlocks.lock.Times;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Whether sessions are online, and what the shards hear of it (PROTOCOL.md §2).
@@ -44,9 +42,6 @@ final class Presence {
     private final TimerWheel timers;
     private final GatewaySettings settings;
 
-    /** For each session without a connection, the timer of its next logout or removal. */
-    private final Map<ClientSession, Long> sessionTimers = new HashMap<>();
-
     Presence(
             SessionRegistry sessions,
             Subscriptions subscriptions,
@@ -78,7 +73,7 @@ final class Presence {
 
     /** Also repeats the pending requests: a leader that is new since the session went offline does not have them. */
     private void bringOnline(ClientSession session) {
-        cancelTimer(session);
+        session.cancelLogout();
         session.goOnline();
         shardSender.announceOnline(session);
         session.shards().registered().forEach(shard -> shardSender.resendPending(session, shard));
@@ -90,7 +85,7 @@ final class Presence {
         session.goOffline();
         shardSender.announceLogout(session);
         Runnable onShardsReplied = () -> {
-            cancelTimer(session);
+            session.cancelLogout();
             sessions.remove(session);
             onDone.run();
         };
@@ -147,7 +142,7 @@ final class Presence {
     void onTakenOverElsewhere(ClientSession session) {
         ClientSocket socket = session.delivery().socket();
         leave(session, ClientSocket.Closure.OTHER);
-        cancelTimer(session);
+        session.cancelLogout();
         sessions.moveAway(session);
         if (socket != null) {
             socket.close(CloseCode.TAKEN_OVER);
@@ -217,10 +212,10 @@ final class Presence {
         if (session.lastClosure() == ClientSocket.Closure.NORMAL) {
             shardSender.announceLogout(session);
         } else if (session.lastClosure() == ClientSocket.Closure.GOING_AWAY) {
-            schedule(session, graceMillis(session), () -> {
+            session.scheduleLogout(timers.after(graceMillis(session), () -> {
                 shardSender.announceLogout(session);
                 scheduleRemoval(session);
-            });
+            }));
         }
     }
 
@@ -240,25 +235,10 @@ final class Presence {
     }
 
     private void scheduleRemoval(ClientSession session) {
-        schedule(session, settings.config().session().rememberedMs() + TTL_MARGIN_MILLIS, () -> {
+        long delayMillis = settings.config().session().rememberedMs() + TTL_MARGIN_MILLIS;
+        session.scheduleLogout(timers.after(delayMillis, () -> {
             shardSender.announceLogout(session);
             sessions.remove(session);
-        });
-    }
-
-    private void schedule(ClientSession session, long delayMillis, Runnable action) {
-        cancelTimer(session);
-        long timer = timers.after(delayMillis, () -> {
-            sessionTimers.remove(session);
-            action.run();
-        });
-        sessionTimers.put(session, timer);
-    }
-
-    private void cancelTimer(ClientSession session) {
-        Long timer = sessionTimers.remove(session);
-        if (timer != null) {
-            timers.cancel(timer);
-        }
+        }));
     }
 }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timers of the gateway's context. Actions that are due in the same tick run together, in the order in which they were scheduled, and
@@ -16,7 +17,23 @@ import java.util.function.LongSupplier;
  */
 public final class TimerWheel {
 
-    public static final long NONE = -1;
+    /** An action that waits for its time. */
+    public static final class Timer {
+
+        /** Has no action. */
+        public static final Timer NONE = new Timer();
+
+        /** The actions of the tick in which this one is due. */
+        private @Nullable Map<Timer, Runnable> tick;
+
+        /** Does nothing when the action has run. */
+        public void cancel() {
+            if (tick != null) {
+                tick.remove(this);
+                tick = null;
+            }
+        }
+    }
 
     /** The length of a tick; small compared with every timeout. */
     static final long TICK_MILLIS = 25;
@@ -27,12 +44,8 @@ public final class TimerWheel {
     private final Vertx vertx;
     private final ShardClock clock;
     private final LongSupplier monotonicMillis;
-
-    /** The actions of each tick, by timer. */
-    private final Map<Long, Map<Long, Runnable>> actionsByTick = new HashMap<>();
-
-    private final Map<Long, Map<Long, Runnable>> tickOfTimer = new HashMap<>();
-    private long lastTimer;
+    private final Map<Long, Map<Timer, Runnable>> actionsByTick = new HashMap<>();
+    private long timerCount;
 
     /**
      * @param clock the clock for timeouts of clients, without pauses of the process
@@ -44,6 +57,7 @@ public final class TimerWheel {
         this.monotonicMillis = monotonicMillis;
     }
 
+    /** The time for timeouts of clients, without pauses of the process. */
     public long millis() {
         return clock.millis();
     }
@@ -52,80 +66,63 @@ public final class TimerWheel {
         return clock.now().utcMillis();
     }
 
-    /** @return the timer, for {@link #cancel} */
-    public long after(long millis, Runnable action) {
-        long timer = ++lastTimer;
-        schedule(timer, monotonicMillis.getAsLong() + millis, action);
+    /** The time with the pauses of the process. Any thread may read it. */
+    public long monotonicMillis() {
+        return monotonicMillis.getAsLong();
+    }
+
+    public Timer after(long millis, Runnable action) {
+        Timer timer = new Timer();
+        timerCount++;
+        schedule(timer, monotonicMillis() + millis, action);
         return timer;
     }
 
     /**
      * Runs an action periodically. The second run is early by a fraction of the period that differs between timers. This spreads timers
      * that start together, as when all clients of a failed node reconnect to this one.
-     *
-     * @return the timer, for {@link #cancel}
      */
-    public long every(long periodMillis, Runnable action) {
-        long timer = ++lastTimer;
-        repeat(
-                timer,
-                monotonicMillis.getAsLong() + periodMillis,
-                phaseMillis(timer, periodMillis),
-                periodMillis,
-                action);
+    public Timer every(long periodMillis, Runnable action) {
+        Timer timer = new Timer();
+        repeat(timer, monotonicMillis() + periodMillis, phaseMillis(++timerCount, periodMillis), periodMillis, action);
         return timer;
     }
 
-    static long phaseMillis(long timer, long periodMillis) {
-        return (long) (timer * GOLDEN_RATIO % 1 * periodMillis);
+    static long phaseMillis(long timerNumber, long periodMillis) {
+        return (long) (timerNumber * GOLDEN_RATIO % 1 * periodMillis);
     }
 
-    private void repeat(long timer, long dueMillis, long phaseMillis, long periodMillis, Runnable action) {
+    private void repeat(Timer timer, long dueMillis, long phaseMillis, long periodMillis, Runnable action) {
         schedule(timer, dueMillis, () -> {
-            long lastMillis = Math.max(dueMillis, monotonicMillis.getAsLong() - TICK_MILLIS);
+            long lastMillis = Math.max(dueMillis, monotonicMillis() - TICK_MILLIS);
             repeat(timer, lastMillis + periodMillis - phaseMillis, 0, periodMillis, action);
             action.run();
         });
     }
 
-    public void cancel(long timer) {
-        Map<Long, Runnable> actions = tickOfTimer.remove(timer);
-        if (actions != null) {
-            actions.remove(timer);
-        }
-    }
-
-    private void schedule(long timer, long dueMillis, Runnable action) {
+    private void schedule(Timer timer, long dueMillis, Runnable action) {
         long tick = -Math.floorDiv(-dueMillis, TICK_MILLIS);
-        Map<Long, Runnable> actions = actionsByTick.computeIfAbsent(tick, this::startTick);
-        actions.put(timer, action);
-        tickOfTimer.put(timer, actions);
+        timer.tick = actionsByTick.computeIfAbsent(tick, this::startTick);
+        timer.tick.put(timer, action);
     }
 
-    private Map<Long, Runnable> startTick(long tick) {
-        long remainingMillis = tick * TICK_MILLIS - monotonicMillis.getAsLong();
+    private Map<Timer, Runnable> startTick(long tick) {
+        long remainingMillis = tick * TICK_MILLIS - monotonicMillis();
         vertx.setTimer(Math.max(1, remainingMillis), id -> runTick(actionsByTick.remove(tick)));
         return new LinkedHashMap<>();
     }
 
-    private void runTick(Map<Long, Runnable> actions) {
-        while (!actions.isEmpty()) {
-            long timer = actions.keySet().iterator().next();
-            Runnable action = actions.remove(timer);
-            tickOfTimer.remove(timer);
-            runIsolated(action, actions);
-        }
-    }
-
-    /** If the action throws, the remaining actions run in another turn of the event loop. */
-    private void runIsolated(Runnable action, Map<Long, Runnable> remaining) {
-        boolean isDone = false;
+    /** If an action throws, the remaining actions run in another turn of the event loop. */
+    private void runTick(Map<Timer, Runnable> actions) {
         try {
-            action.run();
-            isDone = true;
+            while (!actions.isEmpty()) {
+                Timer timer = actions.keySet().iterator().next();
+                timer.tick = null;
+                actions.remove(timer).run();
+            }
         } finally {
-            if (!isDone) {
-                vertx.setTimer(1, id -> runTick(remaining));
+            if (!actions.isEmpty()) {
+                vertx.setTimer(1, id -> runTick(actions));
             }
         }
     }

@@ -3,6 +3,7 @@ package io.rtmlocks.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.time.TimerWheel.Timer;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
@@ -50,10 +51,10 @@ class TimerWheelTest {
     void timerCancelledInItsOwnTick_doesNotRun(Vertx vertx, VertxTestContext test) {
         vertx.runOnContext(v -> {
             TimerWheel timers = timers(vertx, () -> TICK_START);
-            timers.cancel(TimerWheel.NONE);
-            timers.cancel(timers.after(1, () -> done.add("cancelled")));
-            long[] next = {TimerWheel.NONE};
-            timers.after(1, () -> timers.cancel(next[0]));
+            Timer.NONE.cancel();
+            timers.after(1, () -> done.add("cancelled")).cancel();
+            Timer[] next = {Timer.NONE};
+            timers.after(1, () -> next[0].cancel());
             next[0] = timers.after(2, () -> done.add("cancelled just before"));
             timers.after(3, () -> done.add("third"));
             timers.after(TICK + 1, () -> expect(test, "third"));
@@ -76,11 +77,11 @@ class TimerWheelTest {
     void periodicTimer_canCancelItself(Vertx vertx, VertxTestContext test) {
         vertx.runOnContext(v -> {
             TimerWheel timers = timers(vertx, NodeClocks.SYSTEM::monotonicMillis);
-            long[] timer = {TimerWheel.NONE};
+            Timer[] timer = {Timer.NONE};
             timer[0] = timers.every(TICK, () -> {
                 done.add("again");
                 if (done.size() == 3) {
-                    timers.cancel(timer[0]);
+                    timer[0].cancel();
                     timers.after(3 * TICK, () -> expect(test, "again", "again", "again"));
                 }
             });

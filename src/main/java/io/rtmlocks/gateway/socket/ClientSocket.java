@@ -4,6 +4,7 @@ package io.rtmlocks.gateway.socket;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ public final class ClientSocket implements Transport.Receiver {
     private int framesAfterClose;
     private boolean isClosed;
     private long queuedBytes;
-    private long heartbeatTimer = TimerWheel.NONE;
+    private Timer heartbeatTimer = Timer.NONE;
 
     ClientSocket(Transport transport, Config config, TimerWheel timers, SocketMeters meters, Listener listener) {
         this.transport = transport;
@@ -326,7 +327,7 @@ public final class ClientSocket implements Transport.Receiver {
     private void onClosed(Closure closure) {
         if (!isClosed) {
             isClosed = true;
-            timers.cancel(heartbeatTimer);
+            heartbeatTimer.cancel();
             idleTimeout.cancel();
             listener.onClosed(closure);
         }

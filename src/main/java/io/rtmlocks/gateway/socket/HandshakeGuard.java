@@ -10,6 +10,7 @@ import io.netty.util.concurrent.Future;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.time.TimerWheel.Timer;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
@@ -46,7 +47,7 @@ final class HandshakeGuard {
     private @Nullable Channel throttledListener;
 
     /** For each connection that is no WebSocket, the timer that closes it. */
-    private final Map<Channel, Long> requestTimers = new HashMap<>();
+    private final Map<Channel, Timer> requestTimers = new HashMap<>();
 
     /** @param monotonicMillis read on any thread */
     HandshakeGuard(
@@ -143,9 +144,9 @@ final class HandshakeGuard {
     }
 
     private void cancelRequestTimer(Channel channel) {
-        Long timer = requestTimers.remove(channel);
+        Timer timer = requestTimers.remove(channel);
         if (timer != null) {
-            timers.cancel(timer);
+            timer.cancel();
         }
     }
 

@@ -2,6 +2,7 @@
 package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.Envelope;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -52,7 +53,7 @@ final class HttpTransport implements Transport {
     private HttpConnections.@Nullable Response response;
     private boolean isStreamed;
     private int responseLength;
-    private long responseTimer = TimerWheel.NONE;
+    private Timer responseTimer = Timer.NONE;
     private @Nullable String closingLine;
     private boolean isClosingSent;
 
@@ -164,7 +165,7 @@ final class HttpTransport implements Transport {
         HttpConnections.Response current = response;
         if (isLast) {
             response = null;
-            timers.cancel(responseTimer);
+            responseTimer.cancel();
         }
         current.write(opening + lines, isLast);
     }

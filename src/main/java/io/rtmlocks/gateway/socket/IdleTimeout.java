@@ -4,6 +4,7 @@ package io.rtmlocks.gateway.socket;
 import io.rtmlocks.config.Config.SessionSettings;
 import io.rtmlocks.lock.Times;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.time.TimerWheel.Timer;
 
 /**
  * Detects that a client sends nothing (PROTOCOL.md §2): its connection becomes idle, later it expires.
@@ -36,7 +37,7 @@ final class IdleTimeout {
     /** When the last frame or pong came that counts. */
     private long lastActiveMillis;
 
-    private long timer = TimerWheel.NONE;
+    private Timer timer = Timer.NONE;
 
     /**
      * @param onIdle run when no frame that counts came for {@link SessionSettings#offlineAfterMs}
@@ -118,6 +119,6 @@ final class IdleTimeout {
     }
 
     void cancel() {
-        timers.cancel(timer);
+        timer.cancel();
     }
 }
