@@ -9,7 +9,6 @@ import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +28,14 @@ final class ClientConnection implements ClientSocket.Listener {
     private @Nullable ClientSession session;
 
     ClientConnection(
-            Function<ClientSocket.Listener, ClientSocket> newSocket,
+            ClientSocket socket,
             TimerWheel timers,
             RequestHandler requestHandler,
             Presence presence,
             Subscriptions subscriptions,
             ShardSender shardSender,
             Consumer<ClientConnection> onClosed) {
-        this.socket = newSocket.apply(this);
+        this.socket = socket;
         this.timers = timers;
         this.requestHandler = requestHandler;
         this.presence = presence;
@@ -47,7 +46,7 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     void open(int loginWithinMs) {
-        socket.open();
+        socket.open(this);
         loginTimer = timers.after(loginWithinMs, () -> socket.closeForLimit(Limit.LOGIN_TIME, CloseCode.NO_LOGIN));
     }
 

@@ -5,11 +5,9 @@ import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
-import io.rtmlocks.gateway.socket.ClientRefusalLog;
 import io.rtmlocks.gateway.socket.ClientServer;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.ConnectionLimits;
-import io.rtmlocks.gateway.socket.OriginPolicy;
 import io.rtmlocks.gateway.socket.SocketMeters;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.telemetry.Limit;
@@ -29,7 +27,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 /**
  * A gateway of a node: owns the connections and sessions of its clients. All its state belongs to the context of this verticle; public
@@ -90,7 +87,6 @@ public final class GatewayVerticle extends VerticleBase {
     private final SharedState shared;
     private final Meters allMeters;
     private final GatewayMeters meters;
-    private final ClientRefusalLog refusalLog;
     private final SocketMeters socketMeters;
     private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
@@ -147,8 +143,7 @@ public final class GatewayVerticle extends VerticleBase {
         this.tickets = tickets;
         this.bus = bus;
         this.meters = new GatewayMeters(meters, clocks.nanos());
-        this.refusalLog = new ClientRefusalLog(clocks.nanos());
-        this.socketMeters = new SocketMeters(meters, refusalLog);
+        this.socketMeters = new SocketMeters(meters, clocks.nanos());
         this.clocks = clocks;
     }
 
@@ -177,7 +172,7 @@ public final class GatewayVerticle extends VerticleBase {
         long nowMillis = timers.millis();
         shardSender.onTick(nowMillis);
         requestTimeouts.check(nowMillis);
-        server.forgetIdleAddresses();
+        shared.connections.forgetIdleAddresses(timers.monotonicMillis());
         requestForwarder.sweep();
         connections.forEach(ClientConnection::confirmOnlineAgain);
         if (publicUrls.refresh()) {
@@ -200,8 +195,7 @@ public final class GatewayVerticle extends VerticleBase {
                 server.listen(
                                 port,
                                 bus.isFirstGateway(),
-                                StaticFiles.router(vertx, demoNodes, tickets::keySet, isReady),
-                                this::onConnection)
+                                StaticFiles.router(vertx, demoNodes, tickets::keySet, isReady))
                         .onComplete(listening);
             }
         });
@@ -226,7 +220,14 @@ public final class GatewayVerticle extends VerticleBase {
                 bus.address(),
                 clocks.random());
         requestForwarder = new RequestForwarder(bus, timers, sessions::newRandomId, () -> server.httpConnections());
-        server = newServer();
+        server = new ClientServer(
+                context,
+                timers,
+                settings.config(),
+                shared.connections,
+                socketMeters,
+                requestForwarder,
+                this::onConnection);
         shardSender = new ShardSender(
                 bus,
                 new ShardMap(settings.config().cluster().shards()),
@@ -242,7 +243,7 @@ public final class GatewayVerticle extends VerticleBase {
         ResumeHandler resumeHandler =
                 new ResumeHandler(sessions, presence, shardSender, replies, bus, timers, settings, meters, publicUrls);
         LoginHandler loginHandler =
-                new LoginHandler(authenticator, resumeHandler, presence, replies, refusalLog, meters);
+                new LoginHandler(authenticator, resumeHandler, presence, replies, socketMeters.refusalLog(), meters);
         requestTimeouts = new RequestTimeouts(shardSender, subscriptions, replies, settings);
         requestHandler = new RequestHandler(
                 loginHandler,
@@ -269,22 +270,6 @@ public final class GatewayVerticle extends VerticleBase {
                 requestForwarder);
     }
 
-    private ClientServer newServer() {
-        return new ClientServer(
-                vertx,
-                context,
-                timers,
-                clocks::monotonicMillis,
-                settings.config(),
-                shared.connections,
-                new OriginPolicy(
-                        settings.config().http().allowedOrigins(),
-                        settings.config().isForThisMachine()),
-                refusalLog,
-                socketMeters,
-                requestForwarder);
-    }
-
     /** The nodes that the demo page lists; to be called before {@link #listen}. */
     public void setDemoNodes(DemoNodes newDemoNodes) {
         demoNodes = newDemoNodes;
@@ -295,18 +280,18 @@ public final class GatewayVerticle extends VerticleBase {
         return server.port();
     }
 
-    private void onConnection(Function<ClientSocket.Listener, ClientSocket> newSocket, boolean isOriginAllowed) {
+    private void onConnection(ClientSocket socket, boolean isOriginAllowed) {
         ClientConnection connection = new ClientConnection(
-                newSocket, timers, requestHandler, presence, subscriptions, shardSender, this::onClosed);
+                socket, timers, requestHandler, presence, subscriptions, shardSender, this::onClosed);
         connections.add(connection);
         int clients = shared.clients.incrementAndGet();
         connection.open(settings.config().session().loginWithinMs());
         if (!isOriginAllowed) {
-            connection.socket().close(CloseCode.ORIGIN_REFUSED);
+            socket.close(CloseCode.ORIGIN_REFUSED);
         } else if (isDraining) {
-            connection.socket().close(CloseCode.DRAINING);
+            socket.close(CloseCode.DRAINING);
         } else if (clients > settings.connectionsMax()) {
-            connection.socket().closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED);
+            socket.closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED);
         }
     }
 

@@ -15,7 +15,7 @@ public final class ClientRefusalLog {
 
     private final LogThrottle throttle;
 
-    public ClientRefusalLog(LongSupplier monotonicNanos) {
+    ClientRefusalLog(LongSupplier monotonicNanos) {
         this.throttle = new LogThrottle(monotonicNanos);
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
-import io.rtmlocks.config.Config.HttpSettings;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.tls.ReloadedCredentials;
 import io.vertx.core.Context;
@@ -25,8 +25,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,26 +36,20 @@ public final class ClientServer {
     /** Gets the connections of clients. */
     public interface ConnectionHandler {
 
-        /**
-         * @param newSocket makes the socket of the connection
-         * @param isOriginAllowed whether the page of the client may connect. It learns a refusal from a close code
-         */
-        void onConnection(Function<ClientSocket.Listener, ClientSocket> newSocket, boolean isOriginAllowed);
+        /** @param isOriginAllowed whether the page of the client may connect. It learns a refusal from a close code */
+        void onConnection(ClientSocket socket, boolean isOriginAllowed);
     }
 
     private static final String PATH = "/rtm";
     private static final String SUB_PROTOCOL = "rtm-locks.v1";
     private static final int CLOSE_TIMEOUT_SECONDS = 2;
-    private static final int NOT_FOUND = 404;
-    private static final int UPGRADE_REQUIRED = 426;
 
-    private final Vertx vertx;
     private final Context context;
     private final TimerWheel timers;
     private final Config config;
-    private final OriginPolicy originPolicy;
-    private final ClientRefusalLog refusalLog;
     private final SocketMeters meters;
+    private final ConnectionHandler connectionHandler;
+    private final OriginPolicy originPolicy;
     private final HandshakeGuard handshakeGuard;
     private final WriteCoalescer writeCoalescer;
     private final HttpConnections httpConnections;
@@ -65,38 +57,27 @@ public final class ClientServer {
 
     /**
      * @param connectionLimits those of the node
-     * @param originPolicy which pages may connect
      * @param gateways for clients over HTTP
      */
-    @SuppressWarnings("NullAway.Init")
     public ClientServer(
-            Vertx vertx,
             Context context,
             TimerWheel timers,
-            LongSupplier monotonicMillis,
             Config config,
             ConnectionLimits connectionLimits,
-            OriginPolicy originPolicy,
-            ClientRefusalLog refusalLog,
             SocketMeters meters,
-            HttpConnections.Gateways gateways) {
-        this.vertx = vertx;
+            HttpConnections.Gateways gateways,
+            ConnectionHandler connectionHandler) {
         this.context = context;
         this.timers = timers;
         this.config = config;
-        this.originPolicy = originPolicy;
-        this.refusalLog = refusalLog;
         this.meters = meters;
+        this.connectionHandler = connectionHandler;
         Executor afterCurrentTurn = task -> context.runOnContext(v -> task.run());
-        this.writeCoalescer = new WriteCoalescer(afterCurrentTurn);
-        this.handshakeGuard =
-                new HandshakeGuard(config.limits(), connectionLimits, timers, meters, context, monotonicMillis);
-        this.httpConnections = new HttpConnections(
-                gateways,
-                handshakeGuard,
-                timers,
-                afterCurrentTurn,
-                config.http().frameBytesMax());
+        originPolicy = new OriginPolicy(config.http().allowedOrigins(), config.isForThisMachine());
+        writeCoalescer = new WriteCoalescer(afterCurrentTurn);
+        handshakeGuard = new HandshakeGuard(config.limits(), connectionLimits, timers, meters, afterCurrentTurn);
+        int frameBytesMax = config.http().frameBytesMax();
+        httpConnections = new HttpConnections(gateways, handshakeGuard, timers, afterCurrentTurn, frameBytesMax);
     }
 
     /**
@@ -104,43 +85,30 @@ public final class ClientServer {
      *
      * @param port servers of one {@link Vertx} share it, and its connections, unless it is 0. A negative number stands for a free port
      * @param isFirst whether no other one listens there yet; the first reads the certificate for all
-     * @param requestHandler gets the requests that are no WebSocket handshakes
+     * @param otherPaths gets the requests for other paths than that of the protocol
      */
-    public Future<Void> listen(
-            int port, boolean isFirst, Handler<HttpServerRequest> requestHandler, ConnectionHandler connectionHandler) {
-        HttpSettings http = config.http();
-        Function<@Nullable ServerSSLOptions, Future<HttpServer>> start = tls -> {
-            server = handshakeGuard
-                    .install(vertx.createHttpServer(serverOptions(tls)), request -> {
-                        if (!PATH.equals(request.path())) {
-                            requestHandler.handle(request);
-                        } else if (request.method().equals(HttpMethod.POST)) {
-                            onFramesOverHttp(request, connectionHandler);
-                        } else {
-                            requireUpgrade(request);
-                        }
-                    })
-                    .webSocketHandshakeHandler(this::onHandshake)
-                    .webSocketHandler(webSocket -> {
-                        handshakeGuard.onUpgraded(webSocket);
-                        onWebSocket(webSocket, connectionHandler);
-                    });
-            return server.listen(port, http.host());
-        };
-        if (!http.tls().isSet()) {
-            return start.apply(null).mapEmpty();
+    public Future<Void> listen(int port, boolean isFirst, Handler<HttpServerRequest> otherPaths) {
+        Config.TlsFiles files = config.http().tls();
+        if (!files.isSet()) {
+            return start(port, null, otherPaths).mapEmpty();
         }
-        ReloadedCredentials credentials = new ReloadedCredentials(
-                Path.of(http.tls().certificate()), Path.of(http.tls().key()), InstantSource.system());
-        return credentials
-                .load(vertx)
-                .compose(start)
-                .onSuccess(listeningServer -> {
-                    if (isFirst) {
-                        credentials.watch(vertx, listeningServer);
-                    }
-                })
-                .mapEmpty();
+        ReloadedCredentials credentials =
+                new ReloadedCredentials(Path.of(files.certificate()), Path.of(files.key()), InstantSource.system());
+        Future<HttpServer> started = credentials.load(context.owner()).compose(tls -> start(port, tls, otherPaths));
+        if (isFirst) {
+            started.onSuccess(listening -> credentials.watch(context.owner(), listening));
+        }
+        return started.mapEmpty();
+    }
+
+    private Future<HttpServer> start(int port, @Nullable ServerSSLOptions tls, Handler<HttpServerRequest> otherPaths) {
+        server = context.owner()
+                .createHttpServer(serverOptions(tls))
+                .connectionHandler(handshakeGuard::onConnection)
+                .requestHandler(request -> onRequest(request, otherPaths))
+                .webSocketHandshakeHandler(this::onHandshake)
+                .webSocketHandler(this::onWebSocket);
+        return server.listen(port, config.http().host());
     }
 
     private HttpServerOptions serverOptions(@Nullable ServerSSLOptions tls) {
@@ -163,11 +131,24 @@ public final class ClientServer {
         return options;
     }
 
-    /** What comes of a proxy that does not forward the headers of the handshake, and of a browser's address bar. */
+    private void onRequest(HttpServerRequest request, Handler<HttpServerRequest> otherPaths) {
+        handshakeGuard.onRequest(request);
+        if (!PATH.equals(request.path())) {
+            otherPaths.handle(request);
+        } else if (request.method().equals(HttpMethod.POST)) {
+            boolean isOriginAllowed = isOriginAllowed(
+                    request.headers(), request.isSSL(), request.remoteAddress().hostAddress());
+            httpConnections.onRequest(request, isOriginAllowed, transport -> open(transport, isOriginAllowed));
+        } else {
+            requireUpgrade(request);
+        }
+    }
+
+    /** Such a request comes from a browser's address bar, or through a proxy that drops the headers of the handshake. */
     private void requireUpgrade(HttpServerRequest request) {
-        refusalLog.noWebSocket(request.remoteAddress().hostAddress());
+        meters.refusalLog().noWebSocket(request.remoteAddress().hostAddress());
         request.response()
-                .setStatusCode(UPGRADE_REQUIRED)
+                .setStatusCode(HttpResponseStatus.UPGRADE_REQUIRED.code())
                 .putHeader(HttpHeaders.UPGRADE, "websocket")
                 .putHeader(HttpHeaders.CONNECTION, "Upgrade")
                 .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8")
@@ -177,33 +158,25 @@ public final class ClientServer {
     }
 
     private void onHandshake(ServerWebSocketHandshake handshake) {
-        int status = handshake.path().equals(PATH)
+        HttpResponseStatus refusal = handshake.path().equals(PATH)
                 ? handshakeGuard.refusalStatus(handshake.remoteAddress().hostAddress())
-                : NOT_FOUND;
-        if (status == 0) {
+                : HttpResponseStatus.NOT_FOUND;
+        if (refusal == null) {
             handshake.accept();
         } else {
-            handshake.reject(status);
+            handshake.reject(refusal.code());
         }
     }
 
-    private void onWebSocket(ServerWebSocket webSocket, ConnectionHandler connectionHandler) {
+    private void onWebSocket(ServerWebSocket webSocket) {
+        handshakeGuard.onUpgraded(webSocket);
         Transport transport =
                 new WebSocketTransport(webSocket, writeCoalescer, task -> ((ContextInternal) context).dispatch(task));
-        boolean isOriginAllowed = isOriginAllowed(webSocket.headers(), webSocket.isSsl(), transport.remoteAddress());
-        open(transport, isOriginAllowed, connectionHandler);
+        open(transport, isOriginAllowed(webSocket.headers(), webSocket.isSsl(), transport.remoteAddress()));
     }
 
-    private void onFramesOverHttp(HttpServerRequest request, ConnectionHandler connectionHandler) {
-        boolean isOriginAllowed = isOriginAllowed(
-                request.headers(), request.isSSL(), request.remoteAddress().hostAddress());
-        httpConnections.onRequest(
-                request, isOriginAllowed, transport -> open(transport, isOriginAllowed, connectionHandler));
-    }
-
-    private void open(Transport transport, boolean isOriginAllowed, ConnectionHandler connectionHandler) {
-        connectionHandler.onConnection(
-                listener -> new ClientSocket(transport, config, timers, meters, listener), isOriginAllowed);
+    private void open(Transport transport, boolean isOriginAllowed) {
+        connectionHandler.onConnection(new ClientSocket(transport, config, timers, meters), isOriginAllowed);
     }
 
     private boolean isOriginAllowed(MultiMap headers, boolean isTls, String remoteAddress) {
@@ -211,7 +184,7 @@ public final class ClientServer {
         List<String> origins = headers.getAll(HttpHeaders.ORIGIN);
         boolean isAllowed = originPolicy.isAllowed(origins, host, isTls);
         if (!isAllowed) {
-            refusalLog.originRefused(String.join(", ", origins), String.valueOf(host), remoteAddress);
+            meters.refusalLog().originRefused(String.join(", ", origins), String.valueOf(host), remoteAddress);
         }
         return isAllowed;
     }
@@ -219,11 +192,6 @@ public final class ClientServer {
     /** The connections of clients that no WebSocket reaches. */
     public HttpConnections httpConnections() {
         return httpConnections;
-    }
-
-    /** Frees the memory of addresses without connections; to be called now and then. */
-    public void forgetIdleAddresses() {
-        handshakeGuard.forgetIdleAddresses();
     }
 
     /** The port, once {@link #listen} has succeeded. */

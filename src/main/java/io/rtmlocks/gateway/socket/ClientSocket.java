@@ -70,33 +70,34 @@ public final class ClientSocket implements Transport.Receiver {
     private final Config config;
     private final TimerWheel timers;
     private final SocketMeters meters;
-    private final Listener listener;
     private final ViolationLimits violations;
     private final RateLimit inboundByteLimit;
     private final FragmentAssembler fragments;
     private final IdleTimeout idleTimeout;
 
+    private Listener listener;
     private boolean isOverByteRate;
     private int framesAfterClose;
     private boolean isClosed;
     private long queuedBytes;
     private Timer heartbeatTimer = Timer.NONE;
 
-    ClientSocket(Transport transport, Config config, TimerWheel timers, SocketMeters meters, Listener listener) {
+    @SuppressWarnings("NullAway.Init")
+    ClientSocket(Transport transport, Config config, TimerWheel timers, SocketMeters meters) {
         this.transport = transport;
         this.config = config;
         this.timers = timers;
         this.meters = meters;
-        this.listener = listener;
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
-        this.idleTimeout = new IdleTimeout(timers, config.session(), listener::onIdle, this::disconnect);
+        this.idleTimeout = new IdleTimeout(timers, config.session(), () -> listener.onIdle(), this::disconnect);
         this.fragments = new FragmentAssembler(config.http().frameBytesMax());
         this.inboundByteLimit = new RateLimit(config.limits().bytesPerSecond(), idleTimeout.lastReceivedMillis());
     }
 
     /** Begins to read. */
-    public void open() {
+    public void open(Listener newListener) {
+        listener = newListener;
         meters.connectionOpened();
         transport.open(this, Math.min(WRITE_QUEUE_BYTES_MAX, config.limits().queuedBytesPerConnection()));
         heartbeatTimer = timers.every(config.session().heartbeatMs(), this::onHeartbeatDue);
@@ -138,17 +139,12 @@ public final class ClientSocket implements Transport.Receiver {
     }
 
     /**
-     * The client has answered a heartbeat: it is expected to answer the next ones.
+     * The client has replied to a heartbeat, and is expected to reply to the next ones.
      *
      * @param isVisible whether its user sees the page; a dialog may then stop the code of the page
      */
     public void onHeartbeatReply(boolean isVisible) {
         idleTimeout.onHeartbeatReply(isVisible);
-    }
-
-    @Override
-    public void onText(Buffer utf8) {
-        onFragment(utf8, true);
     }
 
     /** Ignores frames after close. A client that goes on sending is cut off: Vert.x would answer its pings as long as the close takes. */
@@ -193,7 +189,7 @@ public final class ClientSocket implements Transport.Receiver {
     }
 
     @Override
-    public void onFragment(Buffer fragment, boolean isFinal) {
+    public void onText(Buffer fragment, boolean isFinal) {
         if (!shouldProcess(fragment.length())) {
             return;
         }
@@ -325,11 +321,9 @@ public final class ClientSocket implements Transport.Receiver {
     }
 
     private void onClosed(Closure closure) {
-        if (!isClosed) {
-            isClosed = true;
-            heartbeatTimer.cancel();
-            idleTimeout.cancel();
-            listener.onClosed(closure);
-        }
+        isClosed = true;
+        heartbeatTimer.cancel();
+        idleTimeout.cancel();
+        listener.onClosed(closure);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A connection a little over a limit gets an HTTP status in place of the upgrade ({@link #admitHandshake}); far over it, it is closed
  * at once ({@link #admitConnection}). Forgets an address that has no connection once its rate limit has recovered, so memory is bounded
- * by the connections. Pure. The gateways of a node share one, so it is thread-safe.
+ * by the connections. The gateways of a node share one, so it is thread-safe.
  */
 public final class ConnectionLimits {
 
@@ -69,7 +69,8 @@ public final class ConnectionLimits {
         return handshakeLimit.allows(nowMillis) ? null : Limit.HANDSHAKES_PER_SECOND;
     }
 
-    synchronized void forgetIdleAddresses(long nowMillis) {
+    /** To be called periodically. */
+    public synchronized void forgetIdleAddresses(long nowMillis) {
         clients.values().removeIf(client -> client.connections == 0 && client.handshakeLimit.hasFullBurst(nowMillis));
     }
 

@@ -6,15 +6,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.config.Config.GatewayLimits;
+import io.rtmlocks.gateway.socket.AcceptThrottle.AcceptRate;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
-import io.vertx.core.Context;
-import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.impl.HttpServerConnection;
@@ -22,7 +21,7 @@ import io.vertx.core.internal.http.WebSocketInternal;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.LongSupplier;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,15 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandshakeGuard {
 
-    private static final int TOO_MANY_REQUESTS = 429;
-    private static final int UNAVAILABLE = 503;
-
     private final ConnectionLimits connectionLimits;
     private final GatewayLimits limits;
     private final TimerWheel timers;
     private final SocketMeters meters;
-    private final Context context;
-    private final LongSupplier monotonicMillis;
+    private final Executor afterCurrentTurn;
 
     /** The listening channel that has an {@link AcceptThrottle}. */
     private @Nullable Channel throttledListener;
@@ -49,55 +44,39 @@ final class HandshakeGuard {
     /** For each connection that is no WebSocket, the timer that closes it. */
     private final Map<Channel, Timer> requestTimers = new HashMap<>();
 
-    /** @param monotonicMillis read on any thread */
+    /** @param afterCurrentTurn runs a task on the gateway's context, after the tasks that are queued there */
     HandshakeGuard(
             GatewayLimits limits,
             ConnectionLimits connectionLimits,
             TimerWheel timers,
             SocketMeters meters,
-            Context context,
-            LongSupplier monotonicMillis) {
+            Executor afterCurrentTurn) {
         this.connectionLimits = connectionLimits;
         this.limits = limits;
         this.timers = timers;
         this.meters = meters;
-        this.context = context;
-        this.monotonicMillis = monotonicMillis;
-    }
-
-    /** @param handler of the requests that are no WebSocket handshakes */
-    HttpServer install(HttpServer server, Handler<HttpServerRequest> handler) {
-        return server.connectionHandler(this::onConnection).requestHandler(request -> {
-            startRequestTimer(channelOf(request.connection()));
-            handler.handle(request);
-        });
+        this.afterCurrentTurn = afterCurrentTurn;
     }
 
     private static Channel channelOf(HttpConnection connection) {
         return ((HttpServerConnection) connection).channelHandlerContext().channel();
     }
 
-    private static String hostAddress(Channel channel) {
-        return channel.remoteAddress() instanceof InetSocketAddress address
-                ? address.getAddress().getHostAddress()
-                : "";
-    }
-
-    private void onConnection(HttpConnection connection) {
-        installAcceptThrottle(channelOf(connection).parent());
+    void onConnection(HttpConnection connection) {
+        Channel channel = channelOf(connection);
+        installAcceptThrottle(channel.parent());
         String address = connection.remoteAddress().hostAddress();
-        Limit exceededLimit = connectionLimits.admitConnection(address, monotonicMillis.getAsLong());
+        Limit exceededLimit = connectionLimits.admitConnection(address, timers.monotonicMillis());
         if (exceededLimit != null) {
             meters.limitExceeded(exceededLimit, address);
-            close(channelOf(connection));
+            close(channel);
             return;
         }
-        Channel channel = channelOf(connection);
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), null, new RequestBytes());
         startRequestTimer(channel);
         channel.closeFuture()
-                .addListener(done -> context.runOnContext(v -> {
+                .addListener(done -> afterCurrentTurn.execute(() -> {
                     cancelRequestTimer(channel);
                     connectionLimits.releaseConnection(address);
                 }));
@@ -113,17 +92,18 @@ final class HandshakeGuard {
         }
         throttledListener = listener;
         synchronized (connectionLimits) {
-            if (listener.pipeline().get(AcceptThrottle.class) != null) {
-                return;
+            if (listener.pipeline().get(AcceptThrottle.class) == null) {
+                AcceptRate rate = new AcceptRate(limits, timers.monotonicMillis());
+                listener.pipeline()
+                        .addFirst(new AcceptThrottle(
+                                rate, timers::monotonicMillis, meters::limitExceeded, afterCurrentTurn));
             }
-            AcceptThrottle.AcceptRate acceptLimits = new AcceptThrottle.AcceptRate(limits, monotonicMillis.getAsLong());
-            listener.pipeline()
-                    .addFirst(new AcceptThrottle(
-                            acceptLimits,
-                            monotonicMillis,
-                            meters::limitExceeded,
-                            task -> context.runOnContext(v -> task.run())));
         }
+    }
+
+    /** The head of a request has come that is no WebSocket handshake. */
+    void onRequest(HttpServerRequest request) {
+        startRequestTimer(channelOf(request.connection()));
     }
 
     /** Starts the time for one more request. */
@@ -137,6 +117,12 @@ final class HandshakeGuard {
             }
             close(channel);
         }));
+    }
+
+    private static String hostAddress(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress address
+                ? address.getAddress().getHostAddress()
+                : "";
     }
 
     private static void close(Channel channel) {
@@ -161,14 +147,17 @@ final class HandshakeGuard {
         });
     }
 
-    /** @return the HTTP status that refuses a client at this address, or 0 */
-    int refusalStatus(String address) {
-        Limit exceededLimit = connectionLimits.admitHandshake(address, monotonicMillis.getAsLong());
+    /** @return the HTTP status that refuses a client at this address, or null */
+    @Nullable
+    HttpResponseStatus refusalStatus(String address) {
+        Limit exceededLimit = connectionLimits.admitHandshake(address, timers.monotonicMillis());
         if (exceededLimit == null) {
-            return 0;
+            return null;
         }
         meters.limitExceeded(exceededLimit, address);
-        return exceededLimit == Limit.HANDSHAKES_PER_SECOND ? UNAVAILABLE : TOO_MANY_REQUESTS;
+        return exceededLimit == Limit.HANDSHAKES_PER_SECOND
+                ? HttpResponseStatus.SERVICE_UNAVAILABLE
+                : HttpResponseStatus.TOO_MANY_REQUESTS;
     }
 
     /** The connection is a WebSocket now; its {@link ClientSocket} has timeouts of its own. */
@@ -177,10 +166,6 @@ final class HandshakeGuard {
                 ((WebSocketInternal) webSocket).channelHandlerContext().channel();
         cancelRequestTimer(channel);
         channel.pipeline().remove(RequestBytes.class);
-    }
-
-    void forgetIdleAddresses() {
-        connectionLimits.forgetIdleAddresses(monotonicMillis.getAsLong());
     }
 
     /** Notes whether a part of the next request has arrived. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.Envelope;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -56,10 +56,6 @@ public final class HttpConnections {
     public static final String GONE =
             Envelope.closing(ABNORMAL_CLOSURE, "the service does not have this connection: open another one") + '\n';
 
-    private static final int BAD_REQUEST = 400;
-    private static final int FORBIDDEN = 403;
-    private static final int TOO_LARGE = 413;
-
     private final Gateways gateways;
     private final HandshakeGuard handshakeGuard;
     private final TimerWheel timers;
@@ -83,20 +79,12 @@ public final class HttpConnections {
 
     /** Completes when the clients whose connections the gateway has closed know it, or do not ask any more. */
     public Future<Void> allInformed() {
-        Promise<Void> informed = Promise.promise();
-        completeWhenInformed(informed);
-        return informed.future();
-    }
-
-    private void completeWhenInformed(Promise<Void> informed) {
-        if (transports.values().stream().anyMatch(HttpTransport::isClosing)) {
-            timers.after(1, () -> completeWhenInformed(informed));
-        } else {
-            informed.complete();
+        if (transports.values().stream().noneMatch(HttpTransport::isClosing)) {
+            return Future.succeededFuture();
         }
+        return Future.future(informed -> timers.after(1, () -> allInformed().onComplete(informed)));
     }
 
-    /** How many there are. */
     public int size() {
         return transports.size();
     }
@@ -113,7 +101,10 @@ public final class HttpConnections {
             handshakeGuard.onRequestComplete(request);
             addHeaders(request);
             if (body.length() > bodyBytesMax) {
-                refuse(request, TOO_LARGE, "a request has at most " + bodyBytesMax + " bytes: send fewer frames in it");
+                refuse(
+                        request,
+                        HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                        "a request has at most " + bodyBytesMax + " bytes: send fewer frames in it");
             } else {
                 onBody(request, body, isOriginAllowed, onOpened);
             }
@@ -132,9 +123,9 @@ public final class HttpConnections {
         }
     }
 
-    private static void refuse(HttpServerRequest request, int status, String reason) {
+    private static void refuse(HttpServerRequest request, HttpResponseStatus status, String reason) {
         request.response()
-                .setStatusCode(status)
+                .setStatusCode(status.code())
                 .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8")
                 .end(reason + '\n');
     }
@@ -144,14 +135,14 @@ public final class HttpConnections {
         try {
             lines = Lines.of(body);
         } catch (BadFrameException error) {
-            refuse(request, BAD_REQUEST, error.reason());
+            refuse(request, HttpResponseStatus.BAD_REQUEST, error.reason());
             return;
         }
         String connection = lines.envelope.connection();
         if (connection == null) {
             open(request, lines, onOpened);
         } else if (!isOriginAllowed) {
-            refuse(request, FORBIDDEN, CloseCode.ORIGIN_REFUSED.reason());
+            refuse(request, HttpResponseStatus.FORBIDDEN, CloseCode.ORIGIN_REFUSED.reason());
         } else {
             Response response = responseTo(request);
             if (transports.containsKey(connection) || !gateways.forward(connection, body, response)) {
@@ -162,13 +153,16 @@ public final class HttpConnections {
 
     private void open(HttpServerRequest request, Lines lines, Consumer<Transport> onOpened) {
         String address = request.remoteAddress().hostAddress();
-        int refusalStatus = handshakeGuard.refusalStatus(address);
-        if (refusalStatus != 0) {
-            refuse(request, refusalStatus, "too many connections: connect later");
+        HttpResponseStatus refusal = handshakeGuard.refusalStatus(address);
+        if (refusal != null) {
+            refuse(request, refusal, "too many connections: connect later");
             return;
         }
         if (lines.envelope.received() == null) {
-            refuse(request, BAD_REQUEST, "the first line has no 'connectionId', or no 'received' to open one");
+            refuse(
+                    request,
+                    HttpResponseStatus.BAD_REQUEST,
+                    "the first line has no 'connectionId', or no 'received' to open one");
             return;
         }
         String id = gateways.newConnectionId();

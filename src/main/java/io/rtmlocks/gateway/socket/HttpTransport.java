@@ -6,6 +6,7 @@ import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.Envelope;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -38,7 +39,9 @@ final class HttpTransport implements Transport {
     private final TimerWheel timers;
     private final Executor afterCurrentTurn;
     private final Runnable onEnd;
-    private final OutboundFrames outbound = new OutboundFrames();
+
+    /** The frames for the client until it confirms them: each response goes on behind the last frame that the client has. */
+    private final List<String> unconfirmedFrames = new ArrayList<>();
 
     /** What the requests of the client ask for, while reading is paused. */
     private final Queue<Runnable> waitingInput = new ArrayDeque<>(0);
@@ -46,6 +49,8 @@ final class HttpTransport implements Transport {
     private Receiver receiver;
     private int queuedBytesMax;
     private long receivedFrames;
+    private long confirmedFrames;
+    private int unconfirmedBytes;
     private boolean isPaused;
     private boolean isFlushScheduled;
     private boolean isOver;
@@ -53,6 +58,7 @@ final class HttpTransport implements Transport {
     private HttpConnections.@Nullable Response response;
     private boolean isStreamed;
     private int responseLength;
+    private int responseFrames;
     private Timer responseTimer = Timer.NONE;
     private @Nullable String closingLine;
     private boolean isClosingSent;
@@ -115,7 +121,7 @@ final class HttpTransport implements Transport {
 
     private void readFrame(Buffer frame) {
         if (!isOver) {
-            receiver.onText(frame);
+            receiver.onText(frame, true);
         }
     }
 
@@ -131,7 +137,7 @@ final class HttpTransport implements Transport {
     }
 
     private void continueResponse(long received, Envelope envelope, HttpConnections.Response newResponse) {
-        if (received < outbound.confirmed()) {
+        if (received < confirmedFrames) {
             newResponse.write("", true);
             return;
         }
@@ -140,16 +146,25 @@ final class HttpTransport implements Transport {
         isStreamed = envelope.isStreamed();
         responseLength = 0;
         responseTimer = timers.after(envelope.timeoutMillis(), this::endResponse);
-        boolean wasFull = isWriteQueueFull();
-        if (received <= outbound.total()) {
-            outbound.restartBehind(received);
+        if (received <= confirmedFrames + unconfirmedFrames.size()) {
+            onConfirmed(received);
         } else {
             receiver.onProtocolError(PROTOCOL_ERROR, "'received' counts frames that were never sent");
         }
+        flush();
+    }
+
+    /** Forgets the frames that the client has; the response begins with the next one. */
+    private void onConfirmed(long received) {
+        boolean wasFull = isWriteQueueFull();
+        List<String> confirmed = unconfirmedFrames.subList(0, (int) (received - confirmedFrames));
+        confirmed.forEach(frame -> unconfirmedBytes -= frame.length() + 1);
+        confirmed.clear();
+        confirmedFrames = received;
+        responseFrames = 0;
         if (wasFull && !isWriteQueueFull()) {
             receiver.onWritable();
         }
-        flush();
     }
 
     private void endResponse() {
@@ -185,8 +200,10 @@ final class HttpTransport implements Transport {
             return;
         }
         StringBuilder lines = new StringBuilder();
-        outbound.writeTo(lines, RESPONSE_LENGTH_MAX - responseLength);
-        boolean isClosing = closingLine != null && outbound.isAllWritten();
+        while (responseFrames < unconfirmedFrames.size() && responseLength + lines.length() < RESPONSE_LENGTH_MAX) {
+            lines.append(unconfirmedFrames.get(responseFrames++)).append('\n');
+        }
+        boolean isClosing = closingLine != null && responseFrames == unconfirmedFrames.size();
         if (isClosing) {
             lines.append(closingLine).append('\n');
             isClosingSent = true;
@@ -198,7 +215,7 @@ final class HttpTransport implements Transport {
         }
     }
 
-    /** Whether the gateway has closed the connection, and the client not been sent the code: it gets that in its next response. */
+    /** Whether the gateway has closed the connection, and the client has yet to get the code in its next response. */
     boolean isClosing() {
         return closingLine != null && !isClosingSent;
     }
@@ -215,7 +232,8 @@ final class HttpTransport implements Transport {
 
     @Override
     public void write(String text) {
-        outbound.add(text);
+        unconfirmedFrames.add(text);
+        unconfirmedBytes += text.length() + 1;
         flushLater();
     }
 
@@ -226,7 +244,7 @@ final class HttpTransport implements Transport {
 
     @Override
     public boolean isWriteQueueFull() {
-        return outbound.bytes() >= queuedBytesMax;
+        return unconfirmedBytes >= queuedBytesMax;
     }
 
     /** Clients with a WebSocket go first. */

@@ -9,11 +9,11 @@ import io.rtmlocks.time.TimerWheel.Timer;
 /**
  * Detects that a client sends nothing (PROTOCOL.md §2): its connection becomes idle, later it expires.
  *
- * <p>A browser answers pings also for a page whose code stands still. So what counts of a client that has answered a heartbeat depends on
- * the last answer: other clients may answer none.
+ * <p>A browser answers pings also for a page whose code stands still. So the client's last reply to a heartbeat decides
+ * whether pongs count. Some clients reply to no heartbeat.
  *
  * <pre>
- * last answer        | counts
+ * last reply         | counts
  * -------------------+--------------------------------------------------------------------------------
  * none               | every frame, and every pong
  * with visible:true  | every frame, and for some minutes after it every pong: a dialog may stop the page
@@ -62,7 +62,7 @@ final class IdleTimeout {
         return lastReceivedMillis;
     }
 
-    /** @param isPageVisible whether the user sees the page that answered */
+    /** @param isPageVisible whether the user sees the page that replied */
     void onHeartbeatReply(boolean isPageVisible) {
         repliesToHeartbeats = true;
         isVisible = isPageVisible;
@@ -75,10 +75,9 @@ final class IdleTimeout {
      */
     boolean onPong() {
         lastReceivedMillis = timers.millis();
-        boolean counts = repliesToHeartbeats
-                ? isVisible && lastReceivedMillis - lastDataMillis < Times.DIALOG_MILLIS_MAX - settings.offlineAfterMs()
-                : true;
-        return counts && onActive();
+        boolean mayShowDialog =
+                isVisible && lastReceivedMillis - lastDataMillis < Times.DIALOG_MILLIS_MAX - settings.offlineAfterMs();
+        return (!repliesToHeartbeats || mayShowDialog) && onActive();
     }
 
     /**

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -21,31 +19,22 @@ import java.util.function.Consumer;
  */
 final class InboundFrameHandler extends ChannelInboundHandlerAdapter {
 
-    /** The socket. */
-    interface Listener {
-        /** Called before the texts that were read together. */
-        void onDataReceived();
-
-        /** @param utf8 the whole message; valid during the call only */
-        void onText(Buffer utf8);
-    }
-
     static final int TEXTS_PER_TURN_MAX = 256;
 
     /** Netty refuses smaller close codes that do not exist, but not larger ones. */
     private static final int CODE_MAX = 4999;
 
     private final Consumer<Runnable> dispatcher;
-    private final Listener listener;
+    private final Transport.Receiver receiver;
     private final Queue<TextWebSocketFrame> receivedTexts = new ArrayDeque<>(1);
     private int framesInVertx;
     private boolean isPaused;
     private ClientSocket.Closure closure = ClientSocket.Closure.OTHER;
 
     /** @param dispatcher runs a task at once, as a turn of the gateway's context */
-    InboundFrameHandler(Consumer<Runnable> dispatcher, Listener listener) {
+    InboundFrameHandler(Consumer<Runnable> dispatcher, Transport.Receiver receiver) {
         this.dispatcher = dispatcher;
-        this.listener = listener;
+        this.receiver = receiver;
     }
 
     /** Leaves all frames to Vert.x, which keeps them while the socket is paused. */
@@ -86,17 +75,12 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter {
 
     /** Notes how the client closes (PROTOCOL.md §2). Vert.x drops the frame when the connection ends while reading is paused. */
     private CloseWebSocketFrame noted(CloseWebSocketFrame close) {
-        closure = closureOf(close.content());
+        closure = ClientSocket.Closure.ofClientCode((short) close.statusCode());
         if (close.statusCode() <= CODE_MAX) {
             return close;
         }
         close.release();
         return new CloseWebSocketFrame(WebSocketCloseStatus.PROTOCOL_ERROR);
-    }
-
-    private static ClientSocket.Closure closureOf(ByteBuf closeFrame) {
-        short code = closeFrame.readableBytes() < Short.BYTES ? 0 : closeFrame.getShort(closeFrame.readerIndex());
-        return ClientSocket.Closure.ofClientCode(code);
     }
 
     /** How the client has closed the connection. */
@@ -112,7 +96,7 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void dispatch(ChannelHandlerContext context) {
-        listener.onDataReceived();
+        receiver.onDataReceived();
         for (TextWebSocketFrame text = receivedTexts.poll(); text != null; text = receivedTexts.poll()) {
             if (canBypassVertx()) {
                 dispatch(text);
@@ -124,7 +108,7 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter {
 
     private void dispatch(TextWebSocketFrame text) {
         try {
-            listener.onText(BufferInternal.buffer(text.content()));
+            receiver.onText(BufferInternal.buffer(text.content()), true);
         } finally {
             text.release();
         }

@@ -47,7 +47,7 @@ public final class OriginPolicy {
             return isWebPage() && LOOPBACK_HOSTS.contains(host);
         }
 
-        /** Whether the page comes from the machine that a client calls by this IP address. A name would prove nothing: see below. */
+        /** Whether the page comes from the machine that a client calls by this IP address. A name would prove nothing: DNS can point it anywhere. */
         boolean isAt(@Nullable String calledHost) {
             return isWebPage()
                     && host.matches("[0-9.]+|\\[.*")
@@ -69,7 +69,7 @@ public final class OriginPolicy {
      * @param isForThisMachine whether the server is meant for pages of this machine alone. The name of another host, which the DNS of an
      *     attacker can point here, is then no proof that the page is the server's own
      */
-    public OriginPolicy(List<String> origins, boolean isForThisMachine) {
+    OriginPolicy(List<String> origins, boolean isForThisMachine) {
         this.isLoopbackAllowed = origins.contains(LOOPBACK);
         this.isNullAllowed = origins.contains(NULL);
         this.isForThisMachine = isForThisMachine;

@@ -9,6 +9,7 @@ import io.rtmlocks.telemetry.Meters.Counters;
 import io.rtmlocks.telemetry.Metric;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Counts connections, frames, and what the limits of connections refuse. Logs the latter. */
 public final class SocketMeters {
@@ -24,8 +25,8 @@ public final class SocketMeters {
     private final Counters<Limit> refusals;
     private final ClientRefusalLog refusalLog;
 
-    public SocketMeters(Meters meters, ClientRefusalLog refusalLog) {
-        this.refusalLog = refusalLog;
+    public SocketMeters(Meters meters, LongSupplier monotonicNanos) {
+        refusalLog = new ClientRefusalLog(monotonicNanos);
         connectionsOpened = meters.counter(Metric.CONNECTIONS_OPENED);
         for (String code : Label.CLOSE_CODE.allowedValues()) {
             if (!code.equals(Label.PEER)) {
@@ -39,6 +40,10 @@ public final class SocketMeters {
         bytesOut = meters.counter(Metric.FRAME_BYTES, Label.OUT);
         slowConsumersClosed = meters.counter(Metric.SLOW_CONSUMER_CUTS);
         refusals = meters.counters(Metric.REFUSALS, Limit.class);
+    }
+
+    public ClientRefusalLog refusalLog() {
+        return refusalLog;
     }
 
     void connectionOpened() {

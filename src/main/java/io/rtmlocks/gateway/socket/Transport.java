@@ -11,9 +11,13 @@ import io.vertx.core.buffer.Buffer;
 interface Transport {
 
     /** What comes from the client. */
-    interface Receiver extends InboundFrameHandler.Listener {
+    interface Receiver {
 
-        void onFragment(Buffer fragment, boolean isFinal);
+        /** Called before the frames that were read together, unless they are pongs. */
+        void onDataReceived();
+
+        /** @param fragment of a message in UTF-8; a final one is valid during the call only */
+        void onText(Buffer fragment, boolean isFinal);
 
         /** @param needsReply whether the transport answers with as many bytes */
         void onControlFrame(int frameBytes, boolean needsReply);

@@ -55,7 +55,7 @@ final class WebSocketTransport implements Transport {
         }
         Buffer content = frame.binaryData();
         switch (frame.type()) {
-            case TEXT, CONTINUATION -> receiver.onFragment(content, frame.isFinal());
+            case TEXT, CONTINUATION -> receiver.onText(content, frame.isFinal());
             case BINARY -> receiver.onProtocolError(CloseCode.BINARY_FRAME.number(), CloseCode.BINARY_FRAME.reason());
             case PING -> receiver.onControlFrame(content.length(), true);
             case PONG -> receiver.onControlFrame(content.length(), false);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * granted one are flushed first ({@link SocketWriter#flushFirst}). The frames of one socket keep their order. Confined to the gateway's
  * context.
  */
-public final class WriteCoalescer {
+final class WriteCoalescer {
 
     static final int FRAMES_PER_FLUSH_MAX = 256;
     static final int BUFFERED_BYTES_MAX = 32 * 1024;
@@ -31,7 +31,7 @@ public final class WriteCoalescer {
     private boolean isFlushScheduled;
 
     /** @param afterCurrentTurn runs a task on the gateway's context, after the tasks that are queued there */
-    public WriteCoalescer(Executor afterCurrentTurn) {
+    WriteCoalescer(Executor afterCurrentTurn) {
         this.afterCurrentTurn = afterCurrentTurn;
     }
 

@@ -92,13 +92,9 @@ class HttpTransportTest implements Transport.Receiver {
     public void onDataReceived() {}
 
     @Override
-    public void onText(Buffer utf8) {
+    public void onText(Buffer utf8, boolean isFinal) {
+        assertThat(isFinal).as("a frame over HTTP is whole").isTrue();
         events.add(utf8.toString());
-    }
-
-    @Override
-    public void onFragment(Buffer fragment, boolean isFinal) {
-        throw new AssertionError("a frame over HTTP is whole");
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.rtmlocks.sim.Stub;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -20,7 +21,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 /** Unfragmented texts bypass Vert.x, and all frames keep their order. */
-class InboundFrameHandlerTest implements InboundFrameHandler.Listener {
+class InboundFrameHandlerTest {
 
     private static final String PAUSE = "pause";
     private static final String FAIL = "fail";
@@ -30,7 +31,11 @@ class InboundFrameHandlerTest implements InboundFrameHandler.Listener {
 
     private final Queue<WebSocketFrame> vertxQueue = new ArrayDeque<>();
     private final List<WebSocketFrame> sent = new ArrayList<>();
-    private final InboundFrameHandler handler = new InboundFrameHandler(InboundFrameHandlerTest::runTurn, this);
+    private final Transport.Receiver receiver = new Stub()
+            .run("onDataReceived", none -> received.add("|"))
+            .run("onText", given -> onText((Buffer) given[0]))
+            .as(Transport.Receiver.class);
+    private final InboundFrameHandler handler = new InboundFrameHandler(InboundFrameHandlerTest::runTurn, receiver);
     private final EmbeddedChannel channel = new EmbeddedChannel(handler, new ChannelInboundHandlerAdapter() {
         @Override
         public void channelRead(ChannelHandlerContext network, Object frame) {
@@ -52,13 +57,7 @@ class InboundFrameHandlerTest implements InboundFrameHandler.Listener {
         }
     }
 
-    @Override
-    public void onDataReceived() {
-        received.add("|");
-    }
-
-    @Override
-    public void onText(Buffer utf8) {
+    private void onText(Buffer utf8) {
         received.add(utf8.toString());
         if (utf8.toString().equals(PAUSE)) {
             handler.pauseReading();
