@@ -2,85 +2,189 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.lock.Described;
+import io.rtmlocks.lock.Operation;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
+import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
+import io.rtmlocks.wire.RequestFrame;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a client, and the session that it has logged in to. Closes when the login takes too long, or its token expires.
+ * One connection of a client, and the session that it has logged in to. Handles the frames that concern these two, and passes requests for
+ * channels to the {@link RequestHandler}. Closes when the login takes too long, or its token expires.
  */
 final class ClientConnection implements ClientSocket.Listener {
 
+    private static final long TOKEN_WARNING_LEAD_MILLIS = 30_000;
+
+    private final Gateway gateway;
     private final ClientSocket socket;
-    private final TimerWheel timers;
     private final RequestHandler requestHandler;
-    private final Presence presence;
-    private final Subscriptions subscriptions;
-    private final ShardSender shardSender;
     private final Consumer<ClientConnection> onClosed;
-    private final TokenExpiry tokenExpiry;
-    private Timer loginTimer = Timer.NONE;
+
+    /** Closes the connection: at first for lack of a login, then when the token expires. */
+    private Timer closeTimer = Timer.NONE;
+
+    private Timer tokenWarningTimer = Timer.NONE;
     private @Nullable ClientSession session;
 
     ClientConnection(
-            ClientSocket socket,
-            TimerWheel timers,
-            RequestHandler requestHandler,
-            Presence presence,
-            Subscriptions subscriptions,
-            ShardSender shardSender,
-            Consumer<ClientConnection> onClosed) {
+            Gateway gateway, ClientSocket socket, RequestHandler requestHandler, Consumer<ClientConnection> onClosed) {
+        this.gateway = gateway;
         this.socket = socket;
-        this.timers = timers;
         this.requestHandler = requestHandler;
-        this.presence = presence;
-        this.subscriptions = subscriptions;
-        this.shardSender = shardSender;
         this.onClosed = onClosed;
-        this.tokenExpiry = new TokenExpiry(socket, timers);
     }
 
-    void open(int loginWithinMs) {
+    void open() {
         socket.open(this);
-        loginTimer = timers.after(loginWithinMs, () -> socket.closeForLimit(Limit.LOGIN_TIME, CloseCode.NO_LOGIN));
+        int loginWithinMs = gateway.config().session().loginWithinMs();
+        closeTimer =
+                gateway.timers().after(loginWithinMs, () -> socket.closeForLimit(Limit.LOGIN_TIME, CloseCode.NO_LOGIN));
     }
 
     ClientSocket socket() {
         return socket;
     }
 
-    /** @return null before the login */
-    @Nullable
-    ClientSession session() {
-        return session;
-    }
-
     void logIn(ClientSession newSession) {
         session = newSession;
-        loginTimer.cancel();
-    }
-
-    /** @param expiresAtUtcMillis {@code Access#NEVER} for a token that does not expire */
-    void scheduleTokenExpiry(long expiresAtUtcMillis) {
-        if (!socket.isClosed()) {
-            tokenExpiry.schedule(expiresAtUtcMillis);
-        }
+        closeTimer.cancel();
     }
 
     @Override
     public void onText(String text) {
-        requestHandler.onText(this, text);
+        try {
+            onFrame(RequestFrame.read(text));
+        } catch (BadFrameException error) {
+            if (session == null && error.operation() != Operation.LOGIN) {
+                fail(error.id(), error.operation(), ErrorCode.NOT_LOGGED_IN, "log in first", null);
+            } else {
+                fail(error.id(), error.operation(), error.code(), error.reason(), null);
+            }
+            if (error.isProtocolViolation()) {
+                socket.onBadFrame();
+            }
+        }
     }
+
+    private void onFrame(RequestFrame frame) throws BadFrameException {
+        if (socket.isOverByteRate() && frame.operation() != Operation.HEARTBEAT) {
+            String reason = "more bytes in a second than limits.bytesPerSecond allows: send fewer";
+            refuseForRate(frame, Limit.BYTES_PER_SECOND, reason, "TOO_MANY_BYTES");
+        } else if (session != null) {
+            onRequest(session, frame);
+        } else if (frame.operation() == Operation.LOGIN) {
+            new Login(gateway, this, frame).start();
+        } else {
+            fail(frame, ErrorCode.NOT_LOGGED_IN, "log in first");
+        }
+    }
+
+    private void onRequest(ClientSession session, RequestFrame frame) throws BadFrameException {
+        switch (frame.operation()) {
+            case HEARTBEAT -> {
+                socket.onHeartbeatReply(frame.isVisible());
+                session.delivery().onHeartbeatAcknowledged(frame.heartbeatNumber());
+            }
+            case PING -> succeed(frame);
+            case LOGIN -> fail(frame, ErrorCode.ALREADY_LOGGED_IN, "the connection is logged in: open another one");
+            case LOGOUT -> gateway.presence().logout(session, CloseCode.DONE, () -> succeed(frame));
+            case RENEW_TOKEN -> renewToken(session, frame);
+            default -> requestHandler.onRequest(this, session, frame);
+        }
+    }
+
+    /** A refused token changes nothing: the former one stays in force until it expires. */
+    private void renewToken(ClientSession session, RequestFrame frame) throws BadFrameException {
+        String token = frame.token();
+        socket.pauseReading();
+        gateway.authenticator()
+                .authenticate(session.userId(), token)
+                .onSuccess(access -> {
+                    gateway.presence().renewAccess(session, access);
+                    succeed(frame);
+                    scheduleTokenExpiry(access, true);
+                })
+                .onFailure(failure -> refuseToken(frame.id(), Operation.RENEW_TOKEN, session.userId(), failure))
+                .onComplete(result -> socket.resumeReading());
+    }
+
+    /**
+     * Closes the connection with 4401 when the token expires, and warns the client before.
+     *
+     * <p>A login with little time left gets the warning at once. A renewal with little time left gets it halfway: a client that reacts to
+     * each warning with a short token would renew without a pause otherwise.
+     */
+    void scheduleTokenExpiry(Access access, boolean isRenewal) {
+        closeTimer.cancel();
+        tokenWarningTimer.cancel();
+        if (socket.isClosed() || access.expiresAtUtcMillis() == Access.NEVER) {
+            return;
+        }
+        TimerWheel timers = gateway.timers();
+        long remainingMillis = access.expiresAtUtcMillis() - timers.utcMillis();
+        long warningMillis = Math.max(remainingMillis - TOKEN_WARNING_LEAD_MILLIS, isRenewal ? remainingMillis / 2 : 0);
+        closeTimer = timers.after(remainingMillis, () -> socket.close(CloseCode.TOKEN_REFUSED));
+        tokenWarningTimer = timers.after(warningMillis, () -> sendTokenWarning(access));
+    }
+
+    private void sendTokenWarning(Access access) {
+        socket.send(FrameWriter.event(out -> out.text("event", "session")
+                .text("type", "TOKEN_WILL_EXPIRE")
+                .number("expiresAt", access.expiresAtUtcMillis())
+                .number("timestamp", gateway.timers().utcMillis())));
+    }
+
+    // Replies that the gateway gives without a shard
+
+    private void succeed(RequestFrame frame) {
+        succeed(frame.id(), frame.operation(), out -> {});
+    }
+
+    /** @param fields of this operation's reply */
+    void succeed(long id, Operation operation, Described fields) {
+        gateway.meters().countReply(operation, null);
+        socket.send(FrameWriter.success(id, gateway.timers().utcMillis(), fields));
+    }
+
+    void fail(RequestFrame frame, ErrorCode code, String reason) {
+        fail(frame.id(), frame.operation(), code, reason, null);
+    }
+
+    /** See {@link FrameWriter#failure}. */
+    void fail(long id, @Nullable Operation operation, ErrorCode code, String reason, @Nullable String cause) {
+        gateway.meters().countReply(operation, operation == null ? code : code.forOperation(operation));
+        socket.send(FrameWriter.failure(id, gateway.timers().utcMillis(), operation, code, reason, cause));
+    }
+
+    void refuseForRate(RequestFrame frame, Limit limit, String reason, @Nullable String cause) {
+        gateway.meters().limitExceeded(limit);
+        fail(frame.id(), frame.operation(), ErrorCode.RATE_LIMITED, reason, cause);
+        socket.onRateLimited();
+    }
+
+    void refuseToken(long id, Operation operation, String userId, Throwable failure) {
+        String reason = String.valueOf(failure.getMessage());
+        gateway.refusalLog().loginRefused(userId, socket.remoteAddress(), reason);
+        ErrorCode code = failure instanceof LoginRefusedException refused ? refused.code() : ErrorCode.TOKEN_INVALID;
+        fail(id, operation, code, reason, null);
+    }
+
+    // Heartbeats and presence
 
     @Override
     public void onHeartbeatDue() {
         if (session != null && !session.shards().isAwaiting()) {
-            session.delivery().sendHeartbeat(shardSender.isConfirmedOnline(session));
+            session.delivery().sendHeartbeat(gateway.shardSender().isConfirmedOnline(session));
         }
     }
 
@@ -89,7 +193,7 @@ final class ClientConnection implements ClientSocket.Listener {
         if (session != null
                 && session.delivery().isUnconfirmed()
                 && !socket.isSlowConsumer()
-                && shardSender.isConfirmedOnline(session)) {
+                && gateway.shardSender().isConfirmedOnline(session)) {
             session.delivery().sendHeartbeat(true);
         }
     }
@@ -106,7 +210,7 @@ final class ClientConnection implements ClientSocket.Listener {
             return;
         }
         if (session != null && !session.shards().isAwaiting()) {
-            session.delivery().sendLastHeartbeat(shardSender.isConfirmedOnline(session), returnMs);
+            session.delivery().sendLastHeartbeat(gateway.shardSender().isConfirmedOnline(session), returnMs);
         }
         socket.close(CloseCode.DRAINING);
     }
@@ -114,77 +218,31 @@ final class ClientConnection implements ClientSocket.Listener {
     @Override
     public void onIdle() {
         if (session != null) {
-            presence.onIdle(session);
+            gateway.presence().onIdle(session);
         }
     }
 
     @Override
     public void onActiveAgain() {
         if (session != null) {
-            presence.onActiveAgain(session);
+            gateway.presence().onActiveAgain(session);
         }
     }
 
     @Override
     public void onWritable() {
         if (session != null) {
-            subscriptions.onWritable(session);
+            gateway.subscriptions().onWritable(session);
         }
     }
 
     @Override
     public void onClosed(ClientSocket.Closure closure) {
-        loginTimer.cancel();
-        tokenExpiry.cancel();
+        closeTimer.cancel();
+        tokenWarningTimer.cancel();
         onClosed.accept(this);
         if (session != null && session.isConnectedBy(socket)) {
-            presence.onConnectionClosed(session, closure);
-        }
-    }
-
-    /**
-     * Closes a connection with 4401 when its login token expires, and warns the client before.
-     *
-     * <p>A login with little time left gets the warning at once. A renewal with little time left gets it halfway: a client that answers
-     * each warning with a short token would renew without a pause otherwise.
-     */
-    private static final class TokenExpiry {
-        private static final long WARNING_LEAD_MILLIS = 30_000;
-
-        private final ClientSocket socket;
-        private final TimerWheel timers;
-        private boolean isRenewal;
-        private Timer warningTimer = Timer.NONE;
-        private Timer closeTimer = Timer.NONE;
-
-        TokenExpiry(ClientSocket socket, TimerWheel timers) {
-            this.socket = socket;
-            this.timers = timers;
-        }
-
-        /** @param expiresAtUtcMillis {@link Access#NEVER} for a token that does not expire */
-        void schedule(long expiresAtUtcMillis) {
-            cancel();
-            if (expiresAtUtcMillis != Access.NEVER) {
-                long remainingMillis = expiresAtUtcMillis - timers.utcMillis();
-                closeTimer = timers.after(remainingMillis, () -> socket.close(CloseCode.TOKEN_REFUSED));
-                warningTimer = timers.after(
-                        Math.max(remainingMillis - WARNING_LEAD_MILLIS, isRenewal ? remainingMillis / 2 : 0),
-                        () -> sendWarning(expiresAtUtcMillis));
-            }
-            isRenewal = true;
-        }
-
-        private void sendWarning(long expiresAtUtcMillis) {
-            socket.send(FrameWriter.event(out -> out.text("event", "session")
-                    .text("type", "TOKEN_WILL_EXPIRE")
-                    .number("expiresAt", expiresAtUtcMillis)
-                    .number("timestamp", timers.utcMillis())));
-        }
-
-        void cancel() {
-            warningTimer.cancel();
-            closeTimer.cancel();
+            gateway.presence().onConnectionClosed(session, closure);
         }
     }
 }

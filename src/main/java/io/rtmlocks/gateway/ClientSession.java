@@ -3,7 +3,9 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
+import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.gateway.socket.RateLimit;
 import io.rtmlocks.lock.Caller;
 import io.rtmlocks.lock.Operation;
@@ -30,15 +32,16 @@ final class ClientSession {
     private Access access;
     private boolean isOnline = true;
     private int reloadMillis;
-    private ClientSocket.Closure lastClosure = ClientSocket.Closure.OTHER;
+    private Closure lastClosure = Closure.OTHER;
     private Timer logoutTimer = Timer.NONE;
+    private @Nullable Login pendingLogin;
 
-    ClientSession(String id, String userId, Access access, RateLimit acquireLimit, RateLimit otherOpsLimit) {
+    ClientSession(String id, String userId, Access access, GatewayLimits limits, long nowMillis) {
         this.id = id;
         this.userId = userId;
         this.access = access;
-        this.acquireLimit = acquireLimit;
-        this.otherOpsLimit = otherOpsLimit;
+        acquireLimit = new RateLimit(limits.acquirePerSecond(), limits.requestBurst(), nowMillis);
+        otherOpsLimit = new RateLimit(limits.opsPerSecond(), limits.requestBurst(), nowMillis);
     }
 
     String id() {
@@ -115,6 +118,16 @@ final class ClientSession {
         return delivery.socket() == socket;
     }
 
+    /** The login that is resuming the session, or null. */
+    @Nullable
+    Login pendingLogin() {
+        return pendingLogin;
+    }
+
+    void setPendingLogin(@Nullable Login login) {
+        pendingLogin = login;
+    }
+
     /** Waits for these shards before the session is resumed or logged out. Its client gets no frames meanwhile. */
     void awaitShards(Collection<Integer> awaited, Runnable onAllReplied) {
         delivery.holdBack();
@@ -131,24 +144,24 @@ final class ClientSession {
         ClientSocket previousSocket = delivery.socket();
         delivery.connect(newSocket);
         requests.dropRepeated();
-        lastClosure = ClientSocket.Closure.OTHER;
+        lastClosure = Closure.OTHER;
         return previousSocket;
     }
 
     /** The session has no connection any more. */
-    void disconnect(ClientSocket.Closure closure) {
+    void disconnect(Closure closure) {
         delivery.connect(null);
         isOnline = false;
         lastClosure = closure;
     }
 
     /** How the client closed the last connection, if the session has none. */
-    ClientSocket.Closure lastClosure() {
+    Closure lastClosure() {
         return lastClosure;
     }
 
     void ignoreLastClosure() {
-        lastClosure = ClientSocket.Closure.OTHER;
+        lastClosure = Closure.OTHER;
     }
 
     /** @param timer logs the session out unless its client returns; replaces the former timer */

@@ -134,17 +134,13 @@ final class FrameDelivery {
         }
     }
 
-    /** The recent losses that the client knows for certain. */
-    List<Effect.Loss> acknowledgedLosses() {
-        Set<Effect.Loss> acknowledged = new LinkedHashSet<>(recentLosses);
+    /** Tells the next gateway the recent losses that the client knows for certain, and the frames that it has not got. */
+    SessionTakeover.Confirmed handOver(SessionTakeover takeover) {
+        List<Effect.Loss> acknowledged = new ArrayList<>(recentLosses);
         unacknowledgedLosses.forEach(each -> acknowledged.remove(each.loss));
-        queuedLosses.forEach(acknowledged::remove);
-        return List.copyOf(acknowledged);
-    }
-
-    /** The frames that wait for the next connection. */
-    List<String> queuedFrames() {
-        return List.copyOf(queuedFrames);
+        acknowledged.removeAll(queuedLosses);
+        return new SessionTakeover.Confirmed(
+                takeover.sessionId(), takeover.loginCount(), true, acknowledged, List.copyOf(queuedFrames));
     }
 
     /** Sends the frames that waited at the former gateway first, and none of the losses that the client acknowledged there. */

@@ -5,6 +5,7 @@ import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
+import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.socket.ClientServer;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.ConnectionLimits;
@@ -19,6 +20,7 @@ import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import io.vertx.ext.web.Router;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +29,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A gateway of a node: owns the connections and sessions of its clients. All its state belongs to the context of this verticle; public
@@ -66,42 +69,51 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /**
-     * What the gateways of a node have in common: what its limits count, and where its sessions are.
+     * What the gateways of a node have in common: its settings, what its limits count, and where its sessions are.
      *
      * @param clients the connections that are open for clients
      */
     private record SharedState(
+            GatewaySettings settings,
+            Authenticator authenticator,
+            NodeClocks clocks,
+            Meters meters,
             ConnectionLimits connections,
             AtomicInteger clients,
             ConcurrentMap<String, Integer> subscriptionsByUser,
-            NodeSessions sessions) {}
+            NodeSessions sessions) {
+
+        static SharedState of(GatewaySettings settings, Authenticator authenticator, NodeClocks clocks, Meters meters) {
+            ConnectionLimits connections = new ConnectionLimits(
+                    settings.config().limits(), settings.connectionsMax(), clocks.monotonicMillis());
+            return new SharedState(
+                    settings,
+                    authenticator,
+                    clocks,
+                    meters,
+                    connections,
+                    new AtomicInteger(),
+                    new ConcurrentHashMap<>(),
+                    new NodeSessions());
+        }
+    }
 
     private static final long PROCESS_PAUSE_MILLIS = 3_000;
     private static final long SWEEP_MILLIS = 250;
 
-    private final GatewaySettings settings;
-    private final Authenticator authenticator;
+    private final SharedState shared;
     private final TicketSigner tickets;
     private final NodeBus bus;
-    private final NodeClocks clocks;
-    private final SharedState shared;
-    private final Meters allMeters;
     private final GatewayMeters meters;
     private final SocketMeters socketMeters;
     private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
-    private TimerWheel timers;
-    private SessionRegistry sessions;
-    private Subscriptions subscriptions;
-    private ShardSender shardSender;
-    private Presence presence;
-    private RequestTimeouts requestTimeouts;
+    private Gateway gateway;
     private RequestHandler requestHandler;
     private ShardMessageHandler shardMessageHandler;
-    private ClientServer server;
     private RequestForwarder requestForwarder;
+    private ClientServer server;
     private boolean isDraining;
-    private PublicUrls publicUrls;
     private DemoNodes demoNodes = DemoNodes.NONE;
 
     /** The first gateway of a node. */
@@ -112,39 +124,16 @@ public final class GatewayVerticle extends VerticleBase {
             NodeBus bus,
             NodeClocks clocks,
             Meters meters) {
-        this(
-                settings,
-                authenticator,
-                tickets,
-                bus,
-                clocks,
-                meters,
-                new SharedState(
-                        new ConnectionLimits(
-                                settings.config().limits(), settings.connectionsMax(), clocks.monotonicMillis()),
-                        new AtomicInteger(),
-                        new ConcurrentHashMap<>(),
-                        new NodeSessions()));
+        this(SharedState.of(settings, authenticator, clocks, meters), tickets, bus);
     }
 
     @SuppressWarnings("NullAway.Init")
-    private GatewayVerticle(
-            GatewaySettings settings,
-            Authenticator authenticator,
-            TicketSigner tickets,
-            NodeBus bus,
-            NodeClocks clocks,
-            Meters meters,
-            SharedState shared) {
+    private GatewayVerticle(SharedState shared, TicketSigner tickets, NodeBus bus) {
         this.shared = shared;
-        this.allMeters = meters;
-        this.settings = settings;
-        this.authenticator = authenticator;
         this.tickets = tickets;
         this.bus = bus;
-        this.meters = new GatewayMeters(meters, clocks.nanos());
-        this.socketMeters = new SocketMeters(meters, clocks.nanos());
-        this.clocks = clocks;
+        meters = new GatewayMeters(shared.meters, shared.clocks.nanos());
+        socketMeters = new SocketMeters(shared.meters, shared.clocks.nanos());
     }
 
     /**
@@ -155,28 +144,65 @@ public final class GatewayVerticle extends VerticleBase {
      * @param ownTickets used by this gateway alone
      */
     public GatewayVerticle another(int number, TicketSigner ownTickets) {
-        return new GatewayVerticle(
-                settings, authenticator, ownTickets, bus.ofGateway(number), clocks, allMeters, shared);
+        return new GatewayVerticle(shared, ownTickets, bus.ofGateway(number));
     }
 
     @Override
     public Future<?> start() {
-        createComponents();
-        demoNodes = demoNodes.at(settings.config().openHosts());
+        gateway = createParts(shared.settings.config(), shared.clocks);
+        requestHandler = new RequestHandler(gateway, tickets.verifier());
+        requestForwarder = new RequestForwarder(gateway, () -> server.httpConnections());
+        shardMessageHandler = new ShardMessageHandler(gateway, vertx, tickets, requestForwarder);
+        server = new ClientServer(
+                context,
+                gateway.timers(),
+                gateway.config(),
+                shared.connections,
+                socketMeters,
+                requestForwarder,
+                this::onConnection);
+        demoNodes = demoNodes.at(gateway.config().openHosts());
         bus.registerGateway(context, shardMessageHandler);
-        new AlignedTimers(vertx, clocks.nanos()).schedulePeriodic(SWEEP_MILLIS, this::sweep);
+        new AlignedTimers(vertx, shared.clocks.nanos()).schedulePeriodic(SWEEP_MILLIS, this::sweep);
         return bus.open();
     }
 
+    private Gateway createParts(Config config, NodeClocks clocks) {
+        TimerWheel timers = new TimerWheel(
+                vertx, clocks.clock(PROCESS_PAUSE_MILLIS, config.session().offlineAfterMs()), clocks::monotonicMillis);
+        SessionRegistry sessions =
+                new SessionRegistry(shared.settings.resumeSecrets(), shared.sessions, bus.address(), clocks.random());
+        ShardSender shardSender = new ShardSender(
+                bus,
+                new ShardMap(config.cluster().shards()),
+                context,
+                clocks,
+                shard -> gateway.presence().announceAll(shard),
+                request -> shardMessageHandler.onRefused(request));
+        Subscriptions subscriptions = new Subscriptions(shardSender, meters, shared.subscriptionsByUser);
+        return new Gateway(
+                shared.settings,
+                shared.authenticator,
+                bus,
+                timers,
+                meters,
+                socketMeters.refusalLog(),
+                sessions,
+                shardSender,
+                subscriptions,
+                new Presence(sessions, subscriptions, shardSender, timers, shared.settings),
+                new PublicUrls(bus, config.node().name(), config.http().publicUrl()));
+    }
+
     private void sweep() {
-        long nowMillis = timers.millis();
-        shardSender.onTick(nowMillis);
-        requestTimeouts.check(nowMillis);
-        shared.connections.forgetIdleAddresses(timers.monotonicMillis());
+        long nowMillis = gateway.timers().millis();
+        gateway.shardSender().onTick(nowMillis);
+        requestHandler.failLateRequests(nowMillis);
+        shared.connections.forgetIdleAddresses(shared.clocks.monotonicMillis());
         requestForwarder.sweep();
         connections.forEach(ClientConnection::confirmOnlineAgain);
-        if (publicUrls.refresh()) {
-            sessions.all().forEach(publicUrls::sendTo);
+        if (gateway.publicUrls().refresh()) {
+            gateway.sessions().all().forEach(gateway.publicUrls()::sendTo);
         }
     }
 
@@ -187,87 +213,24 @@ public final class GatewayVerticle extends VerticleBase {
      * @param isReady what load balancers learn; called on the context of this verticle
      */
     public Future<Void> listen(int port, BooleanSupplier isReady) {
-        Promise<Void> listening = Promise.promise();
-        context.runOnContext(v -> {
+        return onContext(() -> {
             if (isDraining) {
-                listening.complete();
-            } else {
-                server.listen(
-                                port,
-                                bus.isFirstGateway(),
-                                StaticFiles.router(vertx, demoNodes, tickets::keySet, isReady))
-                        .onComplete(listening);
+                return Future.succeededFuture();
             }
+            Router files = StaticFiles.router(vertx, demoNodes, tickets::keySet, isReady);
+            return server.listen(port, bus.isFirstGateway(), files);
         });
-        return listening.future();
+    }
+
+    private <T> Future<T> onContext(Supplier<Future<T>> task) {
+        Promise<T> done = Promise.promise();
+        context.runOnContext(v -> task.get().onComplete(done));
+        return done.future();
     }
 
     /** The number of shards without a leader that this gateway can reach. */
     public Future<Integer> unreachableShards() {
-        Promise<Integer> counted = Promise.promise();
-        context.runOnContext(v -> counted.complete(shardSender.unreachableCount()));
-        return counted.future();
-    }
-
-    private void createComponents() {
-        timers = new TimerWheel(
-                vertx,
-                clocks.clock(PROCESS_PAUSE_MILLIS, settings.config().session().offlineAfterMs()),
-                clocks::monotonicMillis);
-        sessions = new SessionRegistry(
-                new SessionRegistry.ResumeTokens(settings.resumeSecrets()),
-                shared.sessions,
-                bus.address(),
-                clocks.random());
-        requestForwarder = new RequestForwarder(bus, timers, sessions::newRandomId, () -> server.httpConnections());
-        server = new ClientServer(
-                context,
-                timers,
-                settings.config(),
-                shared.connections,
-                socketMeters,
-                requestForwarder,
-                this::onConnection);
-        shardSender = new ShardSender(
-                bus,
-                new ShardMap(settings.config().cluster().shards()),
-                context,
-                clocks,
-                shard -> presence.announceAll(shard),
-                request -> shardMessageHandler.onRefused(request));
-        subscriptions = new Subscriptions(shardSender, meters, shared.subscriptionsByUser);
-        presence = new Presence(sessions, subscriptions, shardSender, timers, settings);
-        publicUrls = new PublicUrls(
-                bus, settings.config().node().name(), settings.config().http().publicUrl());
-        ReplySender replies = new ReplySender(timers, meters);
-        ResumeHandler resumeHandler =
-                new ResumeHandler(sessions, presence, shardSender, replies, bus, timers, settings, meters, publicUrls);
-        LoginHandler loginHandler =
-                new LoginHandler(authenticator, resumeHandler, presence, replies, socketMeters.refusalLog(), meters);
-        requestTimeouts = new RequestTimeouts(shardSender, subscriptions, replies, settings);
-        requestHandler = new RequestHandler(
-                loginHandler,
-                subscriptions,
-                shardSender,
-                requestTimeouts,
-                replies,
-                timers,
-                settings,
-                meters,
-                tickets.verifier());
-        shardMessageHandler = new ShardMessageHandler(
-                vertx,
-                sessions,
-                subscriptions,
-                resumeHandler,
-                presence,
-                shardSender,
-                tickets,
-                bus,
-                timers,
-                meters,
-                publicUrls,
-                requestForwarder);
+        return onContext(() -> Future.succeededFuture(gateway.shardSender().unreachableCount()));
     }
 
     /** The nodes that the demo page lists; to be called before {@link #listen}. */
@@ -281,16 +244,15 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private void onConnection(ClientSocket socket, boolean isOriginAllowed) {
-        ClientConnection connection = new ClientConnection(
-                socket, timers, requestHandler, presence, subscriptions, shardSender, this::onClosed);
+        ClientConnection connection = new ClientConnection(gateway, socket, requestHandler, this::onClosed);
         connections.add(connection);
         int clients = shared.clients.incrementAndGet();
-        connection.open(settings.config().session().loginWithinMs());
+        connection.open();
         if (!isOriginAllowed) {
             socket.close(CloseCode.ORIGIN_REFUSED);
         } else if (isDraining) {
             socket.close(CloseCode.DRAINING);
-        } else if (clients > settings.connectionsMax()) {
+        } else if (clients > shared.settings.connectionsMax()) {
             socket.closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED);
         }
     }
@@ -302,16 +264,14 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     public Future<Counts> counts() {
-        Promise<Counts> counted = Promise.promise();
-        context.runOnContext(v -> counted.complete(new Counts(
+        return onContext(() -> Future.succeededFuture(new Counts(
                 connections.size(),
                 server.httpConnections().size(),
-                sessions.size(),
-                sessions.onlineCount(),
-                subscriptions.size(),
-                sessions.pendingRequestCount(),
-                requestTimeouts.trackedCount())));
-        return counted.future();
+                gateway.sessions().size(),
+                gateway.sessions().onlineCount(),
+                gateway.subscriptions().size(),
+                gateway.sessions().pendingRequestCount(),
+                requestHandler.trackedCount())));
     }
 
     /**
@@ -321,41 +281,32 @@ public final class GatewayVerticle extends VerticleBase {
      * @return the number of sessions
      */
     public Future<Integer> disconnect(BiPredicate<String, String> filter) {
-        Promise<Integer> ended = Promise.promise();
-        context.runOnContext(v -> {
-            List<ClientSession> matching = sessions.all().stream()
+        return onContext(() -> {
+            List<ClientSession> matching = gateway.sessions().all().stream()
                     .filter(session -> !session.shards().isAwaiting() && filter.test(session.userId(), session.id()))
                     .toList();
-            matching.forEach(session -> presence.disconnect(session, CloseCode.DONE));
-            ended.complete(matching.size());
+            matching.forEach(session -> gateway.presence().disconnect(session, CloseCode.DONE));
+            return Future.succeededFuture(matching.size());
         });
-        return ended.future();
     }
 
     /** Closes all connections with 1001, and new ones as well, so that clients reconnect to another node. */
     public Future<Void> drain() {
-        Promise<Void> drained = Promise.promise();
-        context.runOnContext(v -> {
-            closeAllForDrain();
-            server.httpConnections()
-                    .allInformed()
-                    .compose(informed -> server.shutdown())
-                    .onComplete(drained);
-        });
-        return drained.future();
+        return onContext(() -> closeAll().compose(v -> server.shutdown()));
     }
 
-    private void closeAllForDrain() {
+    /** Completes when the clients over HTTP have got the close code as well. */
+    private Future<Void> closeAll() {
         isDraining = true;
-        boolean isPromised = shardSender.isKnownEverywhere(Command.SessionOffline.RETURN_SINCE);
-        int returnMs = isPromised ? settings.config().returnMs() : 0;
+        boolean isPromised = gateway.shardSender().isKnownEverywhere(Command.SessionOffline.RETURN_SINCE);
+        int returnMs = isPromised ? gateway.config().returnMs() : 0;
         List.copyOf(connections).forEach(connection -> connection.closeForDrain(returnMs));
+        return server.httpConnections().allInformed();
     }
 
     /** Closes the connections before Vert.x does: it would use 1000, by which clients leave on purpose. */
     @Override
     public Future<?> stop() {
-        closeAllForDrain();
-        return server.httpConnections().allInformed();
+        return closeAll();
     }
 }

@@ -3,12 +3,14 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
+import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.lock.Times;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
-import java.util.Collection;
+import java.util.List;
 
 /**
  * Whether sessions are online, and what the shards hear of it (PROTOCOL.md §2).
@@ -55,20 +57,14 @@ final class Presence {
         this.settings = settings;
     }
 
-    /**
-     * A connection resumes the session; the one that it had is closed.
-     *
-     * @param awaitedShards the shards that have to report what the session holds and waits for
-     */
-    void resume(
-            ClientSession session, ClientSocket socket, Collection<Integer> awaitedShards, Runnable onShardsReplied) {
+    /** A connection resumes the session; the one that it had is closed. */
+    void resume(ClientSession session, ClientSocket socket) {
         ClientSocket previousSocket = session.connect(socket);
         if (previousSocket != null) {
             subscriptions.removeAll(session);
             previousSocket.close(CloseCode.TAKEN_OVER);
         }
         bringOnline(session);
-        session.awaitShards(awaitedShards, onShardsReplied);
     }
 
     /** Also repeats the pending requests: a leader that is new since the session went offline does not have them. */
@@ -79,33 +75,35 @@ final class Presence {
         session.shards().registered().forEach(shard -> shardSender.resendPending(session, shard));
     }
 
-    /** @param onDone run when the shards have released all that the session held, or do not reply in time */
-    void logout(ClientSession session, Runnable onDone) {
+    /** Logs the session out without a request of its client, and closes the connection with this code. */
+    void disconnect(ClientSession session, CloseCode code) {
+        logout(session, code, () -> {});
+    }
+
+    /**
+     * Logs the session out. When the shards have released all that it held, or do not reply in time, the client gets its remaining frames,
+     * the reply, and the close code.
+     */
+    void logout(ClientSession session, CloseCode code, Runnable reply) {
+        ClientSocket socket = session.delivery().socket();
+        if (socket != null) {
+            socket.pauseReading();
+        }
         subscriptions.removeAll(session);
         session.goOffline();
         shardSender.announceLogout(session);
         Runnable onShardsReplied = () -> {
             session.cancelLogout();
             sessions.remove(session);
-            onDone.run();
-        };
-        timers.after(settings.replyTimeoutMs(), () -> session.shards().stopAwaiting(onShardsReplied));
-        session.awaitShards(session.shards().registered(), onShardsReplied);
-    }
-
-    /** Logs the session out without a request of its client, and closes the connection with this code. */
-    void disconnect(ClientSession session, CloseCode code) {
-        ClientSocket socket = session.delivery().socket();
-        if (socket != null) {
-            socket.pauseReading();
-        }
-        logout(session, () -> {
             session.delivery().release();
-            session.disconnect(ClientSocket.Closure.OTHER);
+            reply.run();
+            session.disconnect(Closure.OTHER);
             if (socket != null) {
                 socket.close(code);
             }
-        });
+        };
+        timers.after(settings.replyTimeoutMs(), () -> session.shards().stopAwaiting(onShardsReplied));
+        session.awaitShards(session.shards().registered(), onShardsReplied);
     }
 
     /** Ends subscriptions and waits that the new token does not allow. */
@@ -138,10 +136,22 @@ final class Presence {
         }
     }
 
+    /** Another gateway takes a session over. The confirmation has what this gateway could not deliver. */
+    SessionTakeover.Confirmed onTakeover(SessionTakeover takeover) {
+        ClientSession session = sessions.byId(takeover.sessionId());
+        if (session == null || session.logins().count() >= takeover.loginCount()) {
+            return new SessionTakeover.Confirmed(
+                    takeover.sessionId(), takeover.loginCount(), false, List.of(), List.of());
+        }
+        SessionTakeover.Confirmed confirmed = session.delivery().handOver(takeover);
+        onTakenOverElsewhere(session);
+        return confirmed;
+    }
+
     /** Another node has resumed the session, and tells the shards. They hear it from here as well, in case that node dies before. */
     void onTakenOverElsewhere(ClientSession session) {
         ClientSocket socket = session.delivery().socket();
-        leave(session, ClientSocket.Closure.OTHER);
+        leave(session, Closure.OTHER);
         session.cancelLogout();
         sessions.moveAway(session);
         if (socket != null) {
@@ -173,7 +183,7 @@ final class Presence {
     }
 
     /** The session's present connection is over. */
-    void onConnectionClosed(ClientSession session, ClientSocket.Closure closure) {
+    void onConnectionClosed(ClientSession session, Closure closure) {
         leave(session, closure);
         scheduleRemoval(session);
         if (!session.shards().isAwaiting()) {
@@ -181,7 +191,7 @@ final class Presence {
         }
     }
 
-    private void leave(ClientSession session, ClientSocket.Closure closure) {
+    private void leave(ClientSession session, Closure closure) {
         subscriptions.removeAll(session);
         if (session.isOnline()) {
             shardSender.announceOffline(session, returnMillis(session, closure));
@@ -190,7 +200,7 @@ final class Presence {
     }
 
     /** For how long the shards keep what the session has at least: also when this node does not live to log it out. */
-    private long returnMillis(ClientSession session, ClientSocket.Closure closure) {
+    private long returnMillis(ClientSession session, Closure closure) {
         return switch (closure) {
             case DRAINED -> Times.RETURN_MILLIS;
             case GOING_AWAY -> graceMillis(session) + TTL_MARGIN_MILLIS;
@@ -209,9 +219,9 @@ final class Presence {
      * session's: until then another node may have resumed it.
      */
     void applyLastClosure(ClientSession session) {
-        if (session.lastClosure() == ClientSocket.Closure.NORMAL) {
+        if (session.lastClosure() == Closure.NORMAL) {
             shardSender.announceLogout(session);
-        } else if (session.lastClosure() == ClientSocket.Closure.GOING_AWAY) {
+        } else if (session.lastClosure() == Closure.GOING_AWAY) {
             session.scheduleLogout(timers.after(graceMillis(session), () -> {
                 shardSender.announceLogout(session);
                 scheduleRemoval(session);
@@ -225,7 +235,7 @@ final class Presence {
      * @param isSuperseded whether it goes on at another node
      */
     void abandon(ClientSession session, boolean isSuperseded) {
-        session.disconnect(ClientSocket.Closure.OTHER);
+        session.disconnect(Closure.OTHER);
         if (isSuperseded) {
             shardSender.announceOffline(session, TTL_ALONE);
         } else {

@@ -5,7 +5,6 @@ import io.rtmlocks.bus.ForwardedRequest;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.socket.HttpConnections;
 import io.rtmlocks.gateway.socket.HttpConnections.Response;
-import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -25,9 +24,8 @@ final class RequestForwarder implements HttpConnections.Gateways {
     /** Longer than a response takes. */
     private static final int TIMEOUT_MILLIS = 30_000;
 
+    private final Gateway gateway;
     private final NodeBus bus;
-    private final TimerWheel timers;
-    private final Supplier<String> newSecret;
     private final Supplier<HttpConnections> connections;
     private final Map<Long, PendingResponse> pendingResponses = new HashMap<>();
     private long lastNumber;
@@ -45,33 +43,29 @@ final class RequestForwarder implements HttpConnections.Gateways {
         }
     }
 
-    /**
-     * @param newSecret makes texts that nobody can guess
-     * @param connections those of this gateway
-     */
-    RequestForwarder(
-            NodeBus bus, TimerWheel timers, Supplier<String> newSecret, Supplier<HttpConnections> connections) {
-        this.bus = bus;
-        this.timers = timers;
-        this.newSecret = newSecret;
+    /** @param connections those of this gateway */
+    RequestForwarder(Gateway gateway, Supplier<HttpConnections> connections) {
+        this.gateway = gateway;
+        this.bus = gateway.bus();
         this.connections = connections;
     }
 
     @Override
     public String newConnectionId() {
-        return bus.address() + SEPARATOR + newSecret.get();
+        return bus.address() + SEPARATOR + gateway.sessions().newRandomId();
     }
 
     @Override
     public boolean forward(String connection, Buffer body, Response response) {
-        String gateway = connection.substring(0, Math.max(0, connection.indexOf(SEPARATOR)));
-        if (!NodeBus.isGateway(gateway)
-                || gateway.equals(bus.address())
-                || !bus.liveNodes().isLive(gateway)) {
+        String receiver = connection.substring(0, Math.max(0, connection.indexOf(SEPARATOR)));
+        if (!NodeBus.isGateway(receiver)
+                || receiver.equals(bus.address())
+                || !bus.liveNodes().isLive(receiver)) {
             return false;
         }
-        pendingResponses.put(++lastNumber, new PendingResponse(gateway, response, timers.millis() + TIMEOUT_MILLIS));
-        bus.send(gateway, new ForwardedRequest(bus.address(), lastNumber, body.getBytes()));
+        long deadlineMillis = gateway.timers().millis() + TIMEOUT_MILLIS;
+        pendingResponses.put(++lastNumber, new PendingResponse(receiver, response, deadlineMillis));
+        bus.send(receiver, new ForwardedRequest(bus.address(), lastNumber, body.getBytes()));
         return true;
     }
 
@@ -107,7 +101,8 @@ final class RequestForwarder implements HttpConnections.Gateways {
     void sweep() {
         for (Iterator<PendingResponse> all = pendingResponses.values().iterator(); all.hasNext(); ) {
             PendingResponse pending = all.next();
-            if (timers.millis() > pending.deadlineMillis || !bus.liveNodes().isLive(pending.gateway)) {
+            if (gateway.timers().millis() > pending.deadlineMillis
+                    || !bus.liveNodes().isLive(pending.gateway)) {
                 all.remove();
                 pending.response.write(HttpConnections.GONE, true);
             }

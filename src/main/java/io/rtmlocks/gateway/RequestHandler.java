@@ -4,8 +4,8 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketVerifier;
+import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
-import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Metadata;
 import io.rtmlocks.lock.Operation;
@@ -14,157 +14,121 @@ import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.StampedReply;
 import io.rtmlocks.telemetry.Limit;
-import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.RequestFrame;
+import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.Objects;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the frames of clients: replies to them, refuses them, or sends them to the shard of their channel.
+ * Checks the requests for channels, sends them to their shards, and fails those that get no reply in time.
  *
- * <p>Checks in the order of PROTOCOL.md §4: login, shape, rate, names, other parameters, right. The shard checks the rest: whether the lock
- * exists, and who owns it.
+ * <p>Checks in the order of PROTOCOL.md §4, after login and shape: rate, names, other parameters, right. The shard checks the rest: whether
+ * the lock exists, and who owns it.
+ *
+ * <p>A request that no shard has taken fails as not applied; at once, while its shard has no leader. Any other fails with an unknown
+ * outcome, unless it waits for a lock.
  */
 final class RequestHandler {
 
-    private final LoginHandler loginHandler;
-    private final Subscriptions subscriptions;
-    private final ShardSender shardSender;
-    private final RequestTimeouts timeouts;
-    private final ReplySender replies;
-    private final TimerWheel timers;
-    private final GatewaySettings settings;
-    private final GatewayMeters meters;
+    private final Gateway gateway;
+    private final GatewayLimits limits;
     private final TicketVerifier tickets;
 
-    RequestHandler(
-            LoginHandler loginHandler,
-            Subscriptions subscriptions,
-            ShardSender shardSender,
-            RequestTimeouts timeouts,
-            ReplySender replies,
-            TimerWheel timers,
-            GatewaySettings settings,
-            GatewayMeters meters,
-            TicketVerifier tickets) {
-        this.loginHandler = loginHandler;
-        this.subscriptions = subscriptions;
-        this.shardSender = shardSender;
-        this.timeouts = timeouts;
-        this.replies = replies;
-        this.timers = timers;
-        this.settings = settings;
-        this.meters = meters;
+    /** The requests whose timeout runs, in the order in which they came. */
+    private final Queue<TrackedRequest> trackedRequests = new ArrayDeque<>();
+
+    private record TrackedRequest(
+            ClientConnection connection, ClientSession session, PendingRequest pending, long receivedMillis) {}
+
+    RequestHandler(Gateway gateway, TicketVerifier tickets) {
+        this.gateway = gateway;
+        this.limits = gateway.config().limits();
         this.tickets = tickets;
     }
 
-    void onText(ClientConnection connection, String text) {
-        try {
-            onFrame(connection, RequestFrame.read(text));
-        } catch (BadFrameException error) {
-            boolean isBeforeLogin = connection.session() == null && error.operation() != Operation.LOGIN;
-            ErrorCode code = isBeforeLogin ? ErrorCode.NOT_LOGGED_IN : error.code();
-            String reason = isBeforeLogin ? "log in first" : error.reason();
-            replies.fail(connection.socket(), error.id(), error.operation(), code, reason);
-            if (error.isProtocolViolation()) {
-                connection.socket().onBadFrame();
-            }
-        }
-    }
-
-    private void onFrame(ClientConnection connection, RequestFrame frame) throws BadFrameException {
-        ClientSocket socket = connection.socket();
-        ClientSession session = connection.session();
-        if (socket.isOverByteRate() && frame.operation() != Operation.HEARTBEAT) {
-            refuseForRate(
-                    socket,
-                    frame,
-                    Limit.BYTES_PER_SECOND,
-                    "more bytes in a second than limits.bytesPerSecond allows: send fewer",
-                    "TOO_MANY_BYTES");
-        } else if (frame.operation() == Operation.LOGIN) {
-            if (session == null) {
-                loginHandler.login(connection, frame);
-            } else {
-                fail(socket, frame, ErrorCode.ALREADY_LOGGED_IN, "the connection is logged in: open another one");
-            }
-        } else if (session == null) {
-            fail(socket, frame, ErrorCode.NOT_LOGGED_IN, "log in first");
-        } else {
-            onRequest(connection, session, frame);
-        }
-    }
-
-    private void onRequest(ClientConnection connection, ClientSession session, RequestFrame frame)
-            throws BadFrameException {
-        switch (frame.operation()) {
-            case HEARTBEAT -> {
-                connection.socket().onHeartbeatReply(frame.isVisible());
-                session.delivery().onHeartbeatAcknowledged(frame.heartbeatNumber());
-            }
-            case PING -> replies.succeed(connection.socket(), frame.id(), Operation.PING);
-            case LOGOUT -> loginHandler.logout(connection.socket(), session, frame);
-            case RENEW_TOKEN -> loginHandler.renewToken(connection, session, frame);
-            default -> onChannelRequest(connection.socket(), session, frame);
-        }
-    }
-
-    private void onChannelRequest(ClientSocket socket, ClientSession session, RequestFrame frame)
-            throws BadFrameException {
-        if (!session.allowsRate(frame.operation(), frame.lockCount(), socket.lastReceivedMillis())) {
-            boolean isAcquire = frame.operation() == Operation.ACQUIRE_LOCK;
-            Limit limit = isAcquire ? Limit.ACQUIRE_PER_SECOND : Limit.OPS_PER_SECOND;
-            String setting = isAcquire ? "limits.acquirePerSecond" : "limits.opsPerSecond";
-            String reason = "more requests than " + setting + " and limits.requestBurst allow: send fewer";
-            refuseForRate(socket, frame, limit, reason, null);
+    void onRequest(ClientConnection connection, ClientSession session, RequestFrame frame) throws BadFrameException {
+        long receivedMillis = connection.socket().lastReceivedMillis();
+        if (!session.allowsRate(frame.operation(), frame.lockCount(), receivedMillis)) {
+            refuseForRate(connection, frame);
             return;
         }
+        Request request = authorize(connection, session.rights(), frame);
+        if (request != null
+                && canBePending(connection, session, frame, request)
+                && isStorable(connection, frame, request)
+                && changeSubscription(connection, session, frame.id(), request)) {
+            PendingRequest pending =
+                    session.requests().add(frame.id(), request, gateway.meters().nowNanos());
+            track(new TrackedRequest(connection, session, pending, receivedMillis));
+            gateway.shardSender().send(session, request, pending);
+        }
+    }
+
+    private static void refuseForRate(ClientConnection connection, RequestFrame frame) {
+        boolean isAcquire = frame.operation() == Operation.ACQUIRE_LOCK;
+        String setting = isAcquire ? "limits.acquirePerSecond" : "limits.opsPerSecond";
+        String reason = "more requests than " + setting + " and limits.requestBurst allow: send fewer";
+        connection.refuseForRate(frame, isAcquire ? Limit.ACQUIRE_PER_SECOND : Limit.OPS_PER_SECOND, reason, null);
+    }
+
+    /** @return the request as far as the rights and its ticket allow it; null when the gateway has refused it */
+    private @Nullable Request authorize(ClientConnection connection, Rights rights, RequestFrame frame)
+            throws BadFrameException {
         Request request = frame.toRequest();
-        if (!session.rights().allowsRequest(request)) {
-            fail(socket, frame, ErrorCode.FORBIDDEN, Rights.refusalOf(request));
-            return;
+        if (!rights.allowsRequest(request)) {
+            connection.fail(frame, ErrorCode.FORBIDDEN, Rights.refusalOf(request));
+            return null;
         }
-        request = session.rights().limited(request);
-        if (request instanceof Request.WriteMetadata write && frame.ticket() != null) {
-            try {
-                request = tickets.authorize(write, frame.ticket(), timers.utcMillis());
-            } catch (LoginRefusedException refusal) {
-                fail(socket, frame, refusal.code(), refusal.reason());
-                return;
-            }
+        Request limited = rights.limited(request);
+        try {
+            return limited instanceof Request.WriteMetadata write && frame.ticket() != null
+                    ? tickets.authorize(write, frame.ticket(), gateway.timers().utcMillis())
+                    : limited;
+        } catch (LoginRefusedException refusal) {
+            connection.fail(frame, refusal.code(), refusal.reason());
+            return null;
         }
+    }
+
+    /** Refuses a request whose id is taken, or that is one too many without a reply. */
+    private boolean canBePending(
+            ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
         PendingRequest earlier = session.requests().get(frame.id());
         if (earlier != null && !earlier.isSameRequest(request)) {
-            fail(socket, frame, ErrorCode.MALFORMED, "another pending request has this id: use a new one");
-        } else if (earlier == null
-                && session.requests().size() >= settings.config().limits().inFlightPerSession()) {
+            connection.fail(frame, ErrorCode.MALFORMED, "another pending request has this id: use a new one");
+            return false;
+        }
+        if (earlier == null && session.requests().size() >= limits.inFlightPerSession()) {
             String reason =
                     "more requests without a reply than limits.inFlightPerSession allows: wait for some replies";
-            refuseForRate(socket, frame, Limit.IN_FLIGHT_PER_SESSION, reason, "TOO_MANY_IN_FLIGHT");
-        } else if (isStorable(socket, frame, request) && changeSubscription(socket, session, frame.id(), request)) {
-            PendingRequest pending = session.requests().add(frame.id(), request, meters.nowNanos());
-            timeouts.track(socket, session, pending);
-            shardSender.send(session, request, pending);
+            connection.refuseForRate(frame, Limit.IN_FLIGHT_PER_SESSION, reason, "TOO_MANY_IN_FLIGHT");
+            return false;
         }
+        return true;
     }
 
     /** Refuses a write that no storage could take, in the words of the shard. */
-    private boolean isStorable(ClientSocket socket, RequestFrame frame, Request request) {
+    private boolean isStorable(ClientConnection connection, RequestFrame frame, Request request) {
         Reply refusal = request instanceof Request.WriteMetadata write
-                ? Metadata.validate(write, settings.config().lockTable().metadataBytesMax())
+                ? Metadata.validate(write, gateway.config().lockTable().metadataBytesMax())
                 : null;
         if (refusal == null) {
             return true;
         }
         Rejection rejection = Objects.requireNonNull(refusal.rejection());
         if (rejection.kind() == Rejection.Kind.METADATA_TOO_LARGE) {
-            meters.limitExceeded(Limit.METADATA_BYTES);
+            gateway.meters().limitExceeded(Limit.METADATA_BYTES);
         }
-        meters.countReply(frame.operation(), ErrorCode.of(rejection.kind()));
-        socket.send(FrameWriter.reply(frame.id(), new StampedReply(timers.utcMillis(), refusal)));
+        gateway.meters().countReply(frame.operation(), ErrorCode.of(rejection.kind()));
+        connection
+                .socket()
+                .send(FrameWriter.reply(
+                        frame.id(), new StampedReply(gateway.timers().utcMillis(), refusal)));
         return false;
     }
 
@@ -173,59 +137,125 @@ final class RequestHandler {
      *
      * @return false when the gateway has replied
      */
-    private boolean changeSubscription(ClientSocket socket, ClientSession session, long requestId, Request request) {
+    private boolean changeSubscription(
+            ClientConnection connection, ClientSession session, long requestId, Request request) {
         return switch (request.operation()) {
-            case SUBSCRIBE -> subscribe(socket, session, requestId, (Request.Subscribe) request);
-            case UNSUBSCRIBE -> unsubscribe(socket, session, requestId, request.channel());
+            case SUBSCRIBE -> subscribe(connection, session, requestId, (Request.Subscribe) request);
+            case UNSUBSCRIBE -> unsubscribe(connection, session, requestId, request.channel());
             default -> true;
         };
     }
 
-    private boolean subscribe(ClientSocket socket, ClientSession session, long requestId, Request.Subscribe request) {
-        boolean isNew = subscriptions.get(session, request.channel()) == null;
+    private boolean subscribe(
+            ClientConnection connection, ClientSession session, long requestId, Request.Subscribe request) {
+        boolean isNew = gateway.subscriptions().get(session, request.channel()) == null;
         String refusal = isNew ? subscriptionRefusal(session) : null;
         if (refusal != null) {
-            replies.fail(socket, requestId, Operation.SUBSCRIBE, ErrorCode.FAILED, refusal, "TOO_MANY_SUBSCRIPTIONS");
+            connection.fail(requestId, Operation.SUBSCRIBE, ErrorCode.FAILED, refusal, "TOO_MANY_SUBSCRIPTIONS");
             return false;
         }
-        subscriptions.add(new ChannelSubscription(session, requestId, request));
+        gateway.subscriptions().add(new ChannelSubscription(session, requestId, request));
         return true;
     }
 
     private @Nullable String subscriptionRefusal(ClientSession session) {
-        int count = subscriptions.countOf(session);
-        if (count >= settings.config().limits().subscriptionsPerSession()) {
-            meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_SESSION);
+        int count = gateway.subscriptions().countOf(session);
+        if (count >= limits.subscriptionsPerSession()) {
+            gateway.meters().limitExceeded(Limit.SUBSCRIPTIONS_PER_SESSION);
             return "the session has " + count
                     + " subscriptions, as many as limits.subscriptionsPerSession allows: unsubscribe from a channel first";
         }
-        int userCount = subscriptions.countOf(session.userId());
-        if (userCount >= settings.config().limits().subscriptionsPerUser()) {
-            meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_USER);
+        int userCount = gateway.subscriptions().countOf(session.userId());
+        if (userCount >= limits.subscriptionsPerUser()) {
+            gateway.meters().limitExceeded(Limit.SUBSCRIPTIONS_PER_USER);
             return "your sessions have " + userCount
                     + " subscriptions, as many as limits.subscriptionsPerUser allows: unsubscribe from a channel first";
         }
         return null;
     }
 
-    private boolean unsubscribe(ClientSocket socket, ClientSession session, long requestId, ChannelKey channel) {
-        ChannelSubscription subscription = subscriptions.get(session, channel);
+    private boolean unsubscribe(
+            ClientConnection connection, ClientSession session, long requestId, ChannelKey channel) {
+        ChannelSubscription subscription = gateway.subscriptions().get(session, channel);
         if (subscription == null) {
-            replies.succeed(socket, requestId, Operation.UNSUBSCRIBE, out -> out.channel(channel));
+            connection.succeed(requestId, Operation.UNSUBSCRIBE, out -> out.channel(channel));
             return false;
         }
         subscription.onUnsubscribeSent(requestId);
         return true;
     }
 
-    private void refuseForRate(
-            ClientSocket socket, RequestFrame frame, Limit limit, String reason, @Nullable String cause) {
-        meters.limitExceeded(limit);
-        replies.fail(socket, frame.id(), frame.operation(), ErrorCode.RATE_LIMITED, reason, cause);
-        socket.onRateLimited();
+    // Timeouts
+
+    /** Starts the time of a request. Also drops those with a reply here, so that they do not pile up between two checks. */
+    private void track(TrackedRequest request) {
+        while (!trackedRequests.isEmpty() && trackedRequests.element().pending.hasReply()) {
+            trackedRequests.remove();
+        }
+        trackedRequests.add(request);
     }
 
-    private void fail(ClientSocket socket, RequestFrame frame, ErrorCode code, String reason) {
-        replies.fail(socket, frame.id(), frame.operation(), code, reason);
+    int trackedCount() {
+        return trackedRequests.size();
+    }
+
+    void failLateRequests(long nowMillis) {
+        failUndelivered(nowMillis);
+        failWithoutReply(nowMillis);
+    }
+
+    private void failUndelivered(long nowMillis) {
+        boolean isAnyLeaderLost = gateway.shardSender().isAnyLeaderLost(nowMillis);
+        for (Iterator<TrackedRequest> each = trackedRequests.iterator(); each.hasNext(); ) {
+            TrackedRequest next = each.next();
+            boolean isLate =
+                    nowMillis - next.receivedMillis >= gateway.settings().deliveryTimeoutMs();
+            if (!isLate && !isAnyLeaderLost) {
+                return;
+            }
+            boolean shouldFail = isLate
+                    || gateway.shardSender().isLeaderLost(next.pending.request().channel(), nowMillis);
+            if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasReply()) {
+                each.remove();
+                if (fail(next, ErrorCode.UNAVAILABLE, "no shard took the request, nothing changed: send it again")) {
+                    gateway.subscriptions().onReply(next.session, next.pending, true);
+                }
+            } else if (isLate && next.pending.isWaitingAcquire()) {
+                each.remove();
+            }
+        }
+    }
+
+    private void failWithoutReply(long nowMillis) {
+        for (TrackedRequest oldest = trackedRequests.peek(); oldest != null; oldest = trackedRequests.peek()) {
+            boolean isDue =
+                    nowMillis - oldest.receivedMillis >= gateway.settings().replyTimeoutMs();
+            if (!oldest.pending.hasReply() && !isDue) {
+                return;
+            }
+            trackedRequests.remove();
+            if (!oldest.pending.hasReply() && !oldest.pending.isWaitingAcquire()) {
+                oldest.session.requests().markOutcomeUnknown(oldest.pending.id());
+                String reason = "no reply in time, the request may have been applied: send it again with the same id";
+                if (fail(oldest, ErrorCode.OUTCOME_UNKNOWN, reason)) {
+                    gateway.subscriptions().onOutcomeUnknown(oldest.session, oldest.pending);
+                }
+            }
+        }
+    }
+
+    /**
+     * Replies on the connection of the request only: on a later one the client has repeated the request, and that may succeed.
+     *
+     * @return false when the request is not pending there
+     */
+    private boolean fail(TrackedRequest tracked, ErrorCode code, String reason) {
+        boolean isPending = tracked.session.isConnectedBy(tracked.connection.socket())
+                && tracked.session.requests().fail(tracked.pending);
+        if (isPending) {
+            Operation operation = tracked.pending.request().operation();
+            tracked.connection.fail(tracked.pending.id(), operation, code, reason, null);
+        }
+        return isPending;
     }
 }

@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of this gateway, by id and by resume token.
+ * The sessions of this gateway, by id and by resume token. The tokens are signed, so that a client can resume its session on any node.
  *
  * <p>Two tokens of a session are valid at a time: that of the last login reply, and the one that this login used, because the reply may be
  * lost.
@@ -23,21 +23,33 @@ import org.jspecify.annotations.Nullable;
 final class SessionRegistry {
 
     private static final int SECRET_BYTES = 24;
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final String SEPARATOR = "\n";
+    private static final int FIELD_COUNT = 5;
+    private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
+    private final List<Mac> macs;
+    private final NodeSessions nodeSessions;
+    private final String gatewayAddress;
     private final Random random;
     private final Map<String, ClientSession> byId = new HashMap<>();
     private final Map<String, ClientSession> byResumeToken = new HashMap<>();
 
-    private final ResumeTokens resumeTokens;
-    private final NodeSessions nodeSessions;
-    private final String gatewayAddress;
+    /**
+     * What a resume token says of a session.
+     *
+     * @param loginCount the number of its logins, that of the token included
+     * @param gatewayAddress the gateway that issued the token, or has the session since
+     */
+    record Claims(String sessionId, String userId, long loginCount, String gatewayAddress) {}
 
     /**
+     * @param secrets the first signs, all are accepted; the same on all nodes of the cluster
      * @param gatewayAddress the address of this gateway; tokens carry it to others
      * @param random cryptographically secure
      */
-    SessionRegistry(ResumeTokens resumeTokens, NodeSessions nodeSessions, String gatewayAddress, Random random) {
-        this.resumeTokens = resumeTokens;
+    SessionRegistry(List<String> secrets, NodeSessions nodeSessions, String gatewayAddress, Random random) {
+        this.macs = secrets.stream().map(SessionRegistry::mac).toList();
         this.nodeSessions = nodeSessions;
         this.gatewayAddress = gatewayAddress;
         this.random = random;
@@ -73,23 +85,25 @@ final class SessionRegistry {
     String newRandomId() {
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return BASE64.encodeToString(bytes);
     }
 
     /** Adds a session, and issues its resume token. */
     void add(ClientSession session) {
         byId.put(session.id(), session);
-        String tokenOfOtherGateway = session.logins().previousResumeToken();
-        if (!tokenOfOtherGateway.isEmpty()) {
-            addToken(tokenOfOtherGateway, session);
-        }
         issueResumeToken(session);
     }
 
+    /** Adds a session that comes from another gateway with this token, which stays valid. */
+    void addTakenOver(ClientSession session, Claims claims, String usedToken) {
+        session.logins().onTakenOver(claims.loginCount + 1, usedToken);
+        addToken(usedToken, session);
+        add(session);
+        session.logins().offsetEpoch();
+    }
+
     private void issueResumeToken(ClientSession session) {
-        ResumeTokens.Claims claims = new ResumeTokens.Claims(
-                session.id(), session.userId(), session.logins().count(), gatewayAddress);
-        String token = resumeTokens.sign(claims, newRandomId());
+        String token = sign(session);
         session.logins().onTokenIssued(token);
         addToken(token, session);
     }
@@ -109,8 +123,9 @@ final class SessionRegistry {
      *
      * @return where the session of the token was; null when the token is not valid for this user, or the session is over
      */
-    ResumeTokens.@Nullable Claims findElsewhere(String resumeToken, String userId) {
-        ResumeTokens.Claims claims = resumeTokens.verify(resumeToken);
+    @Nullable
+    Claims findElsewhere(String resumeToken, String userId) {
+        Claims claims = verify(resumeToken);
         if (claims == null || !claims.userId().equals(userId)) {
             return null;
         }
@@ -124,7 +139,9 @@ final class SessionRegistry {
         if (isEnded || isSuperseded) {
             return null;
         }
-        return currentGateway == null ? claims : claims.at(currentGateway);
+        return currentGateway == null
+                ? claims
+                : new Claims(claims.sessionId, userId, claims.loginCount, currentGateway);
     }
 
     /**
@@ -156,80 +173,44 @@ final class SessionRegistry {
         removeToken(session.logins().previousResumeToken());
     }
 
-    /**
-     * Signs and verifies the tokens with which clients resume their session on any node of the cluster. Confined to one thread.
-     */
-    static final class ResumeTokens {
-
-        private static final String ALGORITHM = "HmacSHA256";
-        private static final String SEPARATOR = "\n";
-        private static final int FIELD_COUNT = 5;
-
-        private final List<Mac> macs;
-
-        /**
-         * What a token says of a session.
-         *
-         * @param loginCount the number of its logins, that of the token included
-         * @param gatewayAddress the gateway that issued the token, or has the session since
-         */
-        record Claims(String sessionId, String userId, long loginCount, String gatewayAddress) {
-
-            private Claims at(String currentGateway) {
-                return new Claims(sessionId, userId, loginCount, currentGateway);
-            }
+    private static Mac mac(String secret) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
+    }
 
-        /** @param secrets the first signs, all are accepted; the same on all nodes of the cluster */
-        ResumeTokens(List<String> secrets) {
-            macs = secrets.stream().map(ResumeTokens::mac).toList();
+    /** The last field is random, so that two tokens of one login differ. */
+    private String sign(ClientSession session) {
+        String loginCount = String.valueOf(session.logins().count());
+        byte[] content = String.join(
+                        SEPARATOR, session.id(), session.userId(), loginCount, gatewayAddress, newRandomId())
+                .getBytes(StandardCharsets.UTF_8);
+        return BASE64.encodeToString(content) + "."
+                + BASE64.encodeToString(macs.get(0).doFinal(content));
+    }
+
+    /** @return null when the cluster has not signed the token */
+    private @Nullable Claims verify(String token) {
+        int dot = token.indexOf('.');
+        if (dot < 0) {
+            return null;
         }
-
-        private static Mac mac(String secret) {
-            try {
-                Mac mac = Mac.getInstance(ALGORITHM);
-                mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
-                return mac;
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-
-        /** @param salt random, so that two tokens of one login differ */
-        String sign(Claims claims, String salt) {
-            byte[] content = String.join(
-                            SEPARATOR,
-                            claims.sessionId,
-                            claims.userId,
-                            String.valueOf(claims.loginCount),
-                            claims.gatewayAddress,
-                            salt)
-                    .getBytes(StandardCharsets.UTF_8);
-            Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-            return base64.encodeToString(content) + "."
-                    + base64.encodeToString(macs.get(0).doFinal(content));
-        }
-
-        /** @return null when the cluster has not signed the token */
-        @Nullable
-        Claims verify(String token) {
-            int dot = token.indexOf('.');
-            if (dot < 0) {
+        try {
+            byte[] content = Base64.getUrlDecoder().decode(token.substring(0, dot));
+            byte[] signature = Base64.getUrlDecoder().decode(token.substring(dot + 1));
+            if (macs.stream().noneMatch(mac -> MessageDigest.isEqual(signature, mac.doFinal(content)))) {
                 return null;
             }
-            try {
-                byte[] content = Base64.getUrlDecoder().decode(token.substring(0, dot));
-                byte[] signature = Base64.getUrlDecoder().decode(token.substring(dot + 1));
-                if (macs.stream().noneMatch(mac -> MessageDigest.isEqual(signature, mac.doFinal(content)))) {
-                    return null;
-                }
-                String[] fields = new String(content, StandardCharsets.UTF_8).split(SEPARATOR, -1);
-                return fields.length == FIELD_COUNT
-                        ? new Claims(fields[0], fields[1], Long.parseLong(fields[2]), fields[3])
-                        : null;
-            } catch (IllegalArgumentException e) {
-                return null;
-            }
+            String[] fields = new String(content, StandardCharsets.UTF_8).split(SEPARATOR, -1);
+            return fields.length == FIELD_COUNT
+                    ? new Claims(fields[0], fields[1], Long.parseLong(fields[2]), fields[3])
+                    : null;
+        } catch (IllegalArgumentException e) {
+            return null;
         }
     }
 }

@@ -37,6 +37,11 @@ final class SessionShards {
         return isNew;
     }
 
+    /** Any of this number of shards may know the session. */
+    void registerAll(int shardCount) {
+        registeredShards.set(0, shardCount);
+    }
+
     boolean isRegistered(int shard) {
         return registeredShards.get(shard);
     }

@@ -8,7 +8,6 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.ForwardedRequest;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.LeaderAnnouncement;
-import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
@@ -23,7 +22,6 @@ import io.rtmlocks.lock.Rejection;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.StampedReply;
-import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
@@ -33,87 +31,61 @@ import org.jspecify.annotations.Nullable;
 /** Handles messages of shards and other gateways: passes effects on to the sessions of this node. */
 final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
+    private final Gateway gateway;
     private final Vertx vertx;
-    private final SessionRegistry sessions;
-    private final Subscriptions subscriptions;
-    private final ResumeHandler resumeHandler;
-    private final Presence presence;
-    private final ShardSender shardSender;
     private final TicketSigner tickets;
-    private final NodeBus bus;
-    private final TimerWheel timers;
-    private final GatewayMeters meters;
-    private final PublicUrls publicUrls;
     private final RequestForwarder requestForwarder;
     private int currentShard;
     private long batchReceivedNanos;
     private int eventsWritten;
     private boolean hasSentLockLost;
 
-    ShardMessageHandler(
-            Vertx vertx,
-            SessionRegistry sessions,
-            Subscriptions subscriptions,
-            ResumeHandler resumeHandler,
-            Presence presence,
-            ShardSender shardSender,
-            TicketSigner tickets,
-            NodeBus bus,
-            TimerWheel timers,
-            GatewayMeters meters,
-            PublicUrls publicUrls,
-            RequestForwarder requestForwarder) {
+    ShardMessageHandler(Gateway gateway, Vertx vertx, TicketSigner tickets, RequestForwarder requestForwarder) {
+        this.gateway = gateway;
         this.vertx = vertx;
-        this.sessions = sessions;
-        this.subscriptions = subscriptions;
-        this.resumeHandler = resumeHandler;
-        this.presence = presence;
-        this.shardSender = shardSender;
         this.tickets = tickets;
-        this.bus = bus;
-        this.timers = timers;
-        this.meters = meters;
-        this.publicUrls = publicUrls;
         this.requestForwarder = requestForwarder;
     }
 
     @Override
     public void onEffects(EffectBatch batch) {
-        if (shardSender.acceptNext(batch)) {
+        if (gateway.shardSender().acceptNext(batch)) {
             currentShard = batch.shard();
-            batchReceivedNanos = meters.nowNanos();
+            batchReceivedNanos = gateway.meters().nowNanos();
             eventsWritten = 0;
             hasSentLockLost = false;
             for (Effect effect : batch.effects()) {
                 effect.accept(this);
             }
             if (hasSentLockLost) {
-                shardSender.acknowledge(batch);
+                gateway.shardSender().acknowledge(batch);
             }
             if (eventsWritten > 0 && batch.committedNanos() != EffectBatch.UNKNOWN_COMMIT_TIME) {
-                meters.recordDeliveryLatency(meters.nowNanos() - batch.committedNanos());
+                gateway.meters().recordDeliveryLatency(gateway.meters().nowNanos() - batch.committedNanos());
             }
         }
     }
 
     @Override
     public void onRefused(CommandBatch.Refused refused) {
-        if (shardSender.onRefused(refused)) {
-            sessions.all().stream()
+        if (gateway.shardSender().onRefused(refused)) {
+            gateway.sessions().all().stream()
                     .flatMap(session -> session.requests().all().stream())
-                    .filter(pending -> shardSender.shardOf(pending.request().channel()) == refused.shard())
+                    .filter(pending ->
+                            gateway.shardSender().shardOf(pending.request().channel()) == refused.shard())
                     .forEach(pending -> pending.onRefused(refused.stream(), refused.sequenceNumber()));
         }
     }
 
     @Override
-    public void onLeaderAnnouncement(LeaderAnnouncement leads) {
-        shardSender.onLeaderAnnouncement(leads, timers.millis());
+    public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
+        gateway.shardSender()
+                .onLeaderAnnouncement(announcement, gateway.timers().millis());
     }
 
     @Override
     public void onNodeUrl(NodeUrl node) {
-        publicUrls.onNodeUrl(node);
+        gateway.publicUrls().onNodeUrl(node);
     }
 
     @Override
@@ -128,23 +100,27 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void onSessionTakeover(SessionTakeover takeover) {
-        resumeHandler.onTakeover(takeover);
+        gateway.bus().send(takeover.gateway(), gateway.presence().onTakeover(takeover));
     }
 
     @Override
     public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {
-        resumeHandler.onTakeoverConfirmed(confirmed);
+        ClientSession session = gateway.sessions().byId(confirmed.sessionId());
+        if (session != null && session.pendingLogin() != null) {
+            session.pendingLogin().onTakeoverConfirmed(session, confirmed);
+        }
     }
 
     /** Drops a reply that no request waits for, except that of a wait which the session brought from another node. */
     @Override
     public void replied(Effect.Replied effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         if (session == null) {
             return;
         }
         PendingRequest pending = session.requests().complete(effect.requestId());
-        boolean isFirstDuringTakeover = resumeHandler.isFirstReplyDuringTakeover(session, effect.requestId());
+        Login login = session.pendingLogin();
+        boolean isFirstDuringTakeover = login != null && login.isFirstReplyDuringTakeover(effect.requestId());
         Rejection rejection = effect.stampedReply().reply().rejection();
         if (pending == null) {
             if (isFirstDuringTakeover && effect.isDeferred()) {
@@ -196,7 +172,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void requestForbidden(Effect.RequestForbidden effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(effect.requestId());
         if (session != null && pending != null) {
             refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
@@ -208,14 +184,14 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
             ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable String cause) {
         Operation operation = pending.request().operation();
         ErrorCode error = code.forOperation(operation);
-        String frame = FrameWriter.failure(pending.id(), timers.utcMillis(), operation, error, reason, cause);
+        String frame = FrameWriter.failure(pending.id(), gateway.timers().utcMillis(), operation, error, reason, cause);
         complete(session, pending, error, frame);
     }
 
     /** An earlier copy of the request may still be applied, if the shard got one. */
     @Override
     public void diskFull(Effect.DiskFull effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(effect.requestId());
         if (session == null || pending == null) {
             return;
@@ -232,11 +208,11 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** The request was not sent, see {@link ShardStream}. On a later connection the client repeats it, and that may succeed. */
     void onRefused(Command.ClientRequest command) {
         Caller caller = command.caller();
-        ClientSession session = sessions.byId(caller.sessionId());
+        ClientSession session = gateway.sessions().byId(caller.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(caller.requestId());
         if (session != null && pending != null && session.delivery().isOpen()) {
-            batchReceivedNanos = meters.nowNanos();
-            boolean isHeld = shardSender.holdsGrants(command.request());
+            batchReceivedNanos = gateway.meters().nowNanos();
+            boolean isHeld = gateway.shardSender().holdsGrants(command.request());
             String reason = isHeld ? ShardStream.GRANTS_HELD_REASON : CommandBatch.NOT_KNOWN_REASON;
             refuse(session, pending, ErrorCode.UNAVAILABLE, reason, isHeld ? null : "UPGRADING");
         }
@@ -245,7 +221,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** @param error null for success */
     private void complete(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
         countReply(pending, error);
-        subscriptions.onReply(session, pending, error != null);
+        gateway.subscriptions().onReply(session, pending, error != null);
         if (pending.isWaitingAcquire()) {
             session.delivery().sendFirst(frame);
         } else {
@@ -255,16 +231,16 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     private void countReply(PendingRequest pending, @Nullable ErrorCode error) {
         Operation operation = pending.request().operation();
-        meters.countReply(operation, error);
+        gateway.meters().countReply(operation, error);
         if (!pending.isWaitingAcquire()) {
-            meters.recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
+            gateway.meters().recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
         }
     }
 
     @Override
     public void lockLost(Effect.LockLost effect) {
         hasSentLockLost = true;
-        ClientSession session = sessions.byId(effect.sessionId());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         if (session != null) {
             session.delivery().sendLockLost(effect.loss());
         }
@@ -281,7 +257,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     }
 
     private void sendEvent(String sessionId, Described event) {
-        ClientSession session = sessions.byId(sessionId);
+        ClientSession session = gateway.sessions().byId(sessionId);
         if (session != null) {
             session.delivery().sendIfConnected(FrameWriter.event(event));
         }
@@ -293,15 +269,15 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
      */
     @Override
     public void subscriptionStarted(Effect.SubscriptionStarted effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         if (session != null && !session.shards().isResyncing(currentShard)) {
-            subscriptions.onSnapshot(session, effect);
+            gateway.subscriptions().onSnapshot(session, effect);
         }
     }
 
     @Override
     public void eventPublished(Effect.ChannelEvent effect) {
-        eventsWritten += subscriptions.onEvent(effect.event());
+        eventsWritten += gateway.subscriptions().onEvent(effect.event());
     }
 
     /** Stays in the shard. */
@@ -310,7 +286,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void resumed(Effect.Resumed effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         if (session == null) {
             return;
         }
@@ -318,16 +294,16 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
         if (session.epoch() == effect.epoch()) {
             session.shards().confirmOnline(currentShard);
         }
-        if (session.shards().isAwaiting()) {
-            resumeHandler.onShardResumed(session, currentShard, effect);
-        } else if (session.shards().hasLostState()) {
-            presence.disconnect(session, CloseCode.OVERLOADED);
+        if (session.pendingLogin() != null) {
+            session.pendingLogin().onShardResumed(session, currentShard, effect);
+        } else if (!session.shards().isAwaiting() && session.shards().hasLostState()) {
+            gateway.presence().disconnect(session, CloseCode.OVERLOADED);
         }
     }
 
     @Override
     public void sessionLoggedOut(Effect.SessionLoggedOut effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         if (session != null && session.epoch() == effect.epoch()) {
             session.shards().onReply(currentShard);
         }
@@ -336,10 +312,10 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** The session may be online here: the end of a connection to another gateway was applied. */
     @Override
     public void offlineApplied(Effect.OfflineApplied effect) {
-        shardSender.onDepartureConfirmed(currentShard, effect.sessionId(), effect.epoch());
-        ClientSession session = sessions.byId(effect.sessionId());
+        gateway.shardSender().onDepartureConfirmed(currentShard, effect.sessionId(), effect.epoch());
+        ClientSession session = gateway.sessions().byId(effect.sessionId());
         if (session != null && session.epoch() == effect.epoch()) {
-            presence.onSessionNotOnline(session, currentShard, effect.epoch());
+            gateway.presence().onSessionNotOnline(session, currentShard, effect.epoch());
         }
     }
 
@@ -350,7 +326,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void sessionNotOnline(Effect.SessionNotOnline effect) {
-        boolean isAtOtherGateway = !effect.knownGateway().equals(bus.address());
+        boolean isAtOtherGateway = !effect.knownGateway().equals(gateway.bus().address());
         onNotOnline(effect.caller(), effect.knownEpoch(), isAtOtherGateway);
     }
 
@@ -361,18 +337,18 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
      * @param isAtOtherGateway whether it knows the session at another gateway, or not at all
      */
     private void onNotOnline(Caller caller, long knownEpoch, boolean isAtOtherGateway) {
-        ClientSession session = sessions.byId(caller.sessionId());
+        ClientSession session = gateway.sessions().byId(caller.sessionId());
         if (session == null) {
             return;
         }
         if (session.epoch() != caller.epoch()) {
             resend(session, caller.requestId());
-        } else if (isAtOtherGateway && knownEpoch >= session.epoch() && !resumeHandler.isResuming(session)) {
-            presence.onTakenOverElsewhere(session);
-        } else if (session.logins().isSupersededBy(knownEpoch)) {
-            resumeHandler.onSuperseded(session);
-        } else {
-            presence.onSessionNotOnline(session, currentShard, knownEpoch);
+        } else if (isAtOtherGateway && knownEpoch >= session.epoch() && session.pendingLogin() == null) {
+            gateway.presence().onTakenOverElsewhere(session);
+        } else if (!session.logins().isSupersededBy(knownEpoch)) {
+            gateway.presence().onSessionNotOnline(session, currentShard, knownEpoch);
+        } else if (session.pendingLogin() != null) {
+            session.pendingLogin().onSuperseded(session);
         }
     }
 
@@ -380,9 +356,9 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     private void resend(ClientSession session, long requestId) {
         PendingRequest pending = session.requests().get(requestId);
         if (requestId == 0) {
-            subscriptions.renewSnapshots(session, currentShard);
+            gateway.subscriptions().renewSnapshots(session, currentShard);
         } else if (session.isOnline() && pending != null) {
-            shardSender.resend(session, pending);
+            gateway.shardSender().resend(session, pending);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockView;
@@ -91,7 +92,8 @@ class SessionResumeTest {
         FrameDelivery atNextGateway = new FrameDelivery();
         atNextGateway.continueAfter(gateway.takeOver(alice.sessionId));
 
-        assertThat(atNextGateway.queuedFrames())
+        SessionTakeover nextTakeover = new SessionTakeover(alice.sessionId, 3, "node.third");
+        assertThat(atNextGateway.handOver(nextTakeover).queuedFrames())
                 .extracting(frame -> new JsonObject(frame).getLong("id"))
                 .containsExactly(acquireId);
     }

@@ -7,8 +7,8 @@ import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
+import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
-import io.rtmlocks.gateway.socket.RateLimit;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Effect;
@@ -19,6 +19,7 @@ import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +36,8 @@ class SubscriptionsTest {
             bus, new ShardMap(1), vertx.getOrCreateContext(), NodeClocks.SYSTEM, shard -> {}, request -> {});
     private final Subscriptions subscriptions = new Subscriptions(
             shardSender, new GatewayMeters(Meters.unexported(), System::nanoTime), new ConcurrentHashMap<>());
-    private final ClientSession session =
-            new ClientSession("s", "u", new Access(Rights.ALL, Access.NEVER), new RateLimit(0, 0), new RateLimit(0, 0));
+    private final ClientSession session = new ClientSession(
+            "s", "u", new Access(Rights.ALL, Access.NEVER), Config.of(Map.of()).limits(), 0);
     private long seq;
 
     @AfterEach

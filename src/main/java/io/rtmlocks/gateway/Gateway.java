@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway;
+
+import io.rtmlocks.auth.Authenticator;
+import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.socket.ClientRefusalLog;
+import io.rtmlocks.time.TimerWheel;
+
+/**
+ * The parts of one gateway. Its handlers work on them: {@link ClientConnection}, {@link Login} and {@link RequestHandler} for the frames of
+ * clients, {@link ShardMessageHandler} for the messages of the bus. No part calls a handler by name. Confined to the gateway's context.
+ */
+record Gateway(
+        GatewaySettings settings,
+        Authenticator authenticator,
+        NodeBus bus,
+        TimerWheel timers,
+        GatewayMeters meters,
+        ClientRefusalLog refusalLog,
+        SessionRegistry sessions,
+        ShardSender shardSender,
+        Subscriptions subscriptions,
+        Presence presence,
+        PublicUrls publicUrls) {
+
+    Config config() {
+        return settings.config();
+    }
+}

@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway;
+
+import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.SessionRegistry.Claims;
+import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.LockView.HeldLock;
+import io.rtmlocks.lock.LockView.QueuedRequest;
+import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.Request;
+import io.rtmlocks.telemetry.Label.LoginResult;
+import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.CloseCode;
+import io.rtmlocks.wire.ErrorCode;
+import io.rtmlocks.wire.RequestFrame;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A login, from its frame to its reply. It gets the session of its resume token, from this gateway or another one, or else a new session.
+ * The gateway does not read from the connection meanwhile.
+ *
+ * <p>A session is resumed when all shards that know it have reported what it holds and waits for.
+ */
+final class Login {
+
+    /** A node that has stopped never confirms that it has let go of the session. */
+    private static final int TAKEOVER_TIMEOUT_MILLIS = 1_000;
+
+    private final Gateway gateway;
+    private final ClientConnection connection;
+    private final long requestId;
+    private final String userId;
+    private final String token;
+    private final String resumeToken;
+    private final int reloadMillis;
+    private final List<HeldLock> held = new ArrayList<>();
+    private final List<QueuedRequest> waiting = new ArrayList<>();
+    private final Set<Long> repliedRequests = new HashSet<>();
+    private final Set<Integer> askedAgainShards = new HashSet<>();
+    private Access access;
+    private boolean isTakeover;
+
+    /** Whether a gateway or a shard knows the session; one is enough. */
+    private boolean isKnown;
+
+    private boolean isSuperseded;
+
+    @SuppressWarnings("NullAway.Init")
+    Login(Gateway gateway, ClientConnection connection, RequestFrame frame) throws BadFrameException {
+        this.gateway = gateway;
+        this.connection = connection;
+        requestId = frame.id();
+        userId = frame.userId();
+        token = frame.token();
+        resumeToken = Objects.requireNonNullElse(frame.resumeToken(), "");
+        reloadMillis = frame.reloadMillis();
+    }
+
+    void start() {
+        connection.socket().pauseReading();
+        gateway.authenticator()
+                .authenticate(userId, token)
+                .onSuccess(grantedAccess -> {
+                    access = grantedAccess;
+                    if (!connection.socket().isClosed()) {
+                        findSession();
+                    }
+                })
+                .onFailure(failure -> {
+                    gateway.meters().login(LoginResult.REFUSED);
+                    connection.refuseToken(requestId, Operation.LOGIN, userId, failure);
+                    connection.socket().close(CloseCode.TOKEN_REFUSED);
+                });
+    }
+
+    private void findSession() {
+        ClientSession localSession = gateway.sessions().resume(resumeToken, userId);
+        if (localSession != null) {
+            isKnown = true;
+            resume(localSession, localSession.shards().registered());
+            return;
+        }
+        Claims claims = gateway.sessions().findElsewhere(resumeToken, userId);
+        if (gateway.shardSender().isCutOff(gateway.timers().millis())) {
+            refuse("this node is cut off from most of the cluster: log in at another one, or again later");
+        } else if (claims != null) {
+            takeOver(claims);
+        } else {
+            startNewSession();
+        }
+    }
+
+    private void startNewSession() {
+        ClientSession session = newSession(gateway.sessions().newRandomId());
+        gateway.sessions().add(session);
+        session.connect(connection.socket());
+        session.setReloadMillis(reloadMillis);
+        connection.logIn(session);
+        reply(session, LoginResult.NEW);
+    }
+
+    private ClientSession newSession(String id) {
+        long nowMillis = gateway.timers().millis();
+        return new ClientSession(id, userId, access, gateway.config().limits(), nowMillis);
+    }
+
+    /** Resumes a session of another gateway. Any shard may know it. */
+    private void takeOver(Claims claims) {
+        isTakeover = true;
+        ClientSession stale = gateway.sessions().byId(claims.sessionId());
+        if (stale != null) {
+            gateway.presence().onTakenOverElsewhere(stale);
+        }
+        ClientSession session = newSession(claims.sessionId());
+        gateway.sessions().addTakenOver(session, claims, resumeToken);
+        session.shards().registerAll(gateway.config().cluster().shards());
+        List<Integer> awaitedShards = new ArrayList<>(session.shards().registered());
+        if (gateway.bus().liveNodes().isLive(claims.gatewayAddress())) {
+            awaitedShards.add(SessionShards.FORMER_GATEWAY);
+            notifyFormerGateway(session, claims.gatewayAddress());
+        }
+        resume(session, awaitedShards);
+    }
+
+    private void notifyFormerGateway(ClientSession session, String formerGateway) {
+        String ownAddress = gateway.bus().address();
+        gateway.bus()
+                .send(
+                        formerGateway,
+                        new SessionTakeover(session.id(), session.logins().count(), ownAddress));
+        gateway.timers().after(TAKEOVER_TIMEOUT_MILLIS, () -> session.shards().onReply(SessionShards.FORMER_GATEWAY));
+    }
+
+    private void resume(ClientSession session, Collection<Integer> awaitedShards) {
+        session.renewAccess(access);
+        session.setReloadMillis(reloadMillis);
+        session.requests().onEarlierIds(requestId);
+        connection.logIn(session);
+        session.setPendingLogin(this);
+        gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
+        gateway.presence().resume(session, connection.socket());
+        session.awaitShards(awaitedShards, () -> onShardsReplied(session));
+    }
+
+    private void onTimeout(ClientSession session) {
+        if (session.pendingLogin() != this) {
+            return;
+        }
+        session.setPendingLogin(null);
+        session.ignoreLastClosure();
+        if (session.isConnectedBy(connection.socket())) {
+            refuse("the shards did not report the session in time: log in again");
+        }
+    }
+
+    private void refuse(String reason) {
+        gateway.meters().login(LoginResult.FAILED);
+        connection.fail(requestId, Operation.LOGIN, ErrorCode.UNAVAILABLE, reason, null);
+        connection.socket().close(CloseCode.OVERLOADED);
+    }
+
+    /** A shard reports what the session holds and waits for. */
+    void onShardResumed(ClientSession session, int shard, Effect.Resumed resumed) {
+        if (!session.shards().isAwaited(shard) || resumed.epoch() != session.epoch()) {
+            return;
+        }
+        isKnown |= resumed.wasKnown();
+        session.requests().onEarlierIds(resumed.highestCachedRequestId());
+        if (hasNewerWait(session, shard, resumed) && askedAgainShards.add(shard)) {
+            gateway.shardSender().announceOnline(session, shard);
+            return;
+        }
+        held.addAll(resumed.heldLocks());
+        waiting.addAll(resumed.queuedRequests());
+        resumed.queuedRequests().stream()
+                .collect(Collectors.groupingBy(QueuedRequest::requestId))
+                .values()
+                .forEach(places -> addPendingWait(session, places));
+        session.shards().onReply(shard);
+    }
+
+    /** Whether the gateway has sent the shard another wait since the report. The next report has that as well. */
+    private boolean hasNewerWait(ClientSession session, int shard, Effect.Resumed resumed) {
+        Set<Long> reportedWaits = new HashSet<>();
+        resumed.queuedRequests().forEach(each -> reportedWaits.add(each.requestId()));
+        return session.requests().waits().stream()
+                .anyMatch(wait -> !reportedWaits.contains(wait.id())
+                        && gateway.shardSender().shardOf(wait.request().channel()) == shard);
+    }
+
+    /** The client gets the reply of a wait that began at another node, also when it does not repeat the request. */
+    private void addPendingWait(ClientSession session, List<QueuedRequest> places) {
+        QueuedRequest first = places.get(0);
+        List<String> lockNames = places.stream().map(QueuedRequest::lockName).toList();
+        Request.AcquireLock acquire = new Request.AcquireLock(
+                first.channel(),
+                first.lockName(),
+                places.size() == 1 ? List.of() : lockNames,
+                Request.GrantTerms.DEFAULT,
+                new Request.WaitTerms(true, 0, false),
+                new Request.NewLock(false, 0, 0),
+                null);
+        session.requests()
+                .addWaitFromElsewhere(
+                        first.requestId(), acquire, gateway.meters().nowNanos());
+    }
+
+    /** The gateway that had the session has let go of it, if it knew it. */
+    void onTakeoverConfirmed(ClientSession session, SessionTakeover.Confirmed confirmed) {
+        if (session.logins().count() == confirmed.loginCount()) {
+            isKnown |= confirmed.wasKnown();
+            session.delivery().continueAfter(confirmed);
+            session.shards().onReply(SessionShards.FORMER_GATEWAY);
+        }
+    }
+
+    /** Notes a reply of a shard. Returns whether the session comes from another gateway, and this is the first reply to that request. */
+    boolean isFirstReplyDuringTakeover(long repliedRequestId) {
+        return isTakeover && repliedRequests.add(repliedRequestId);
+    }
+
+    /** The session goes on at another node, with a later token than this login has: a new session begins. */
+    void onSuperseded(ClientSession session) {
+        isSuperseded = true;
+        session.shards().stopAwaiting();
+    }
+
+    /** Begins a new session when no shard knows the former one, or a shard has lost its state and with it a lock of the session. */
+    private void onShardsReplied(ClientSession session) {
+        session.setPendingLogin(null);
+        if (!session.isConnected()) {
+            gateway.presence().applyLastClosure(session);
+        } else if (isKnown && !isSuperseded && !session.shards().hasLostState()) {
+            reply(session, LoginResult.RESUMED);
+        } else {
+            gateway.presence().abandon(session, isSuperseded);
+            startNewSession();
+        }
+    }
+
+    private void reply(ClientSession session, LoginResult result) {
+        gateway.presence().cancelForbiddenWaits(session);
+        gateway.meters().login(result);
+        Config config = gateway.config();
+        connection.succeed(requestId, Operation.LOGIN, out -> {
+            out.text("userId", session.userId())
+                    .text("sessionId", session.id())
+                    .text("resumeToken", session.logins().resumeToken())
+                    .flag("resumed", result == LoginResult.RESUMED)
+                    .number("heartbeatMs", config.session().heartbeatMs())
+                    .number("offlineAfterMs", config.session().offlineAfterMs())
+                    .text("node", config.node().name());
+            if (result == LoginResult.RESUMED) {
+                out.list("held", held).list("waiting", allowedWaits(session));
+            }
+        });
+        session.delivery().release();
+        gateway.publicUrls().sendTo(session);
+        connection.scheduleTokenExpiry(session.access(), false);
+        connection.socket().resumeReading();
+    }
+
+    private List<QueuedRequest> allowedWaits(ClientSession session) {
+        return waiting.stream()
+                .filter(wait -> {
+                    PendingRequest pending = session.requests().get(wait.requestId());
+                    return pending == null || !pending.isRightRevoked();
+                })
+                .toList();
+    }
+}
