@@ -213,8 +213,9 @@ final class RequestHandler {
             if (!isLate && !isAnyLeaderLost) {
                 return;
             }
-            boolean shouldFail = isLate
-                    || gateway.shardSender().isLeaderLost(next.pending.request().channel(), nowMillis);
+            ShardStream stream =
+                    gateway.shardSender().streamOf(next.pending.request().channel());
+            boolean shouldFail = isLate || stream.isLeaderLost(nowMillis);
             if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasReply()) {
                 each.remove();
                 if (fail(next, ErrorCode.UNAVAILABLE, "no shard took the request, nothing changed: send it again")) {

@@ -65,10 +65,6 @@ final class SessionShards {
         return resyncingShards.get(shard);
     }
 
-    void confirmOnline(int shard) {
-        onlineShards.set(shard);
-    }
-
     boolean isOnline(int shard) {
         return onlineShards.get(shard);
     }
@@ -77,8 +73,11 @@ final class SessionShards {
         grantingShards.set(shard);
     }
 
-    /** The shard reports what the session holds there, or that it does not know the session. */
-    void onResumed(int shard, Effect.Resumed resumed) {
+    /** The shard reports what the session holds there, or that it does not know the session. Only the present epoch counts as online. */
+    void onResumed(int shard, Effect.Resumed resumed, long presentEpoch) {
+        if (resumed.epoch() == presentEpoch) {
+            onlineShards.set(shard);
+        }
         resyncingShards.clear(shard);
         hasLostState |= grantingShards.get(shard) && !resumed.wasKnown();
         if (!resumed.heldLocks().isEmpty()) {

@@ -28,13 +28,20 @@ import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
-/** Handles messages of shards and other gateways: passes effects on to the sessions of this node. */
+/** Handles messages of shards and other gateways: passes effects on to the sessions of this gateway. */
 final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
+    private static final String GRANTS_HELD_REASON =
+            "the service has lost most disks, and former owners may trust their locks: send it again until they do not";
+
     private final Gateway gateway;
+    private final SessionRegistry sessions;
+    private final ShardSender shardSender;
     private final Vertx vertx;
     private final TicketSigner tickets;
     private final RequestForwarder requestForwarder;
+
+    // Of the batch whose effects are being handled
     private int currentShard;
     private long batchReceivedNanos;
     private int eventsWritten;
@@ -42,6 +49,8 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     ShardMessageHandler(Gateway gateway, Vertx vertx, TicketSigner tickets, RequestForwarder requestForwarder) {
         this.gateway = gateway;
+        this.sessions = gateway.sessions();
+        this.shardSender = gateway.shardSender();
         this.vertx = vertx;
         this.tickets = tickets;
         this.requestForwarder = requestForwarder;
@@ -49,7 +58,8 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void onEffects(EffectBatch batch) {
-        if (gateway.shardSender().acceptNext(batch)) {
+        if (shardSender.hasShard(batch.shard())
+                && shardSender.stream(batch.shard()).acceptNext(batch)) {
             currentShard = batch.shard();
             batchReceivedNanos = gateway.meters().nowNanos();
             eventsWritten = 0;
@@ -58,7 +68,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
                 effect.accept(this);
             }
             if (hasSentLockLost) {
-                gateway.shardSender().acknowledge(batch);
+                shardSender.stream(batch.shard()).acknowledge(batch);
             }
             if (eventsWritten > 0 && batch.committedNanos() != EffectBatch.UNKNOWN_COMMIT_TIME) {
                 gateway.meters().recordDeliveryLatency(gateway.meters().nowNanos() - batch.committedNanos());
@@ -68,19 +78,18 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void onRefused(CommandBatch.Refused refused) {
-        if (gateway.shardSender().onRefused(refused)) {
-            gateway.sessions().all().stream()
+        if (shardSender.hasShard(refused.shard())
+                && shardSender.stream(refused.shard()).onRefused(refused)) {
+            sessions.all().stream()
                     .flatMap(session -> session.requests().all().stream())
-                    .filter(pending ->
-                            gateway.shardSender().shardOf(pending.request().channel()) == refused.shard())
+                    .filter(pending -> shardSender.shardOf(pending.request().channel()) == refused.shard())
                     .forEach(pending -> pending.onRefused(refused.stream(), refused.sequenceNumber()));
         }
     }
 
     @Override
     public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
-        gateway.shardSender()
-                .onLeaderAnnouncement(announcement, gateway.timers().millis());
+        shardSender.onLeaderAnnouncement(announcement, gateway.timers().millis());
     }
 
     @Override
@@ -105,7 +114,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {
-        ClientSession session = gateway.sessions().byId(confirmed.sessionId());
+        ClientSession session = sessions.byId(confirmed.sessionId());
         if (session != null && session.pendingLogin() != null) {
             session.pendingLogin().onTakeoverConfirmed(session, confirmed);
         }
@@ -114,7 +123,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** Drops a reply that no request waits for, except that of a wait which the session brought from another node. */
     @Override
     public void replied(Effect.Replied effect) {
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        ClientSession session = sessions.byId(effect.sessionId());
         if (session == null) {
             return;
         }
@@ -172,7 +181,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void requestForbidden(Effect.RequestForbidden effect) {
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        ClientSession session = sessions.byId(effect.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(effect.requestId());
         if (session != null && pending != null) {
             refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
@@ -191,7 +200,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** An earlier copy of the request may still be applied, if the shard got one. */
     @Override
     public void diskFull(Effect.DiskFull effect) {
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        ClientSession session = sessions.byId(effect.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(effect.requestId());
         if (session == null || pending == null) {
             return;
@@ -208,12 +217,12 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** The request was not sent, see {@link ShardStream}. On a later connection the client repeats it, and that may succeed. */
     void onRefused(Command.ClientRequest command) {
         Caller caller = command.caller();
-        ClientSession session = gateway.sessions().byId(caller.sessionId());
+        ClientSession session = sessions.byId(caller.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(caller.requestId());
         if (session != null && pending != null && session.delivery().isOpen()) {
             batchReceivedNanos = gateway.meters().nowNanos();
-            boolean isHeld = gateway.shardSender().holdsGrants(command.request());
-            String reason = isHeld ? ShardStream.GRANTS_HELD_REASON : CommandBatch.NOT_KNOWN_REASON;
+            boolean isHeld = shardSender.streamOf(command.request().channel()).holdsGrants(command.request());
+            String reason = isHeld ? GRANTS_HELD_REASON : CommandBatch.NOT_KNOWN_REASON;
             refuse(session, pending, ErrorCode.UNAVAILABLE, reason, isHeld ? null : "UPGRADING");
         }
     }
@@ -240,7 +249,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     @Override
     public void lockLost(Effect.LockLost effect) {
         hasSentLockLost = true;
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        ClientSession session = sessions.byId(effect.sessionId());
         if (session != null) {
             session.delivery().sendLockLost(effect.loss());
         }
@@ -257,7 +266,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     }
 
     private void sendEvent(String sessionId, Described event) {
-        ClientSession session = gateway.sessions().byId(sessionId);
+        ClientSession session = sessions.byId(sessionId);
         if (session != null) {
             session.delivery().sendIfConnected(FrameWriter.event(event));
         }
@@ -269,7 +278,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
      */
     @Override
     public void subscriptionStarted(Effect.SubscriptionStarted effect) {
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        ClientSession session = sessions.byId(effect.sessionId());
         if (session != null && !session.shards().isResyncing(currentShard)) {
             gateway.subscriptions().onSnapshot(session, effect);
         }
@@ -286,14 +295,11 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void resumed(Effect.Resumed effect) {
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        ClientSession session = sessions.byId(effect.sessionId());
         if (session == null) {
             return;
         }
-        session.shards().onResumed(currentShard, effect);
-        if (session.epoch() == effect.epoch()) {
-            session.shards().confirmOnline(currentShard);
-        }
+        session.shards().onResumed(currentShard, effect, session.epoch());
         if (session.pendingLogin() != null) {
             session.pendingLogin().onShardResumed(session, currentShard, effect);
         } else if (!session.shards().isAwaiting() && session.shards().hasLostState()) {
@@ -303,7 +309,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void sessionLoggedOut(Effect.SessionLoggedOut effect) {
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        ClientSession session = sessions.byId(effect.sessionId());
         if (session != null && session.epoch() == effect.epoch()) {
             session.shards().onReply(currentShard);
         }
@@ -312,8 +318,8 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** The session may be online here: the end of a connection to another gateway was applied. */
     @Override
     public void offlineApplied(Effect.OfflineApplied effect) {
-        gateway.shardSender().onDepartureConfirmed(currentShard, effect.sessionId(), effect.epoch());
-        ClientSession session = gateway.sessions().byId(effect.sessionId());
+        shardSender.stream(currentShard).onDepartureConfirmed(effect.sessionId(), effect.epoch());
+        ClientSession session = sessions.byId(effect.sessionId());
         if (session != null && session.epoch() == effect.epoch()) {
             gateway.presence().onSessionNotOnline(session, currentShard, effect.epoch());
         }
@@ -337,7 +343,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
      * @param isAtOtherGateway whether it knows the session at another gateway, or not at all
      */
     private void onNotOnline(Caller caller, long knownEpoch, boolean isAtOtherGateway) {
-        ClientSession session = gateway.sessions().byId(caller.sessionId());
+        ClientSession session = sessions.byId(caller.sessionId());
         if (session == null) {
             return;
         }
@@ -358,7 +364,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
         if (requestId == 0) {
             gateway.subscriptions().renewSnapshots(session, currentShard);
         } else if (session.isOnline() && pending != null) {
-            gateway.shardSender().resend(session, pending);
+            shardSender.send(session, pending.request(), pending);
         }
     }
 }

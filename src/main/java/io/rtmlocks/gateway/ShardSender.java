@@ -2,7 +2,6 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
@@ -62,16 +61,29 @@ final class ShardSender {
         return shardMap.shardOf(channel);
     }
 
-    /** @param pending notes what becomes of the request; null for a command that no client waits for */
+    /** Whether a message names a shard that exists. */
+    boolean hasShard(int shard) {
+        return shard >= 0 && shard < streams.size();
+    }
+
+    ShardStream stream(int shard) {
+        return streams.get(shard);
+    }
+
+    ShardStream streamOf(ChannelKey channel) {
+        return stream(shardOf(channel));
+    }
+
+    /**
+     * Sends or repeats a request, in the session's present epoch.
+     *
+     * @param pending notes what becomes of the request; null for a command that no client waits for
+     */
     void send(ClientSession session, Request request, @Nullable PendingRequest pending) {
         int shard = shardOf(request.channel());
         if (session.shards().register(shard)) {
             announceOnline(session, shard);
         }
-        add(shard, session, request, pending);
-    }
-
-    private void add(int shard, ClientSession session, Request request, @Nullable PendingRequest pending) {
         long requestId = pending == null ? 0 : pending.id();
         add(shard, new Command.ClientRequest(session.caller(requestId), request), pending);
     }
@@ -100,14 +112,10 @@ final class ShardSender {
     /** @param commandFor gives the command for a shard of a version */
     private void announceDeparture(ClientSession session, IntFunction<Command> commandFor) {
         for (int shard : session.shards().registered()) {
-            Command command = commandFor.apply(streams.get(shard).version());
-            streams.get(shard).addDeparture(session.id(), session.epoch(), command);
+            Command command = commandFor.apply(stream(shard).version());
+            stream(shard).addDeparture(session.id(), session.epoch(), command);
             add(shard, command, null);
         }
-    }
-
-    void onDepartureConfirmed(int shard, String sessionId, long epoch) {
-        streams.get(shard).onDepartureConfirmed(sessionId, epoch);
     }
 
     /** Repeats the session's pending requests to this shard, except those that it has no right to any more. */
@@ -119,14 +127,9 @@ final class ShardSender {
             if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
                 cancelWait(session, pending.request());
             } else if (session.rights().allowsRequest(pending.request())) {
-                resend(session, pending);
+                send(session, pending.request(), pending);
             }
         }
-    }
-
-    /** Repeats a request in the session's present epoch. */
-    void resend(ClientSession session, PendingRequest pending) {
-        add(shardOf(pending.request().channel()), session, pending.request(), pending);
     }
 
     /** Ends the wait of this request. */
@@ -142,17 +145,17 @@ final class ShardSender {
     }
 
     private void addRights(int shard, ClientSession session) {
-        streams.get(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), session.rights()));
+        stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), session.rights()));
     }
 
-    /** Tells the leader of the channel's shard that no session of this node is subscribed. A lost message is repeated at the next event. */
+    /** Tells the leader of the channel's shard that no session of this gateway is subscribed. A lost message is repeated at the next event. */
     void announceNoSubscribers(ChannelKey channel) {
         flush();
         bus.broadcast(new CommandBatch.NoSubscribers(shardOf(channel), bus.address(), channel));
     }
 
     private void add(int shard, Command command, @Nullable PendingRequest pending) {
-        if (streams.get(shard).add(command, pending)) {
+        if (stream(shard).add(command, pending)) {
             scheduleFlush();
         }
     }
@@ -169,41 +172,16 @@ final class ShardSender {
         streams.forEach(ShardStream::flush);
     }
 
-    /** Whether a message names a shard that exists. */
-    private boolean isShard(int number) {
-        return number >= 0 && number < streams.size();
-    }
-
     void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
         bus.onVersionUsed(announcement.version());
         boolean isKnownToLeader = bus.isFirstGateway() || announcement.version() >= SEVERAL_GATEWAYS_SINCE;
-        if (isShard(announcement.shard()) && isKnownToLeader) {
-            streams.get(announcement.shard()).onLeaderAnnouncement(announcement, nowMillis);
+        if (hasShard(announcement.shard()) && isKnownToLeader) {
+            stream(announcement.shard()).onLeaderAnnouncement(announcement, nowMillis);
         }
-    }
-
-    /** @return false when the batch is not the next one of its stream, and must be ignored */
-    boolean acceptNext(EffectBatch batch) {
-        return isShard(batch.shard()) && streams.get(batch.shard()).acceptNext(batch);
-    }
-
-    /** Tells the shard that the sessions of this node have been sent the {@code LOCK_LOST} events of the batch. */
-    void acknowledge(EffectBatch batch) {
-        streams.get(batch.shard()).acknowledge(batch);
-    }
-
-    /** @return false when the refusal is of an earlier stream, and must be ignored */
-    boolean onRefused(CommandBatch.Refused refused) {
-        return isShard(refused.shard()) && streams.get(refused.shard()).onRefused(refused);
     }
 
     void onTick(long nowMillis) {
         streams.forEach(stream -> stream.onTick(nowMillis));
-    }
-
-    /** Whether the channel's shard has had no leader for so long that none is expected soon. */
-    boolean isLeaderLost(ChannelKey channel, long nowMillis) {
-        return streams.get(shardOf(channel)).isLeaderLost(nowMillis);
     }
 
     /** Whether this node reaches so few of the others that clients are better off at another node. */
@@ -223,11 +201,6 @@ final class ShardSender {
         return streams.stream().anyMatch(stream -> stream.isLeaderLost(nowMillis));
     }
 
-    /** Whether the request is for a lock of a shard that grants none yet. */
-    boolean holdsGrants(Request request) {
-        return streams.get(shardOf(request.channel())).holdsGrants(request);
-    }
-
     /** The number of shards without a leader that this gateway can reach. */
     int unreachableCount() {
         return (int) streams.stream().filter(stream -> !stream.hasLeader()).count();
@@ -245,6 +218,6 @@ final class ShardSender {
                 && !(shards.isEmpty() && isCutOff(nowMillis))
                 && shards.stream()
                         .allMatch(shard -> session.shards().isOnline(shard)
-                                && streams.get(shard).isAcknowledged(nowMillis));
+                                && stream(shard).isAcknowledged(nowMillis));
     }
 }

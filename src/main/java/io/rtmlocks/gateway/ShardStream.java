@@ -42,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardStream {
 
-    static final String GRANTS_HELD_REASON =
-            "the service has lost most disks, and former owners may trust their locks: send it again until they do not";
-
     private static final long UNKNOWN = -1;
 
     /** Shorter than the time after which a leader counts a gateway as lost, and longer than two {@link LeaderAnnouncement} periods. */
@@ -78,7 +75,7 @@ final class ShardStream {
     private long sentAtLastAnnouncement = UNKNOWN;
     private long lastAnnouncementMillis = UNKNOWN;
 
-    /** The message by which the gateway measures how long ago a leader received something. */
+    /** The message by which the gateway measures how recently the leader has heard from it. */
     private long probeNumber = UNKNOWN;
 
     private long probeSentMillis;
@@ -146,20 +143,23 @@ final class ShardStream {
 
     /** Sends the commands since the last flush as one message. */
     void flush() {
-        List<Command.ClientRequest> refused =
-                leader == null || (version >= FormatVersion.CURRENT && !bus.holdsGrants(shard))
-                        ? List.of()
-                        : removeRefused();
+        boolean mayRefuse = leader != null && (version < FormatVersion.CURRENT || bus.holdsGrants(shard));
+        List<Command.ClientRequest> refused = mayRefuse ? removeRefused() : List.of();
         if (leader != null && !(commands.isEmpty() && rights.isEmpty())) {
             for (PendingRequest request : pendingRequests) {
                 request.onSent(stream, sentMessages);
             }
             send(leader, rights, commands);
         }
+        startBatch();
+        refused.forEach(onRefused);
+    }
+
+    /** The former lists belong to the message that was sent. */
+    private void startBatch() {
         commands = new ArrayList<>();
         pendingRequests = new ArrayList<>();
         rights = new ArrayList<>();
-        refused.forEach(onRefused);
     }
 
     /**
@@ -243,9 +243,7 @@ final class ShardStream {
         sentAtLastAnnouncement = UNKNOWN;
         probeNumber = UNKNOWN;
         acknowledgedSentMillis = UNKNOWN;
-        commands = new ArrayList<>();
-        pendingRequests = new ArrayList<>();
-        rights = new ArrayList<>();
+        startBatch();
         unconfirmedDepartures.values().forEach(departure -> add(departure.command, null));
         resync.run();
         sendProbe();
