@@ -7,6 +7,9 @@ import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +33,7 @@ public final class ClientSocket implements Transport.Receiver {
         /** As 1001, which the script of a page may not send. */
         private static final short PAGE_LEFT = 4001;
 
-        /** @param code with which the client closed, 0 for none */
+        /** @param code with which the client closed */
         static Closure ofClientCode(short code) {
             return switch (code) {
                 case DONE -> NORMAL;
@@ -65,6 +68,8 @@ public final class ClientSocket implements Transport.Receiver {
     private static final int CLOSE_TIMEOUT_MILLIS = 2_000;
     private static final int FRAME_OVERHEAD_BYTES = 8;
     private static final int FRAMES_AFTER_CLOSE_MAX = 1_000;
+    private static final int FRAGMENTS_MAX = 1_024;
+    private static final char REPLACEMENT = '\uFFFD';
 
     private final Transport transport;
     private final Config config;
@@ -72,10 +77,11 @@ public final class ClientSocket implements Transport.Receiver {
     private final SocketMeters meters;
     private final ViolationLimits violations;
     private final RateLimit inboundByteLimit;
-    private final FragmentAssembler fragments;
     private final IdleTimeout idleTimeout;
 
     private Listener listener;
+    private @Nullable Buffer partialMessage;
+    private int fragmentCount;
     private boolean isOverByteRate;
     private int framesAfterClose;
     private boolean isClosed;
@@ -91,7 +97,6 @@ public final class ClientSocket implements Transport.Receiver {
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
         this.idleTimeout = new IdleTimeout(timers, config.session(), () -> listener.onIdle(), this::disconnect);
-        this.fragments = new FragmentAssembler(config.http().frameBytesMax());
         this.inboundByteLimit = new RateLimit(config.limits().bytesPerSecond(), idleTimeout.lastReceivedMillis());
     }
 
@@ -162,7 +167,7 @@ public final class ClientSocket implements Transport.Receiver {
         if (!shouldProcess(frameBytes) || (needsReply && !canQueue(frameBytes))) {
             return;
         }
-        if (isOverByteRate && fragments.isEmpty()) {
+        if (isOverByteRate && partialMessage == null) {
             isOverByteRate = false;
             meters.limitExceeded(Limit.BYTES_PER_SECOND, remoteAddress());
             onRateLimited();
@@ -194,19 +199,34 @@ public final class ClientSocket implements Transport.Receiver {
             return;
         }
         meters.frameIn(fragment.length());
-        if (!fragments.add(fragment)) {
+        int messageBytes = fragment.length() + (partialMessage == null ? 0 : partialMessage.length());
+        if (messageBytes > config.http().frameBytesMax() || ++fragmentCount > FRAGMENTS_MAX) {
             closeForLimit(Limit.FRAME_BYTES, CloseCode.FRAME_TOO_LARGE);
         } else if (isFinal) {
-            onMessage(fragments.takeText());
-            isOverByteRate = false;
+            onMessage(partialMessage == null ? fragment : partialMessage.appendBuffer(fragment));
+        } else {
+            partialMessage = (partialMessage == null ? Buffer.buffer() : partialMessage).appendBuffer(fragment);
         }
     }
 
-    private void onMessage(@Nullable String text) {
-        if (text == null) {
+    private void onMessage(Buffer message) {
+        partialMessage = null;
+        fragmentCount = 0;
+        String text = message.toString(StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT) >= 0 && !isUtf8(message)) {
             close(NOT_UTF8_CODE, "text is UTF-8", Closure.OTHER);
         } else {
             listener.onText(text);
+        }
+        isOverByteRate = false;
+    }
+
+    private static boolean isUtf8(Buffer text) {
+        try {
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(text.getBytes()));
+            return true;
+        } catch (CharacterCodingException e) {
+            return false;
         }
     }
 
@@ -298,7 +318,7 @@ public final class ClientSocket implements Transport.Receiver {
         }
     }
 
-    /** Closes the connection; the listener hears of it before this returns. */
+    /** Closes the connection; calls {@link Listener#onClosed} before it returns. */
     public void close(CloseCode code) {
         close(code.number(), code.reason(), code == CloseCode.DRAINING ? Closure.DRAINED : Closure.OTHER);
     }
