@@ -35,9 +35,16 @@ final class FrameDelivery {
     /** Shards may report a loss twice. */
     private final Set<Effect.Loss> recentLosses = new LinkedHashSet<>();
 
-    private Heartbeats heartbeats = new Heartbeats();
     private @Nullable ClientSocket socket;
     private boolean isHeldBack;
+
+    // The heartbeats of the present connection, numbered from 1
+    private long sentHeartbeat;
+    private long acknowledgedHeartbeat;
+    private boolean isUnconfirmed;
+
+    /** The highest number that the client had acknowledged when all shards last counted the session as online. */
+    private long confirmedHeartbeat;
 
     private record SentLoss(Effect.Loss loss, long afterHeartbeat) {}
 
@@ -50,7 +57,10 @@ final class FrameDelivery {
     /** @param newSocket the connection from now on, null for none */
     void connect(@Nullable ClientSocket newSocket) {
         socket = newSocket;
-        heartbeats = new Heartbeats();
+        sentHeartbeat = 0;
+        acknowledgedHeartbeat = 0;
+        confirmedHeartbeat = 0;
+        isUnconfirmed = false;
         while (!unacknowledgedLosses.isEmpty()) {
             queuedLosses.add(0, unacknowledgedLosses.removeLast().loss);
         }
@@ -128,7 +138,7 @@ final class FrameDelivery {
             if (unacknowledgedLosses.size() == UNACKNOWLEDGED_LOSSES_MAX) {
                 unacknowledgedLosses.removeFirst();
             }
-            unacknowledgedLosses.add(new SentLoss(loss, heartbeats.sent()));
+            unacknowledgedLosses.add(new SentLoss(loss, sentHeartbeat));
             socket.flushFirst();
             socket.send(FrameWriter.event(loss));
         }
@@ -150,99 +160,55 @@ final class FrameDelivery {
         queuedFrames.addAll(0, former.queuedFrames());
     }
 
+    /**
+     * By heartbeats the client knows until when its locks cannot expire (PROTOCOL.md §2).
+     *
+     * @param isConfirmedOnline whether all shards that know the session count it as online
+     */
     void sendHeartbeat(boolean isConfirmedOnline) {
-        if (socket != null) {
-            socket.send(heartbeats.nextEvent(isConfirmedOnline));
-        }
+        sendHeartbeat(isConfirmedOnline, acknowledgedHeartbeat, 0);
     }
 
-    /** See {@link Heartbeats#lastEvent}. */
+    /**
+     * The last heartbeat before the service closes the connection. From its {@code acked} the client counts how long its locks wait for it,
+     * so that number omits what came while a shard may have counted the session as offline.
+     *
+     * @param returnMs for how long they wait at least, 0 for no longer than the ttl
+     */
     void sendLastHeartbeat(boolean isConfirmedOnline, int returnMs) {
-        if (socket != null) {
-            socket.send(heartbeats.lastEvent(isConfirmedOnline, returnMs));
+        sendHeartbeat(isConfirmedOnline, isConfirmedOnline ? acknowledgedHeartbeat : confirmedHeartbeat, returnMs);
+    }
+
+    private void sendHeartbeat(boolean isConfirmedOnline, long acknowledged, int returnMs) {
+        if (socket == null) {
+            return;
         }
+        sentHeartbeat++;
+        isUnconfirmed = !isConfirmedOnline;
+        if (isConfirmedOnline) {
+            confirmedHeartbeat = acknowledged;
+        }
+        socket.send(FrameWriter.event(out -> {
+            out.text("event", "heartbeat")
+                    .number("n", sentHeartbeat)
+                    .number("acked", acknowledged)
+                    .flag("quorum", isConfirmedOnline);
+            if (returnMs > 0) {
+                out.number("returnMs", returnMs);
+            }
+        }));
     }
 
     /** Whether the last heartbeat had {@code quorum:false}. */
     boolean isUnconfirmed() {
-        return heartbeats.wasUnconfirmed();
+        return isUnconfirmed;
     }
 
-    /** The client has received all that was sent before this heartbeat. */
+    /** The client has received all that was sent before this heartbeat. Ignores numbers that were never sent. */
     void onHeartbeatAcknowledged(long heartbeat) {
-        heartbeats.acknowledge(heartbeat);
-        long acknowledged = heartbeats.highestAcknowledged();
-        while (!unacknowledgedLosses.isEmpty() && unacknowledgedLosses.getFirst().afterHeartbeat < acknowledged) {
-            unacknowledgedLosses.removeFirst();
+        if (heartbeat <= sentHeartbeat) {
+            acknowledgedHeartbeat = Math.max(acknowledgedHeartbeat, heartbeat);
         }
-    }
-
-    /** The heartbeats of one connection. By them the client knows until when its locks cannot expire (PROTOCOL.md §2). */
-    private static final class Heartbeats {
-
-        private long sent;
-        private long highestAcknowledged;
-
-        /** The highest number that the client had acknowledged when all shards last counted the session as online. */
-        private long acknowledgedWhileConfirmed;
-
-        private boolean wasUnconfirmed;
-
-        /**
-         * @param isConfirmedOnline whether all shards that know the session count it as online
-         */
-        String nextEvent(boolean isConfirmedOnline) {
-            return nextEvent(isConfirmedOnline, highestAcknowledged, 0);
-        }
-
-        /**
-         * The last event before the service closes the connection. From what it acknowledges the client counts how long its locks wait for
-         * it, so that must be nothing that came while a shard may have counted the session as offline.
-         *
-         * @param returnMs for how long they wait at least, 0 for no longer than the ttl
-         */
-        String lastEvent(boolean isConfirmedOnline, int returnMs) {
-            return nextEvent(
-                    isConfirmedOnline, isConfirmedOnline ? highestAcknowledged : acknowledgedWhileConfirmed, returnMs);
-        }
-
-        private String nextEvent(boolean isConfirmedOnline, long acknowledged, int returnMs) {
-            long n = ++sent;
-            wasUnconfirmed = !isConfirmedOnline;
-            if (isConfirmedOnline) {
-                acknowledgedWhileConfirmed = acknowledged;
-            }
-            return FrameWriter.event(out -> {
-                out.text("event", "heartbeat")
-                        .number("n", n)
-                        .number("acked", acknowledged)
-                        .flag("quorum", isConfirmedOnline);
-                if (returnMs > 0) {
-                    out.number("returnMs", returnMs);
-                }
-            });
-        }
-
-        /** Ignores numbers that were never sent. */
-        void acknowledge(long n) {
-            if (n <= sent) {
-                highestAcknowledged = Math.max(highestAcknowledged, n);
-            }
-        }
-
-        /** Whether the last heartbeat had {@code quorum:false}. */
-        boolean wasUnconfirmed() {
-            return wasUnconfirmed;
-        }
-
-        /** The number of the last heartbeat, 0 for none. */
-        long sent() {
-            return sent;
-        }
-
-        /** The highest number that the client has acknowledged, 0 for none. */
-        long highestAcknowledged() {
-            return highestAcknowledged;
-        }
+        unacknowledgedLosses.removeIf(each -> each.afterHeartbeat < acknowledgedHeartbeat);
     }
 }
