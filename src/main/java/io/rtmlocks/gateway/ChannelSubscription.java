@@ -151,8 +151,8 @@ final class ChannelSubscription {
         return isStale;
     }
 
-    private boolean isSubscribedTo(EventKind stream) {
-        return switch (stream) {
+    private boolean isSubscribedTo(EventKind kind) {
+        return switch (kind) {
             case LOCK -> request.withLock();
             case STORAGE -> request.withStorage();
             case QUEUE -> request.withQueue();

@@ -14,6 +14,7 @@ import io.rtmlocks.telemetry.Metric;
 import io.rtmlocks.wire.ErrorCode;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -28,15 +29,16 @@ final class GatewayMeters {
     private final Counter snapshotsRenewed;
     private final Counter fellBehind;
     private final Timer deliveryLatency;
-
-    /** The counters of requests with an operation. */
-    private final Map<Operation, Results> results = new EnumMap<>(Operation.class);
-
-    private final Results resultsWithoutOperation = new Results(Label.NONE);
     private final Map<Operation, Timer> latencies = new EnumMap<>(Operation.class);
     private final Counters<LoginResult> logins;
     private final Counters<Limit> refusals;
     private final Counters<EventKind> eventsDelivered;
+
+    // A counter of replies begins with its first one: most errors never occur.
+    private final Map<Operation, Counter> successes = new EnumMap<>(Operation.class);
+    private final Map<Failure, Counter> failures = new HashMap<>();
+
+    private record Failure(String op, ErrorCode error) {}
 
     /** @param nowNanos the monotonic clock that the shards of this node use as well */
     GatewayMeters(Meters meters, LongSupplier nowNanos) {
@@ -45,9 +47,6 @@ final class GatewayMeters {
         snapshotsRenewed = meters.counter(Metric.SNAPSHOTS_RENEWED);
         fellBehind = meters.counter(Metric.FELL_BEHIND);
         deliveryLatency = meters.histogram(Metric.EVENT_DELIVERY_SECONDS);
-        for (Operation operation : Operation.values()) {
-            results.put(operation, new Results(operation.op()));
-        }
         for (Operation operation : EnumSet.complementOf(EnumSet.range(Operation.LOGIN, Operation.HEARTBEAT))) {
             latencies.put(operation, meters.histogram(Metric.COMMAND_SECONDS, operation.op()));
         }
@@ -68,12 +67,20 @@ final class GatewayMeters {
      * @param error null for success
      */
     void countReply(@Nullable Operation operation, @Nullable ErrorCode error) {
-        Results counters = operation == null ? resultsWithoutOperation : Objects.requireNonNull(results.get(operation));
         if (error == null) {
-            counters.successes().increment();
+            successes.computeIfAbsent(operation, this::newCounter).increment();
         } else {
-            counters.failures(error).increment();
+            Failure failure = new Failure(operation == null ? Label.NONE : operation.op(), error);
+            failures.computeIfAbsent(failure, this::newCounter).increment();
         }
+    }
+
+    private Counter newCounter(Operation operation) {
+        return meters.counter(Metric.COMMANDS, operation.op(), Label.SUCCESS);
+    }
+
+    private Counter newCounter(Failure failure) {
+        return meters.counter(Metric.COMMANDS, failure.op, String.valueOf(failure.error.number()));
     }
 
     /** A shard replied to a request that does not wait for a lock. */
@@ -98,41 +105,12 @@ final class GatewayMeters {
     }
 
     /** @param sockets the number of clients that got the event */
-    void eventsDelivered(EventKind stream, int sockets) {
-        eventsDelivered.increment(stream, sockets);
+    void eventsDelivered(EventKind kind, int sockets) {
+        eventsDelivered.increment(kind, sockets);
     }
 
     /** @param elapsedNanos from the commit until the last client was sent its event */
     void recordDeliveryLatency(long elapsedNanos) {
         deliveryLatency.record(elapsedNanos, TimeUnit.NANOSECONDS);
-    }
-
-    /** The results of one operation. Creates a counter for an error when that first occurs: most never do. */
-    private final class Results {
-        private final String op;
-        private final Map<ErrorCode, Counter> failures = new EnumMap<>(ErrorCode.class);
-        private @Nullable Counter successes;
-
-        Results(String op) {
-            this.op = op;
-        }
-
-        Counter successes() {
-            Counter counter = successes;
-            if (counter == null) {
-                counter = meters.counter(Metric.COMMANDS, op, Label.SUCCESS);
-                successes = counter;
-            }
-            return counter;
-        }
-
-        Counter failures(ErrorCode error) {
-            Counter counter = failures.get(error);
-            if (counter == null) {
-                counter = meters.counter(Metric.COMMANDS, op, String.valueOf(error.number()));
-                failures.put(error, counter);
-            }
-            return counter;
-        }
     }
 }
