@@ -10,29 +10,20 @@ import java.util.List;
  * Where the demo page finds the service. It reads this from {@code /nodes.json}.
  *
  * @param nodes that the page offers to connect to; only the {@code dev} command lists any
- * @param hosts the addresses at which other devices find the page; empty if they do not
  */
-public record DemoNodes(List<DemoNode> nodes, List<String> hosts) {
+public record DemoNodes(List<DemoNode> nodes) {
 
     /** @param url of the WebSocket, for a page on this machine */
     public record DemoNode(String name, String url) {}
 
-    public static final DemoNodes NONE = new DemoNodes(List.of(), List.of());
+    public static final DemoNodes NONE = new DemoNodes(List.of());
 
     public DemoNodes {
         nodes = List.copyOf(nodes);
-        hosts = List.copyOf(hosts);
     }
 
-    public DemoNodes(List<DemoNode> nodes) {
-        this(nodes, List.of());
-    }
-
-    DemoNodes at(List<String> newHosts) {
-        return new DemoNodes(nodes, newHosts);
-    }
-
-    Buffer toJson() {
+    /** @param hosts the addresses at which other devices find the page; empty if they do not */
+    Buffer toJson(List<String> hosts) {
         JsonArray entries = new JsonArray();
         nodes.forEach(
                 node -> entries.add(new JsonObject().put("name", node.name()).put("url", node.url())));

@@ -20,6 +20,7 @@ import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -161,7 +162,6 @@ public final class GatewayVerticle extends VerticleBase {
                 socketMeters,
                 requestForwarder,
                 this::onConnection);
-        demoNodes = demoNodes.at(gateway.config().openHosts());
         bus.registerGateway(context, shardMessageHandler);
         new AlignedTimers(vertx, shared.clocks.nanos()).schedulePeriodic(SWEEP_MILLIS, this::sweep);
         return bus.open();
@@ -217,7 +217,8 @@ public final class GatewayVerticle extends VerticleBase {
             if (isDraining) {
                 return Future.succeededFuture();
             }
-            Router files = StaticFiles.router(vertx, demoNodes, tickets::keySet, isReady);
+            Buffer nodesJson = demoNodes.toJson(gateway.config().openHosts());
+            Router files = StaticFiles.router(vertx, nodesJson, tickets::keySet, isReady);
             return server.listen(port, bus.isFirstGateway(), files);
         });
     }

@@ -36,6 +36,7 @@ final class StaticFiles {
             "default-src 'self'; connect-src 'self' ws: wss: http: https:; frame-ancestors 'none'";
 
     private static final String DEMO_ROOT = "/web-demo";
+
     /** A new release reaches browsers after that many seconds; until then, a reload does not wait for the SDK. */
     private static final String SDK_CACHE_CONTROL = "max-age=300, stale-while-revalidate=86400";
 
@@ -68,13 +69,13 @@ final class StaticFiles {
     }
 
     /**
-     * @param demoNodes replace the {@code nodes.json} of the jar, unless they are empty
+     * @param nodesJson see {@link DemoNodes}
      * @param ticketKeys the present keys, as a JSON Web Key Set
      * @param isReady whether a load balancer may send clients to this node
      */
-    static Router router(Vertx vertx, DemoNodes demoNodes, Supplier<JsonObject> ticketKeys, BooleanSupplier isReady) {
+    static Router router(Vertx vertx, Buffer nodesJson, Supplier<JsonObject> ticketKeys, BooleanSupplier isReady) {
         StaticFiles files = new StaticFiles(vertx);
-        files.files.put(DEMO_ROOT + "/nodes.json", new StaticFile(demoNodes.toJson()));
+        files.files.put(DEMO_ROOT + "/nodes.json", new StaticFile(nodesJson));
         Router router = Router.router(vertx);
         router.errorHandler(SERVER_ERROR, StaticFiles::sendBadRequest);
         readRoute(router, "/*").handler(StaticFiles::addSecurityHeaders);
