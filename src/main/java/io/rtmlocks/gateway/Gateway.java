@@ -9,7 +9,7 @@ import io.rtmlocks.time.TimerWheel;
 
 /**
  * The parts of one gateway. Its handlers work on them: {@link ClientConnection}, {@link Login} and {@link RequestHandler} for the frames of
- * clients, {@link ShardMessageHandler} for the messages of the bus. No part calls a handler by name. Confined to the gateway's context.
+ * clients, {@link ShardMessageHandler} for the messages of the bus. Confined to the gateway's context.
  */
 record Gateway(
         GatewaySettings settings,

@@ -2,6 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A login, from its frame to its reply. It gets the session of its resume token, from this gateway or another one, or else a new session.
@@ -39,7 +41,7 @@ final class Login {
     private final ClientConnection connection;
     private final long requestId;
     private final String userId;
-    private final String token;
+    private final @Nullable String token;
     private final String resumeToken;
     private final int reloadMillis;
     private final List<HeldLock> held = new ArrayList<>();
@@ -132,11 +134,10 @@ final class Login {
     }
 
     private void notifyFormerGateway(ClientSession session, String formerGateway) {
-        String ownAddress = gateway.bus().address();
-        gateway.bus()
-                .send(
-                        formerGateway,
-                        new SessionTakeover(session.id(), session.logins().count(), ownAddress));
+        NodeBus bus = gateway.bus();
+        bus.send(
+                formerGateway,
+                new SessionTakeover(session.id(), session.logins().count(), bus.address()));
         gateway.timers().after(TAKEOVER_TIMEOUT_MILLIS, () -> session.shards().onReply(SessionShards.FORMER_GATEWAY));
     }
 
@@ -209,9 +210,8 @@ final class Login {
                 new Request.WaitTerms(true, 0, false),
                 new Request.NewLock(false, 0, 0),
                 null);
-        session.requests()
-                .addWaitFromElsewhere(
-                        first.requestId(), acquire, gateway.meters().nowNanos());
+        long nowNanos = gateway.meters().nowNanos();
+        session.requests().addWaitFromElsewhere(first.requestId(), acquire, nowNanos);
     }
 
     /** The gateway that had the session has let go of it, if it knew it. */

@@ -13,10 +13,10 @@ import io.rtmlocks.wire.CloseCode;
 import java.util.List;
 
 /**
- * Whether sessions are online, and what the shards hear of it (PROTOCOL.md §2).
+ * Whether sessions are online, and what the gateway reports to the shards (PROTOCOL.md §2).
  *
  * <pre>
- * session   | input                                | next state | the shards hear
+ * session   | input                                | next state | report to the shards
  * ----------+--------------------------------------+------------+---------------------------------
  * ONLINE    | client inactive for offlineAfterMs   | OFFLINE    | offline
  * ONLINE    | connection ends, code 1000           | OFFLINE    | offline, logout
@@ -148,7 +148,7 @@ final class Presence {
         return confirmed;
     }
 
-    /** Another node has resumed the session, and tells the shards. They hear it from here as well, in case that node dies before. */
+    /** Another node has resumed the session, and tells the shards. This gateway reports it as well, in case that node dies first. */
     void onTakenOverElsewhere(ClientSession session) {
         ClientSocket socket = session.delivery().socket();
         leave(session, Closure.OTHER);

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The URLs of the nodes that are up, for clients that knew only nodes that are gone. A node without {@code http.publicUrl} is not among
- * them; if none has one, clients hear nothing. Confined to the gateway's context.
+ * them; if none has one, clients get no list. Confined to the gateway's context.
  */
 final class PublicUrls {
 
@@ -32,7 +32,7 @@ final class PublicUrls {
     /**
      * Announces this node to the others, if this is its first gateway. Called periodically.
      *
-     * @return whether clients should hear of a change
+     * @return whether the list has changed, so that clients need the new one
      */
     boolean refresh() {
         if (bus.isFirstGateway() && !own.url().isEmpty()) {

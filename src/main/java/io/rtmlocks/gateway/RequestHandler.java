@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class RequestHandler {
 
     private final Gateway gateway;
+    private final ShardSender shardSender;
+    private final Subscriptions subscriptions;
+    private final GatewayMeters meters;
     private final GatewayLimits limits;
     private final TicketVerifier tickets;
 
@@ -47,6 +50,9 @@ final class RequestHandler {
 
     RequestHandler(Gateway gateway, TicketVerifier tickets) {
         this.gateway = gateway;
+        this.shardSender = gateway.shardSender();
+        this.subscriptions = gateway.subscriptions();
+        this.meters = gateway.meters();
         this.limits = gateway.config().limits();
         this.tickets = tickets;
     }
@@ -62,10 +68,9 @@ final class RequestHandler {
                 && canBePending(connection, session, frame, request)
                 && isStorable(connection, frame, request)
                 && changeSubscription(connection, session, frame.id(), request)) {
-            PendingRequest pending =
-                    session.requests().add(frame.id(), request, gateway.meters().nowNanos());
+            PendingRequest pending = session.requests().add(frame.id(), request, meters.nowNanos());
             track(new TrackedRequest(connection, session, pending, receivedMillis));
-            gateway.shardSender().send(session, request, pending);
+            shardSender.send(session, request, pending);
         }
     }
 
@@ -122,18 +127,16 @@ final class RequestHandler {
         }
         Rejection rejection = Objects.requireNonNull(refusal.rejection());
         if (rejection.kind() == Rejection.Kind.METADATA_TOO_LARGE) {
-            gateway.meters().limitExceeded(Limit.METADATA_BYTES);
+            meters.limitExceeded(Limit.METADATA_BYTES);
         }
-        gateway.meters().countReply(frame.operation(), ErrorCode.of(rejection.kind()));
-        connection
-                .socket()
-                .send(FrameWriter.reply(
-                        frame.id(), new StampedReply(gateway.timers().utcMillis(), refusal)));
+        meters.countReply(frame.operation(), ErrorCode.of(rejection.kind()));
+        StampedReply reply = new StampedReply(gateway.timers().utcMillis(), refusal);
+        connection.socket().send(FrameWriter.reply(frame.id(), reply));
         return false;
     }
 
     /**
-     * Notes that the session subscribes or unsubscribes, before the shard hears of it.
+     * Notes that the session subscribes or unsubscribes, before the shard gets the request.
      *
      * @return false when the gateway has replied
      */
@@ -148,26 +151,26 @@ final class RequestHandler {
 
     private boolean subscribe(
             ClientConnection connection, ClientSession session, long requestId, Request.Subscribe request) {
-        boolean isNew = gateway.subscriptions().get(session, request.channel()) == null;
+        boolean isNew = subscriptions.get(session, request.channel()) == null;
         String refusal = isNew ? subscriptionRefusal(session) : null;
         if (refusal != null) {
             connection.fail(requestId, Operation.SUBSCRIBE, ErrorCode.FAILED, refusal, "TOO_MANY_SUBSCRIPTIONS");
             return false;
         }
-        gateway.subscriptions().add(new ChannelSubscription(session, requestId, request));
+        subscriptions.add(new ChannelSubscription(session, requestId, request));
         return true;
     }
 
     private @Nullable String subscriptionRefusal(ClientSession session) {
-        int count = gateway.subscriptions().countOf(session);
+        int count = subscriptions.countOf(session);
         if (count >= limits.subscriptionsPerSession()) {
-            gateway.meters().limitExceeded(Limit.SUBSCRIPTIONS_PER_SESSION);
+            meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_SESSION);
             return "the session has " + count
                     + " subscriptions, as many as limits.subscriptionsPerSession allows: unsubscribe from a channel first";
         }
-        int userCount = gateway.subscriptions().countOf(session.userId());
+        int userCount = subscriptions.countOf(session.userId());
         if (userCount >= limits.subscriptionsPerUser()) {
-            gateway.meters().limitExceeded(Limit.SUBSCRIPTIONS_PER_USER);
+            meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_USER);
             return "your sessions have " + userCount
                     + " subscriptions, as many as limits.subscriptionsPerUser allows: unsubscribe from a channel first";
         }
@@ -176,7 +179,7 @@ final class RequestHandler {
 
     private boolean unsubscribe(
             ClientConnection connection, ClientSession session, long requestId, ChannelKey channel) {
-        ChannelSubscription subscription = gateway.subscriptions().get(session, channel);
+        ChannelSubscription subscription = subscriptions.get(session, channel);
         if (subscription == null) {
             connection.succeed(requestId, Operation.UNSUBSCRIBE, out -> out.channel(channel));
             return false;
@@ -200,26 +203,24 @@ final class RequestHandler {
     }
 
     void failLateRequests(long nowMillis) {
-        failUndelivered(nowMillis);
-        failWithoutReply(nowMillis);
+        failUndelivered(nowMillis, gateway.settings().deliveryTimeoutMs());
+        failWithoutReply(nowMillis, gateway.settings().replyTimeoutMs());
     }
 
-    private void failUndelivered(long nowMillis) {
-        boolean isAnyLeaderLost = gateway.shardSender().isAnyLeaderLost(nowMillis);
+    private void failUndelivered(long nowMillis, int timeoutMs) {
+        boolean isAnyLeaderLost = shardSender.isAnyLeaderLost(nowMillis);
         for (Iterator<TrackedRequest> each = trackedRequests.iterator(); each.hasNext(); ) {
             TrackedRequest next = each.next();
-            boolean isLate =
-                    nowMillis - next.receivedMillis >= gateway.settings().deliveryTimeoutMs();
+            boolean isLate = nowMillis - next.receivedMillis >= timeoutMs;
             if (!isLate && !isAnyLeaderLost) {
                 return;
             }
-            ShardStream stream =
-                    gateway.shardSender().streamOf(next.pending.request().channel());
+            ShardStream stream = shardSender.streamOf(next.pending.request().channel());
             boolean shouldFail = isLate || stream.isLeaderLost(nowMillis);
             if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasReply()) {
                 each.remove();
                 if (fail(next, ErrorCode.UNAVAILABLE, "no shard took the request, nothing changed: send it again")) {
-                    gateway.subscriptions().onReply(next.session, next.pending, true);
+                    subscriptions.onReply(next.session, next.pending, true);
                 }
             } else if (isLate && next.pending.isWaitingAcquire()) {
                 each.remove();
@@ -227,10 +228,9 @@ final class RequestHandler {
         }
     }
 
-    private void failWithoutReply(long nowMillis) {
+    private void failWithoutReply(long nowMillis, int timeoutMs) {
         for (TrackedRequest oldest = trackedRequests.peek(); oldest != null; oldest = trackedRequests.peek()) {
-            boolean isDue =
-                    nowMillis - oldest.receivedMillis >= gateway.settings().replyTimeoutMs();
+            boolean isDue = nowMillis - oldest.receivedMillis >= timeoutMs;
             if (!oldest.pending.hasReply() && !isDue) {
                 return;
             }
@@ -239,7 +239,7 @@ final class RequestHandler {
                 oldest.session.requests().markOutcomeUnknown(oldest.pending.id());
                 String reason = "no reply in time, the request may have been applied: send it again with the same id";
                 if (fail(oldest, ErrorCode.OUTCOME_UNKNOWN, reason)) {
-                    gateway.subscriptions().onOutcomeUnknown(oldest.session, oldest.pending);
+                    subscriptions.onOutcomeUnknown(oldest.session, oldest.pending);
                 }
             }
         }

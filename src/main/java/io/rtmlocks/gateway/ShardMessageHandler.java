@@ -130,21 +130,26 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
         PendingRequest pending = session.requests().complete(effect.requestId());
         Login login = session.pendingLogin();
         boolean isFirstDuringTakeover = login != null && login.isFirstReplyDuringTakeover(effect.requestId());
-        Rejection rejection = effect.stampedReply().reply().rejection();
-        if (pending == null) {
-            if (isFirstDuringTakeover && effect.isDeferred()) {
-                session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
-            }
-        } else if (pending.isRightRevoked() && !(pending.isWaitingAcquire() && rejection == null)) {
+        if (pending != null) {
+            onReply(session, pending, effect.stampedReply());
+        } else if (isFirstDuringTakeover && effect.isDeferred()) {
+            session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
+        }
+    }
+
+    private void onReply(ClientSession session, PendingRequest pending, StampedReply stampedReply) {
+        Rejection rejection = stampedReply.reply().rejection();
+        if (pending.isRightRevoked() && !(pending.isWaitingAcquire() && rejection == null)) {
             refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
-        } else if (pending.request().operation() == Operation.GET_TICKET && rejection == null) {
-            sendTicket(session, pending, effect.stampedReply());
+        } else if (rejection != null) {
+            complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
+        } else if (pending.request().operation() == Operation.GET_TICKET) {
+            sendTicket(session, pending, stampedReply);
         } else {
-            if (pending.request() instanceof Request.AcquireLock && rejection == null) {
+            if (pending.request() instanceof Request.AcquireLock) {
                 session.shards().onGranted(currentShard);
             }
-            String frame = FrameWriter.reply(effect.requestId(), effect.stampedReply());
-            complete(session, pending, rejection == null ? null : ErrorCode.of(rejection.kind()), frame);
+            complete(session, pending, null, FrameWriter.reply(pending.id(), stampedReply));
         }
     }
 
@@ -229,20 +234,14 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     /** @param error null for success */
     private void complete(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
-        countReply(pending, error);
+        Operation operation = pending.request().operation();
+        gateway.meters().countReply(operation, error);
         gateway.subscriptions().onReply(session, pending, error != null);
         if (pending.isWaitingAcquire()) {
             session.delivery().sendFirst(frame);
         } else {
-            session.delivery().sendIfConnected(frame);
-        }
-    }
-
-    private void countReply(PendingRequest pending, @Nullable ErrorCode error) {
-        Operation operation = pending.request().operation();
-        gateway.meters().countReply(operation, error);
-        if (!pending.isWaitingAcquire()) {
             gateway.meters().recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
+            session.delivery().sendIfConnected(frame);
         }
     }
 

@@ -75,7 +75,7 @@ final class ShardStream {
     private long sentAtLastAnnouncement = UNKNOWN;
     private long lastAnnouncementMillis = UNKNOWN;
 
-    /** The message by which the gateway measures how recently the leader has heard from it. */
+    /** The message by which the gateway measures how recently the leader has received one. */
     private long probeNumber = UNKNOWN;
 
     private long probeSentMillis;

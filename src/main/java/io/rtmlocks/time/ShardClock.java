@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The clock for timeouts of clients and locks. It does not count the time for which this process was paused, for example by a suspended
- * machine or a long garbage collection: clients could not be heard then, so their timeouts must not expire.
+ * machine or a long garbage collection: no frame of a client could arrive then, so their timeouts must not expire.
  *
  * <p>If more than {@code pauseMillis} pass between two readings, the excess is a pause. After a pause the clock stands still for another
  * {@code graceMillis}, in which clients can report again. The clock must be read regularly; otherwise idle time counts as a pause.

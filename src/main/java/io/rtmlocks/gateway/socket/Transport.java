@@ -19,7 +19,7 @@ interface Transport {
         /** @param fragment of a message in UTF-8; a final one is valid during the call only */
         void onText(Buffer fragment, boolean isFinal);
 
-        /** @param needsReply whether the transport answers with as many bytes */
+        /** @param needsReply whether the transport replies with as many bytes */
         void onControlFrame(int frameBytes, boolean needsReply);
 
         /** The client shows that it is there, though its code may stand still. */
