@@ -180,10 +180,10 @@ final class ClientSession {
         return isOnline && (socket == null || !socket.isSlowConsumer());
     }
 
-    /** Begins a new epoch, which the shards have to confirm. */
-    void goOnline() {
+    /** Begins a new epoch after this one, which the shards have to confirm. */
+    void goOnline(long afterEpoch) {
         isOnline = true;
-        logins.nextEpoch();
+        logins.nextEpochAfter(afterEpoch);
         shards.clearOnline();
     }
 

@@ -265,14 +265,18 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     public Future<Counts> counts() {
-        return onContext(() -> Future.succeededFuture(new Counts(
+        return onContext(() -> Future.succeededFuture(count(gateway.sessions().all())));
+    }
+
+    private Counts count(List<ClientSession> sessions) {
+        return new Counts(
                 connections.size(),
                 server.httpConnections().size(),
-                gateway.sessions().size(),
-                gateway.sessions().onlineCount(),
+                sessions.size(),
+                (int) sessions.stream().filter(ClientSession::isOnline).count(),
                 gateway.subscriptions().size(),
-                gateway.sessions().pendingRequestCount(),
-                requestHandler.trackedCount())));
+                sessions.stream().mapToInt(session -> session.requests().size()).sum(),
+                requestHandler.trackedCount());
     }
 
     /**

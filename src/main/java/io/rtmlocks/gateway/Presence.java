@@ -70,7 +70,7 @@ final class Presence {
     /** Also repeats the pending requests: a leader that is new since the session went offline does not have them. */
     private void bringOnline(ClientSession session) {
         session.cancelLogout();
-        session.goOnline();
+        session.goOnline(session.epoch());
         shardSender.announceOnline(session);
         session.shards().registered().forEach(shard -> shardSender.resendPending(session, shard));
     }
@@ -128,8 +128,7 @@ final class Presence {
     /** A shard does not count the session as online in its epoch, so the session is announced in a later one. */
     void onSessionNotOnline(ClientSession session, int shard, long shardEpoch) {
         if (session.isOnline()) {
-            session.logins().nextEpochAfter(shardEpoch);
-            session.shards().clearOnline();
+            session.goOnline(shardEpoch);
             shardSender.announceOnline(session);
             shardSender.resendPending(session, shard);
             subscriptions.renewSnapshots(session);

@@ -27,10 +27,6 @@ final class SessionLogins {
         return epoch;
     }
 
-    void nextEpoch() {
-        epoch++;
-    }
-
     /** Begins an epoch that is later than the one that a shard knows. */
     void nextEpochAfter(long shardEpoch) {
         epoch = Math.max(epoch, shardEpoch) + 1;

@@ -60,22 +60,6 @@ final class SessionRegistry {
         return List.copyOf(byId.values());
     }
 
-    int size() {
-        return byId.size();
-    }
-
-    /** Iterates over all sessions. */
-    int onlineCount() {
-        return (int) byId.values().stream().filter(ClientSession::isOnline).count();
-    }
-
-    /** Iterates over all sessions. */
-    int pendingRequestCount() {
-        return byId.values().stream()
-                .mapToInt(session -> session.requests().size())
-                .sum();
-    }
-
     @Nullable
     ClientSession byId(String id) {
         return byId.get(id);
