@@ -15,7 +15,8 @@ import java.util.function.Supplier;
  * Takes HTTP requests of clients to the gateway that has their connection, and brings back the responses. When a part is lost, or that
  * gateway is gone, the client learns that its connection has ended. Confined to the gateway's context.
  *
- * <p>The id of a connection begins with the address of its gateway. A client may send any id, but its request goes only to a gateway that is up.
+ * <p>The id of a connection begins with the address of its gateway. A client may send any id, but its request goes only to a
+ * gateway that is up.
  */
 final class RequestForwarder implements HttpConnections.Gateways {
 

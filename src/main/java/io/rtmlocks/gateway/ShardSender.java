@@ -148,7 +148,7 @@ final class ShardSender {
         stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), session.rights()));
     }
 
-    /** Tells the leader of the channel's shard that no session of this gateway is subscribed. A lost message is repeated at the next event. */
+    /** Tells the channel's shard that no session of this gateway is subscribed. A lost message is repeated at the next event. */
     void announceNoSubscribers(ChannelKey channel) {
         flush();
         bus.broadcast(new CommandBatch.NoSubscribers(shardOf(channel), bus.address(), channel));

@@ -47,7 +47,7 @@ public final class OriginPolicy {
             return isWebPage() && LOOPBACK_HOSTS.contains(host);
         }
 
-        /** Whether the page comes from the machine that a client calls by this IP address. A name would prove nothing: DNS can point it anywhere. */
+        /** Whether the page comes from the machine that a client calls by this IP address. DNS could point a name anywhere. */
         boolean isAt(@Nullable String calledHost) {
             return isWebPage()
                     && host.matches("[0-9.]+|\\[.*")
