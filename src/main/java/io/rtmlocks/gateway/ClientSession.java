@@ -3,15 +3,18 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
+import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.gateway.socket.RateLimit;
 import io.rtmlocks.lock.Caller;
 import io.rtmlocks.lock.Operation;
+import io.rtmlocks.time.TimerWheel.Timer;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session of this node: one client instance, which outlives its connections (PROTOCOL.md §2).
+ * A session of this gateway: one client instance, which outlives its connections (PROTOCOL.md §2).
  *
  * <p>The shards know which locks it holds and waits for. The gateway knows its logins, its requests without a reply, the frames that its
  * client has not received, and whether it is online.
@@ -29,14 +32,16 @@ final class ClientSession {
     private Access access;
     private boolean isOnline = true;
     private int reloadMillis;
-    private ClientSocket.Closure lastClosure = ClientSocket.Closure.OTHER;
+    private Closure lastClosure = Closure.OTHER;
+    private Timer logoutTimer = Timer.NONE;
+    private @Nullable Login pendingLogin;
 
-    ClientSession(String id, String userId, Access access, RateLimit acquireLimit, RateLimit otherOpsLimit) {
+    ClientSession(String id, String userId, Access access, GatewayLimits limits, long nowMillis) {
         this.id = id;
         this.userId = userId;
         this.access = access;
-        this.acquireLimit = acquireLimit;
-        this.otherOpsLimit = otherOpsLimit;
+        acquireLimit = new RateLimit(limits.acquirePerSecond(), limits.requestBurst(), nowMillis);
+        otherOpsLimit = new RateLimit(limits.opsPerSecond(), limits.requestBurst(), nowMillis);
     }
 
     String id() {
@@ -113,6 +118,16 @@ final class ClientSession {
         return delivery.socket() == socket;
     }
 
+    /** The login that is resuming the session, or null. */
+    @Nullable
+    Login pendingLogin() {
+        return pendingLogin;
+    }
+
+    void setPendingLogin(@Nullable Login login) {
+        pendingLogin = login;
+    }
+
     /** Waits for these shards before the session is resumed or logged out. Its client gets no frames meanwhile. */
     void awaitShards(Collection<Integer> awaited, Runnable onAllReplied) {
         delivery.holdBack();
@@ -129,24 +144,34 @@ final class ClientSession {
         ClientSocket previousSocket = delivery.socket();
         delivery.connect(newSocket);
         requests.dropRepeated();
-        lastClosure = ClientSocket.Closure.OTHER;
+        lastClosure = Closure.OTHER;
         return previousSocket;
     }
 
     /** The session has no connection any more. */
-    void disconnect(ClientSocket.Closure closure) {
+    void disconnect(Closure closure) {
         delivery.connect(null);
         isOnline = false;
         lastClosure = closure;
     }
 
     /** How the client closed the last connection, if the session has none. */
-    ClientSocket.Closure lastClosure() {
+    Closure lastClosure() {
         return lastClosure;
     }
 
     void ignoreLastClosure() {
-        lastClosure = ClientSocket.Closure.OTHER;
+        lastClosure = Closure.OTHER;
+    }
+
+    /** @param timer logs the session out unless its client returns; replaces the former timer */
+    void scheduleLogout(Timer timer) {
+        cancelLogout();
+        logoutTimer = timer;
+    }
+
+    void cancelLogout() {
+        logoutTimer.cancel();
     }
 
     /** Whether the client reads events as fast as they come. */
@@ -155,10 +180,10 @@ final class ClientSession {
         return isOnline && (socket == null || !socket.isSlowConsumer());
     }
 
-    /** Begins a new epoch, which the shards have to confirm. */
-    void goOnline() {
+    /** Begins a new epoch after this one, which the shards have to confirm. */
+    void goOnline(long afterEpoch) {
         isOnline = true;
-        logins.nextEpoch();
+        logins.nextEpochAfter(afterEpoch);
         shards.clearOnline();
     }
 

@@ -3,20 +3,20 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
+import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.lock.Times;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 
 /**
- * Whether sessions are online, and what the shards hear of it (PROTOCOL.md §2).
+ * Whether sessions are online, and what the gateway reports to the shards (PROTOCOL.md §2).
  *
  * <pre>
- * session   | input                                | next state | the shards hear
+ * session   | input                                | next state | report to the shards
  * ----------+--------------------------------------+------------+---------------------------------
  * ONLINE    | client inactive for offlineAfterMs   | OFFLINE    | offline
  * ONLINE    | connection ends, code 1000           | OFFLINE    | offline, logout
@@ -44,9 +44,6 @@ final class Presence {
     private final TimerWheel timers;
     private final GatewaySettings settings;
 
-    /** For each session without a connection, the timer of its next logout or removal. */
-    private final Map<ClientSession, Long> sessionTimers = new HashMap<>();
-
     Presence(
             SessionRegistry sessions,
             Subscriptions subscriptions,
@@ -60,57 +57,53 @@ final class Presence {
         this.settings = settings;
     }
 
-    /**
-     * A connection resumes the session; the one that it had is closed.
-     *
-     * @param awaitedShards the shards that have to report what the session holds and waits for
-     */
-    void resume(
-            ClientSession session, ClientSocket socket, Collection<Integer> awaitedShards, Runnable onShardsReplied) {
+    /** A connection resumes the session; the one that it had is closed. */
+    void resume(ClientSession session, ClientSocket socket) {
         ClientSocket previousSocket = session.connect(socket);
         if (previousSocket != null) {
             subscriptions.removeAll(session);
             previousSocket.close(CloseCode.TAKEN_OVER);
         }
         bringOnline(session);
-        session.awaitShards(awaitedShards, onShardsReplied);
     }
 
     /** Also repeats the pending requests: a leader that is new since the session went offline does not have them. */
     private void bringOnline(ClientSession session) {
-        cancelTimer(session);
-        session.goOnline();
+        session.cancelLogout();
+        session.goOnline(session.epoch());
         shardSender.announceOnline(session);
         session.shards().registered().forEach(shard -> shardSender.resendPending(session, shard));
     }
 
-    /** @param onDone run when the shards have released all that the session held, or do not reply in time */
-    void logout(ClientSession session, Runnable onDone) {
-        subscriptions.removeAll(session);
-        session.goOffline();
-        shardSender.announceLogout(session);
-        Runnable onShardsReplied = () -> {
-            cancelTimer(session);
-            sessions.remove(session);
-            onDone.run();
-        };
-        timers.after(settings.replyTimeoutMs(), () -> session.shards().stopAwaiting(onShardsReplied));
-        session.awaitShards(session.shards().registered(), onShardsReplied);
-    }
-
     /** Logs the session out without a request of its client, and closes the connection with this code. */
     void disconnect(ClientSession session, CloseCode code) {
+        logout(session, code, () -> {});
+    }
+
+    /**
+     * Logs the session out. When the shards have released all that it held, or do not reply in time, the client gets its remaining frames,
+     * the reply, and the close code.
+     */
+    void logout(ClientSession session, CloseCode code, Runnable reply) {
         ClientSocket socket = session.delivery().socket();
         if (socket != null) {
             socket.pauseReading();
         }
-        logout(session, () -> {
+        subscriptions.removeAll(session);
+        session.goOffline();
+        shardSender.announceLogout(session);
+        Runnable onShardsReplied = () -> {
+            session.cancelLogout();
+            sessions.remove(session);
             session.delivery().release();
-            session.disconnect(ClientSocket.Closure.OTHER);
+            reply.run();
+            session.disconnect(Closure.OTHER);
             if (socket != null) {
                 socket.close(code);
             }
-        });
+        };
+        timers.after(settings.replyTimeoutMs(), () -> session.shards().stopAwaiting(onShardsReplied));
+        session.awaitShards(session.shards().registered(), onShardsReplied);
     }
 
     /** Ends subscriptions and waits that the new token does not allow. */
@@ -135,19 +128,30 @@ final class Presence {
     /** A shard does not count the session as online in its epoch, so the session is announced in a later one. */
     void onSessionNotOnline(ClientSession session, int shard, long shardEpoch) {
         if (session.isOnline()) {
-            session.logins().nextEpochAfter(shardEpoch);
-            session.shards().clearOnline();
+            session.goOnline(shardEpoch);
             shardSender.announceOnline(session);
             shardSender.resendPending(session, shard);
             subscriptions.renewSnapshots(session);
         }
     }
 
-    /** Another node has resumed the session, and tells the shards. They hear it from here as well, in case that node dies before. */
+    /** Another gateway takes a session over. The confirmation has what this gateway could not deliver. */
+    SessionTakeover.Confirmed onTakeover(SessionTakeover takeover) {
+        ClientSession session = sessions.byId(takeover.sessionId());
+        if (session == null || session.logins().count() >= takeover.loginCount()) {
+            return new SessionTakeover.Confirmed(
+                    takeover.sessionId(), takeover.loginCount(), false, List.of(), List.of());
+        }
+        SessionTakeover.Confirmed confirmed = session.delivery().handOver(takeover);
+        onTakenOverElsewhere(session);
+        return confirmed;
+    }
+
+    /** Another node has resumed the session, and tells the shards. This gateway reports it as well, in case that node dies first. */
     void onTakenOverElsewhere(ClientSession session) {
         ClientSocket socket = session.delivery().socket();
-        leave(session, ClientSocket.Closure.OTHER);
-        cancelTimer(session);
+        leave(session, Closure.OTHER);
+        session.cancelLogout();
         sessions.moveAway(session);
         if (socket != null) {
             socket.close(CloseCode.TAKEN_OVER);
@@ -178,7 +182,7 @@ final class Presence {
     }
 
     /** The session's present connection is over. */
-    void onConnectionClosed(ClientSession session, ClientSocket.Closure closure) {
+    void onConnectionClosed(ClientSession session, Closure closure) {
         leave(session, closure);
         scheduleRemoval(session);
         if (!session.shards().isAwaiting()) {
@@ -186,7 +190,7 @@ final class Presence {
         }
     }
 
-    private void leave(ClientSession session, ClientSocket.Closure closure) {
+    private void leave(ClientSession session, Closure closure) {
         subscriptions.removeAll(session);
         if (session.isOnline()) {
             shardSender.announceOffline(session, returnMillis(session, closure));
@@ -195,7 +199,7 @@ final class Presence {
     }
 
     /** For how long the shards keep what the session has at least: also when this node does not live to log it out. */
-    private long returnMillis(ClientSession session, ClientSocket.Closure closure) {
+    private long returnMillis(ClientSession session, Closure closure) {
         return switch (closure) {
             case DRAINED -> Times.RETURN_MILLIS;
             case GOING_AWAY -> graceMillis(session) + TTL_MARGIN_MILLIS;
@@ -214,13 +218,13 @@ final class Presence {
      * session's: until then another node may have resumed it.
      */
     void applyLastClosure(ClientSession session) {
-        if (session.lastClosure() == ClientSocket.Closure.NORMAL) {
+        if (session.lastClosure() == Closure.NORMAL) {
             shardSender.announceLogout(session);
-        } else if (session.lastClosure() == ClientSocket.Closure.GOING_AWAY) {
-            schedule(session, graceMillis(session), () -> {
+        } else if (session.lastClosure() == Closure.GOING_AWAY) {
+            session.scheduleLogout(timers.after(graceMillis(session), () -> {
                 shardSender.announceLogout(session);
                 scheduleRemoval(session);
-            });
+            }));
         }
     }
 
@@ -230,7 +234,7 @@ final class Presence {
      * @param isSuperseded whether it goes on at another node
      */
     void abandon(ClientSession session, boolean isSuperseded) {
-        session.disconnect(ClientSocket.Closure.OTHER);
+        session.disconnect(Closure.OTHER);
         if (isSuperseded) {
             shardSender.announceOffline(session, TTL_ALONE);
         } else {
@@ -240,25 +244,10 @@ final class Presence {
     }
 
     private void scheduleRemoval(ClientSession session) {
-        schedule(session, settings.config().session().rememberedMs() + TTL_MARGIN_MILLIS, () -> {
+        long delayMillis = settings.config().session().rememberedMs() + TTL_MARGIN_MILLIS;
+        session.scheduleLogout(timers.after(delayMillis, () -> {
             shardSender.announceLogout(session);
             sessions.remove(session);
-        });
-    }
-
-    private void schedule(ClientSession session, long delayMillis, Runnable action) {
-        cancelTimer(session);
-        long timer = timers.after(delayMillis, () -> {
-            sessionTimers.remove(session);
-            action.run();
-        });
-        sessionTimers.put(session, timer);
-    }
-
-    private void cancelTimer(ClientSession session) {
-        Long timer = sessionTimers.remove(session);
-        if (timer != null) {
-            timers.cancel(timer);
-        }
+        }));
     }
 }

@@ -8,7 +8,6 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.ForwardedRequest;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.LeaderAnnouncement;
-import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
@@ -23,82 +22,64 @@ import io.rtmlocks.lock.Rejection;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.StampedReply;
-import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
-/** Handles messages of shards and other gateways: passes effects on to the sessions of this node. */
+/** Handles messages of shards and other gateways: passes effects on to the sessions of this gateway. */
 final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
-    private final Vertx vertx;
+    private static final String GRANTS_HELD_REASON =
+            "the service has lost most disks, and former owners may trust their locks: send it again until they do not";
+
+    private final Gateway gateway;
     private final SessionRegistry sessions;
-    private final Subscriptions subscriptions;
-    private final ResumeHandler resumeHandler;
-    private final Presence presence;
     private final ShardSender shardSender;
+    private final Vertx vertx;
     private final TicketSigner tickets;
-    private final NodeBus bus;
-    private final TimerWheel timers;
-    private final GatewayMeters meters;
-    private final PublicUrls publicUrls;
     private final RequestForwarder requestForwarder;
+
+    // Of the batch whose effects are being handled
     private int currentShard;
     private long batchReceivedNanos;
     private int eventsWritten;
     private boolean hasSentLockLost;
 
-    ShardMessageHandler(
-            Vertx vertx,
-            SessionRegistry sessions,
-            Subscriptions subscriptions,
-            ResumeHandler resumeHandler,
-            Presence presence,
-            ShardSender shardSender,
-            TicketSigner tickets,
-            NodeBus bus,
-            TimerWheel timers,
-            GatewayMeters meters,
-            PublicUrls publicUrls,
-            RequestForwarder requestForwarder) {
+    ShardMessageHandler(Gateway gateway, Vertx vertx, TicketSigner tickets, RequestForwarder requestForwarder) {
+        this.gateway = gateway;
+        this.sessions = gateway.sessions();
+        this.shardSender = gateway.shardSender();
         this.vertx = vertx;
-        this.sessions = sessions;
-        this.subscriptions = subscriptions;
-        this.resumeHandler = resumeHandler;
-        this.presence = presence;
-        this.shardSender = shardSender;
         this.tickets = tickets;
-        this.bus = bus;
-        this.timers = timers;
-        this.meters = meters;
-        this.publicUrls = publicUrls;
         this.requestForwarder = requestForwarder;
     }
 
     @Override
     public void onEffects(EffectBatch batch) {
-        if (shardSender.acceptNext(batch)) {
+        if (shardSender.hasShard(batch.shard())
+                && shardSender.stream(batch.shard()).acceptNext(batch)) {
             currentShard = batch.shard();
-            batchReceivedNanos = meters.nowNanos();
+            batchReceivedNanos = gateway.meters().nowNanos();
             eventsWritten = 0;
             hasSentLockLost = false;
             for (Effect effect : batch.effects()) {
                 effect.accept(this);
             }
             if (hasSentLockLost) {
-                shardSender.acknowledge(batch);
+                shardSender.stream(batch.shard()).acknowledge(batch);
             }
             if (eventsWritten > 0 && batch.committedNanos() != EffectBatch.UNKNOWN_COMMIT_TIME) {
-                meters.recordDeliveryLatency(meters.nowNanos() - batch.committedNanos());
+                gateway.meters().recordDeliveryLatency(gateway.meters().nowNanos() - batch.committedNanos());
             }
         }
     }
 
     @Override
     public void onRefused(CommandBatch.Refused refused) {
-        if (shardSender.onRefused(refused)) {
+        if (shardSender.hasShard(refused.shard())
+                && shardSender.stream(refused.shard()).onRefused(refused)) {
             sessions.all().stream()
                     .flatMap(session -> session.requests().all().stream())
                     .filter(pending -> shardSender.shardOf(pending.request().channel()) == refused.shard())
@@ -107,13 +88,13 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     }
 
     @Override
-    public void onLeaderAnnouncement(LeaderAnnouncement leads) {
-        shardSender.onLeaderAnnouncement(leads, timers.millis());
+    public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
+        shardSender.onLeaderAnnouncement(announcement, gateway.timers().millis());
     }
 
     @Override
     public void onNodeUrl(NodeUrl node) {
-        publicUrls.onNodeUrl(node);
+        gateway.publicUrls().onNodeUrl(node);
     }
 
     @Override
@@ -128,12 +109,15 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void onSessionTakeover(SessionTakeover takeover) {
-        resumeHandler.onTakeover(takeover);
+        gateway.bus().send(takeover.gateway(), gateway.presence().onTakeover(takeover));
     }
 
     @Override
     public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {
-        resumeHandler.onTakeoverConfirmed(confirmed);
+        ClientSession session = sessions.byId(confirmed.sessionId());
+        if (session != null && session.pendingLogin() != null) {
+            session.pendingLogin().onTakeoverConfirmed(session, confirmed);
+        }
     }
 
     /** Drops a reply that no request waits for, except that of a wait which the session brought from another node. */
@@ -144,22 +128,28 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
             return;
         }
         PendingRequest pending = session.requests().complete(effect.requestId());
-        boolean isFirstDuringTakeover = resumeHandler.isFirstReplyDuringTakeover(session, effect.requestId());
-        Rejection rejection = effect.stampedReply().reply().rejection();
-        if (pending == null) {
-            if (isFirstDuringTakeover && effect.isDeferred()) {
-                session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
-            }
-        } else if (pending.isRightRevoked() && !(pending.isWaitingAcquire() && rejection == null)) {
+        Login login = session.pendingLogin();
+        boolean isFirstDuringTakeover = login != null && login.isFirstReplyDuringTakeover(effect.requestId());
+        if (pending != null) {
+            onReply(session, pending, effect.stampedReply());
+        } else if (isFirstDuringTakeover && effect.isDeferred()) {
+            session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
+        }
+    }
+
+    private void onReply(ClientSession session, PendingRequest pending, StampedReply stampedReply) {
+        Rejection rejection = stampedReply.reply().rejection();
+        if (pending.isRightRevoked() && !(pending.isWaitingAcquire() && rejection == null)) {
             refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
-        } else if (pending.request().operation() == Operation.GET_TICKET && rejection == null) {
-            sendTicket(session, pending, effect.stampedReply());
+        } else if (rejection != null) {
+            complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
+        } else if (pending.request().operation() == Operation.GET_TICKET) {
+            sendTicket(session, pending, stampedReply);
         } else {
-            if (pending.request() instanceof Request.AcquireLock && rejection == null) {
+            if (pending.request() instanceof Request.AcquireLock) {
                 session.shards().onGranted(currentShard);
             }
-            String frame = FrameWriter.reply(effect.requestId(), effect.stampedReply());
-            complete(session, pending, rejection == null ? null : ErrorCode.of(rejection.kind()), frame);
+            complete(session, pending, null, FrameWriter.reply(pending.id(), stampedReply));
         }
     }
 
@@ -208,7 +198,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
             ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable String cause) {
         Operation operation = pending.request().operation();
         ErrorCode error = code.forOperation(operation);
-        String frame = FrameWriter.failure(pending.id(), timers.utcMillis(), operation, error, reason, cause);
+        String frame = FrameWriter.failure(pending.id(), gateway.timers().utcMillis(), operation, error, reason, cause);
         complete(session, pending, error, frame);
     }
 
@@ -235,29 +225,23 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
         ClientSession session = sessions.byId(caller.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(caller.requestId());
         if (session != null && pending != null && session.delivery().isOpen()) {
-            batchReceivedNanos = meters.nowNanos();
-            boolean isHeld = shardSender.holdsGrants(command.request());
-            String reason = isHeld ? ShardStream.GRANTS_HELD_REASON : CommandBatch.NOT_KNOWN_REASON;
+            batchReceivedNanos = gateway.meters().nowNanos();
+            boolean isHeld = shardSender.streamOf(command.request().channel()).holdsGrants(command.request());
+            String reason = isHeld ? GRANTS_HELD_REASON : CommandBatch.NOT_KNOWN_REASON;
             refuse(session, pending, ErrorCode.UNAVAILABLE, reason, isHeld ? null : "UPGRADING");
         }
     }
 
     /** @param error null for success */
     private void complete(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
-        countReply(pending, error);
-        subscriptions.onReply(session, pending, error != null);
+        Operation operation = pending.request().operation();
+        gateway.meters().countReply(operation, error);
+        gateway.subscriptions().onReply(session, pending, error != null);
         if (pending.isWaitingAcquire()) {
             session.delivery().sendFirst(frame);
         } else {
+            gateway.meters().recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
             session.delivery().sendIfConnected(frame);
-        }
-    }
-
-    private void countReply(PendingRequest pending, @Nullable ErrorCode error) {
-        Operation operation = pending.request().operation();
-        meters.countReply(operation, error);
-        if (!pending.isWaitingAcquire()) {
-            meters.recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
         }
     }
 
@@ -295,13 +279,13 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     public void subscriptionStarted(Effect.SubscriptionStarted effect) {
         ClientSession session = sessions.byId(effect.sessionId());
         if (session != null && !session.shards().isResyncing(currentShard)) {
-            subscriptions.onSnapshot(session, effect);
+            gateway.subscriptions().onSnapshot(session, effect);
         }
     }
 
     @Override
     public void eventPublished(Effect.ChannelEvent effect) {
-        eventsWritten += subscriptions.onEvent(effect.event());
+        eventsWritten += gateway.subscriptions().onEvent(effect.event());
     }
 
     /** Stays in the shard. */
@@ -314,14 +298,11 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
         if (session == null) {
             return;
         }
-        session.shards().onResumed(currentShard, effect);
-        if (session.epoch() == effect.epoch()) {
-            session.shards().confirmOnline(currentShard);
-        }
-        if (session.shards().isAwaiting()) {
-            resumeHandler.onShardResumed(session, currentShard, effect);
-        } else if (session.shards().hasLostState()) {
-            presence.disconnect(session, CloseCode.OVERLOADED);
+        session.shards().onResumed(currentShard, effect, session.epoch());
+        if (session.pendingLogin() != null) {
+            session.pendingLogin().onShardResumed(session, currentShard, effect);
+        } else if (!session.shards().isAwaiting() && session.shards().hasLostState()) {
+            gateway.presence().disconnect(session, CloseCode.OVERLOADED);
         }
     }
 
@@ -336,10 +317,10 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     /** The session may be online here: the end of a connection to another gateway was applied. */
     @Override
     public void offlineApplied(Effect.OfflineApplied effect) {
-        shardSender.onDepartureConfirmed(currentShard, effect.sessionId(), effect.epoch());
+        shardSender.stream(currentShard).onDepartureConfirmed(effect.sessionId(), effect.epoch());
         ClientSession session = sessions.byId(effect.sessionId());
         if (session != null && session.epoch() == effect.epoch()) {
-            presence.onSessionNotOnline(session, currentShard, effect.epoch());
+            gateway.presence().onSessionNotOnline(session, currentShard, effect.epoch());
         }
     }
 
@@ -350,7 +331,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     @Override
     public void sessionNotOnline(Effect.SessionNotOnline effect) {
-        boolean isAtOtherGateway = !effect.knownGateway().equals(bus.address());
+        boolean isAtOtherGateway = !effect.knownGateway().equals(gateway.bus().address());
         onNotOnline(effect.caller(), effect.knownEpoch(), isAtOtherGateway);
     }
 
@@ -367,12 +348,12 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
         }
         if (session.epoch() != caller.epoch()) {
             resend(session, caller.requestId());
-        } else if (isAtOtherGateway && knownEpoch >= session.epoch() && !resumeHandler.isResuming(session)) {
-            presence.onTakenOverElsewhere(session);
-        } else if (session.logins().isSupersededBy(knownEpoch)) {
-            resumeHandler.onSuperseded(session);
-        } else {
-            presence.onSessionNotOnline(session, currentShard, knownEpoch);
+        } else if (isAtOtherGateway && knownEpoch >= session.epoch() && session.pendingLogin() == null) {
+            gateway.presence().onTakenOverElsewhere(session);
+        } else if (!session.logins().isSupersededBy(knownEpoch)) {
+            gateway.presence().onSessionNotOnline(session, currentShard, knownEpoch);
+        } else if (session.pendingLogin() != null) {
+            session.pendingLogin().onSuperseded(session);
         }
     }
 
@@ -380,9 +361,9 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     private void resend(ClientSession session, long requestId) {
         PendingRequest pending = session.requests().get(requestId);
         if (requestId == 0) {
-            subscriptions.renewSnapshots(session, currentShard);
+            gateway.subscriptions().renewSnapshots(session, currentShard);
         } else if (session.isOnline() && pending != null) {
-            shardSender.resend(session, pending);
+            shardSender.send(session, pending.request(), pending);
         }
     }
 }

@@ -11,11 +11,15 @@ import io.vertx.core.buffer.Buffer;
 interface Transport {
 
     /** What comes from the client. */
-    interface Receiver extends InboundFrameHandler.Listener {
+    interface Receiver {
 
-        void onFragment(Buffer fragment, boolean isFinal);
+        /** Called before the frames that were read together, unless they are pongs. */
+        void onDataReceived();
 
-        /** @param needsReply whether the transport answers with as many bytes */
+        /** @param fragment of a message in UTF-8; a final one is valid during the call only */
+        void onText(Buffer fragment, boolean isFinal);
+
+        /** @param needsReply whether the transport replies with as many bytes */
         void onControlFrame(int frameBytes, boolean needsReply);
 
         /** The client shows that it is there, though its code may stand still. */
