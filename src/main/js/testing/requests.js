@@ -1,31 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a frame asks for, with defaults, and every refusal before a shard sees it (PROTOCOL.md §1, §3 and §4). */
+/** Reads a frame as a request with its defaults, or refuses it as a gateway does (PROTOCOL.md §1, §3 and §4). */
+import { BUSY, UNDECIDED } from "../errors.js";
 
-/** Each `op`, with the name that refusals carry. */
-export const OPERATIONS = /** @type {Record<string, string>} */ ({
-  login: "RTMLoginOperation",
-  logout: "RTMLogoutOperation",
-  renewToken: "RTMRenewTokenOperation",
-  ping: "RTMPingOperation",
-  heartbeat: "RTMHeartbeatOperation",
-  subscribe: "RTMSubscribeOperation",
-  unsubscribe: "RTMUnsubscribeOperation",
-  setLock: "RTMSetLockOperation",
-  acquireLock: "RTMAcquireOperation",
-  cancelAcquire: "RTMCancelAcquireOperation",
-  askForLock: "RTMAskForLockOperation",
-  releaseLock: "RTMReleaseLockOperation",
-  revokeLock: "RTMRevokeLockOperation",
-  getLock: "RTMGetLockOperation",
-  removeLock: "RTMRemoveLockOperation",
-  getTicket: "RTMGetTicketOperation",
-  setChannelMetadata: "RTMSetChannelMetadataOperation",
-  updateChannelMetadata: "RTMUpdateChannelMetadataOperation",
-  removeChannelMetadata: "RTMRemoveChannelMetadataOperation",
-  getChannelMetadata: "RTMGetChannelMetadataOperation",
-});
-
-const RETRYABLE = [-10021, -12018, -12019, -14002, -14007, -14009];
+const RETRYABLE = [...UNDECIDED, BUSY];
 /** Storage has codes of its own for three errors. */
 const STORAGE_CODES = /** @type {Record<number, number>} */ ({ [-14002]: -12018, [-14009]: -12019, [-14010]: -12020 });
 const NAME_BYTES_MAX = 256;
@@ -46,13 +23,18 @@ export class Refusal {
   }
 }
 
-/** One that a node gives without a shard: the reply does not repeat what the request named. */
+/** A refusal without a shard: its reply does not repeat the channel and the lock. */
 export class GatewayRefusal extends Refusal {}
+
+const isOperation = (/** @type {unknown} */ op) => typeof op === "string" && Object.hasOwn(CHECKS, op);
+
+/** Refusals name `setLock` as `RTMSetLockOperation`. @param {string} op */
+const nameOf = (op) => (op === "acquireLock" ? "RTMAcquireOperation" : `RTM${op[0].toUpperCase()}${op.slice(1)}Operation`);
 
 /** The reply to a refused request, as far as a gateway writes it. @param {any} request @param {any} refusal */
 export const refusalFrame = ({ id, op }, { errorCode, reason, detail }) => {
-  const code = op?.endsWith("ChannelMetadata") ? STORAGE_CODES[errorCode] ?? errorCode : errorCode;
-  const operation = (Object.hasOwn(OPERATIONS, op) && OPERATIONS[op]) || "RTMOperation";
+  const operation = isOperation(op) ? nameOf(op) : "RTMOperation";
+  const code = operation.includes("ChannelMetadata") ? STORAGE_CODES[errorCode] ?? errorCode : errorCode;
   return { id, errorCode: code, operation, reason, detail, retryable: RETRYABLE.includes(code) };
 };
 
@@ -62,7 +44,7 @@ const malformed = (/** @type {string} */ reason) => new Refusal(-10014, reason);
 
 // Fields
 
-/** Not every test has a `TextEncoder`. */
+/** jsdom has no `TextEncoder`. */
 export const utf8Length = (/** @type {string} */ text) =>
   [...text].reduce((bytes, char) => bytes + (char < "\x80" ? 1 : char < "\u0800" ? 2 : char.length === 1 ? 3 : 4), 0);
 
@@ -72,7 +54,7 @@ const faultOfName = (text) => {
   if (typeof text !== "string") return "is not a string";
   if (!text) return "is empty";
   if (text[0] === "_") return "begins with _";
-  const found = /[\x00-\x1f\x7f-\x9f]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/.exec(text);
+  const found = /[\p{Control}\p{Surrogate}]/u.exec(text);
   const number = found && found[0].charCodeAt(0);
   const code = number?.toString(16).toUpperCase().padStart(4, "0");
   if (found) return `has ${Number(number) < 256 ? "a control" : "half a"} character (U+${code}) at position ${found.index + 1}`;
@@ -195,7 +177,7 @@ const lockName = name("lockName", -14005);
 const ttl = integer("ttl", undefined, undefined, "");
 const fencingToken = integer("fencingToken", 1);
 const mode = word("mode", ["exclusive", "shared"]);
-const write = [guard, data, revision("majorRevision"), fencingToken, mode];
+const write = [channel, guard, data, revision("majorRevision"), fencingToken, mode];
 
 /** The fields of each operation beside `id`, in the order in which they are checked. */
 const CHECKS = /** @type {Record<string, Check[]>} */ ({
@@ -219,9 +201,9 @@ const CHECKS = /** @type {Record<string, Check[]>} */ ({
   getLock: [channel, flag("withQueue")],
   removeLock: [channel, lockName, flag("onlyIfFree")],
   getTicket: [channel, lockName, fencingToken],
-  setChannelMetadata: [channel, ...write],
-  updateChannelMetadata: [channel, ...write],
-  removeChannelMetadata: [channel, ...write],
+  setChannelMetadata: write,
+  updateChannelMetadata: write,
+  removeChannelMetadata: write,
   getChannelMetadata: [channel],
 });
 
@@ -239,7 +221,7 @@ export const parse = (frame) => {
 
 /** Throws when the frame is no request at all. @param {any} frame */
 export const checkShape = ({ id, op }) => {
-  if (typeof op !== "string" || !Object.hasOwn(CHECKS, op)) throw malformed("'op' names no operation");
+  if (!isOperation(op)) throw malformed("'op' names no operation");
   if (op !== "heartbeat" && !(Number.isSafeInteger(id) && id >= 1)) throw malformed("'id' is an integer from 1 to 2^53-1");
 };
 
