@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A `WebSocket` that reaches a service in the same process. What one side sends, the other one gets in a later step of the event loop's
- * microtasks, in order: no timer has to run, whichever clock a test uses.
+ * A `WebSocket` that reaches a service in the same process. Frames arrive in order, each in a later microtask: no timer has to run,
+ * whichever clock a test uses.
  */
-
-/** What a browser reports of a connection that ended without a close frame. */
-const BROKEN = 1006;
-
-/** @typedef {"open" | "cut" | "frozen"} Link the network between a user and the service */
+import { BROKEN } from "./service.js";
 
 /**
- * @param {object} options
- * @param {any} options.service
- * @param {(userId: string | undefined) => Link} options.linkOf
- * @param {(userId: string | undefined, task: () => void) => void} options.hold runs the task when the link is not frozen any more
+ * @param {import("./service.js").Service} service
+ * @param {Set<unknown>} cut users whose network drops everything
+ * @param {Map<unknown, (() => void)[]>} frozen users whose device sleeps, with the deliveries that wait for it
  */
-export const createSocketClass = ({ service, linkOf, hold }) =>
+export const createSocketClass = (service, cut, frozen) =>
   class MemorySocket {
     readyState = 0;
     /** Known from the login on. @type {string | undefined} */
@@ -42,9 +37,10 @@ export const createSocketClass = ({ service, linkOf, hold }) =>
 
     later(/** @type {() => void} */ task) {
       Promise.resolve().then(() => {
-        const link = linkOf(this.userId);
-        if (link === "frozen") hold(this.userId, task);
-        else if (link === "open") task();
+        if (cut.has(this.userId)) return;
+        const held = frozen.get(this.userId);
+        if (held) held.push(task);
+        else task();
       });
     }
 
@@ -54,7 +50,7 @@ export const createSocketClass = ({ service, linkOf, hold }) =>
       if (this.readyState === 0) throw new Error("the connection is not open yet");
       if (this.readyState !== 1) return;
       this.userId ??= /^\{.*"op":"login"/.test(text) ? JSON.parse(text).userId : undefined;
-      if (linkOf(this.userId) === "cut") this.break();
+      if (cut.has(this.userId)) this.break();
       else this.later(() => service.receive(this, text));
     }
 
@@ -76,12 +72,12 @@ export const createSocketClass = ({ service, linkOf, hold }) =>
     }
 
     ping() {
-      if (linkOf(this.userId) === "open") service.onPong(this);
+      if (!cut.has(this.userId) && !frozen.has(this.userId)) service.onPong(this);
     }
 
     // What the network does
 
-    /** Both sides hear that the connection is gone. */
+    /** Both sides notice that the connection is gone. */
     break() {
       service.ended(this, BROKEN);
       Promise.resolve().then(() => this.closed(BROKEN, ""));

@@ -19,7 +19,7 @@ const CLOSE_REASONS = /** @type {Record<number, string>} */ ({
   4409: "the session has another connection now",
 });
 const PAGE_LEFT = [1001, 4001];
-const BROKEN = 1006;
+export const BROKEN = 1006;
 const DRAINING = 1001;
 
 /** For how long locks wait for a session at least when the service causes its absence. */

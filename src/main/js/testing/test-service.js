@@ -20,8 +20,6 @@ const createTime = () => {
   /** @type {Set<() => void>} */
   const cancels = new Set();
   const after = (/** @type {number} */ ms, /** @type {() => void} */ run) => {
-    /** @type {any} */
-    let timer;
     const cancel = () => {
       clearTimeout(timer);
       cancels.delete(cancel);
@@ -30,26 +28,11 @@ const createTime = () => {
       cancels.delete(cancel);
       run();
     };
+    const timer = ms <= TIMER_MS_MAX ? setTimeout(fire, ms) : undefined;
     cancels.add(cancel);
-    if (ms <= TIMER_MS_MAX) timer = setTimeout(fire, ms);
     return { cancel };
   };
   return { now: () => Date.now(), after, stop: () => cancels.forEach((cancel) => cancel()) };
-};
-
-/** The networks of users, each open, cut, or frozen with all that would have passed. */
-const createNetworks = () => {
-  const cut = new Set();
-  /** @type {Map<string | undefined, (() => void)[]>} */
-  const frozen = new Map();
-  return {
-    cut,
-    frozen,
-    /** @type {(userId: string | undefined) => import("./memory-socket.js").Link} */
-    linkOf: (userId) => (cut.has(userId) ? "cut" : frozen.has(userId) ? "frozen" : "open"),
-    /** @type {(userId: string | undefined, task: () => void) => void} */
-    hold: (userId, task) => void frozen.get(userId)?.push(task),
-  };
 };
 
 /** @param {any} RTM the class of clients @param {{ fakeTimers?: boolean, settings?: object }} [options] @returns {any} */
@@ -58,9 +41,10 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     if (!(name in SETTINGS)) throw new Error(`no such setting: ${name}, but ${Object.keys(SETTINGS).join(", ")}`);
   const clock = fakeTimers ? new FakeTimers().install() : undefined;
   const time = createTime();
-  const networks = createNetworks();
   const service = new Service(time, settings);
-  const WebSocket = createSocketClass({ service, ...networks });
+  const cut = new Set();
+  const frozen = new Map();
+  const WebSocket = createSocketClass(service, cut, frozen);
   /** @type {Map<string, any[]>} */
   const clients = new Map();
 
@@ -105,13 +89,13 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     },
 
     async disconnect(/** @type {string} */ userId) {
-      networks.cut.add(userId);
+      cut.add(userId);
       for (const connection of service.connections) if (connection.userId === userId) connection.break();
       await settle();
     },
 
     async reconnect(/** @type {string} */ userId) {
-      networks.cut.delete(userId);
+      cut.delete(userId);
       const isAway = (/** @type {any} */ { linkState }) => linkState === "DISCONNECTED" || linkState === "SUSPENDED";
       await Promise.all((clients.get(userId) ?? []).filter(isAway).map((rtm) => rtm.login()));
       await settle();
@@ -119,12 +103,12 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
 
     async freeze(/** @type {string} */ userId) {
       await settle();
-      if (!networks.frozen.has(userId)) networks.frozen.set(userId, []);
+      if (!frozen.has(userId)) frozen.set(userId, []);
     },
 
     async thaw(/** @type {string} */ userId) {
-      const tasks = networks.frozen.get(userId) ?? [];
-      networks.frozen.delete(userId);
+      const tasks = frozen.get(userId) ?? [];
+      frozen.delete(userId);
       for (const task of tasks) task();
       await settle();
     },
