@@ -1,11 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
 import { GatewayRefusal } from "../../main/js/testing/requests.js";
-import { Service } from "../../main/js/testing/service.js";
+import { BROKEN, RETURN_MS, Service } from "../../main/js/testing/service.js";
+import { Session } from "../../main/js/testing/session.js";
 
 /** `ttl` is a lower bound. */
 const LATER_MS = 2000;
 /** What a client never hears that speaks the protocol. */
 const FAULTS = [-10002, -10006, -10008, -10014, -10017, -10019, -14005];
+const DRAINING = 1001;
+
+/** A session of `ModelServer`. */
+class ModelSession extends Session {
+  /** The operation of each request id. */
+  ids = new Map();
+  /** When its latest sign of life arrived. */
+  activeAt = 0;
+
+  noteId({ id, op, channel, lockName }) {
+    const what = [op, channel, lockName].join();
+    const before = this.ids.get(id) ?? what;
+    if (before !== what) this.service.world.broken("noIdIsUsedAgain", `${id}: ${before}, then ${what}`);
+    this.ids.set(id, what);
+  }
+
+  onRequest(request) {
+    const { service, connection } = this;
+    const { world } = service;
+    this.noteId(request);
+    if (!connection.node.hasQuorum) throw new GatewayRefusal(-14009, "no shard answers");
+    const known = this.requests.get(request.id);
+    if (known) known.isMuted = false;
+    const trouble = !known && !service.isCalm && world.chance(0.06) && world.pick([-14009, -10021, -14002, -14002]);
+    if (trouble) service.refuseFrame(connection, request, new GatewayRefusal(trouble, "trouble"));
+    if (trouble && (trouble !== -14002 || world.chance(0.5))) return;
+    super.onRequest({ ...request, isMuted: !!trouble });
+  }
+
+  send(frame) {
+    if (!this.requests.get(frame.id)?.isMuted) super.send(frame);
+  }
+
+  sendEvent(event, channel) {
+    if (event.event === "lock" && this.service.world.chance(0.02)) channel.sendSnapshots(this);
+    else super.sendEvent(event, channel);
+  }
+
+  sendLoss(frame) {
+    if (frame.cause !== "OFFLINE") this.service.taken.add(frame.fencingToken);
+    super.sendLoss(frame);
+  }
+
+  /** The ttl may run from the latest sign of life; the time to return runs from now. */
+  expiryMs(lease) {
+    const { world, now } = this.service;
+    const silentMs = !lease.isUnsubscribed && world.chance(0.5) ? now - this.activeAt : 0;
+    const laterMs = world.chance(0.5) ? 0 : world.between(0, LATER_MS);
+    return Math.max(0, this.keptUntil - now, super.expiryMs(lease) - silentMs) + laterMs;
+  }
+}
 
 /**
  * The service with two nodes, and with trouble: where the contract leaves a choice, chance takes it. `world` is time (`now`, `after`),
@@ -20,22 +72,58 @@ export class ModelServer extends Service {
   lastToken = 0;
 
   constructor(world) {
-    super({ now: () => world.now, after: (ms, run) => world.after(ms, run) });
+    super();
     this.world = world;
+  }
+
+  get now() {
+    return this.world.now;
+  }
+
+  after(ms, run) {
+    return this.world.after(ms, run);
   }
 
   /** Whether this is the token of an owner, or of one that was taken by others and may not have heard of it. */
   mayTrust(token) {
     if (this.taken.has(token)) return true;
     for (const { locks } of this.channels.values())
-      for (const { holders } of locks.values()) if (holders.some((holder) => holder.token === token)) return true;
+      for (const { owners } of locks.values()) if (owners.some((owner) => owner.token === token)) return true;
     return false;
   }
 
   /** A node loses the cluster, or finds it again; its sessions are offline meanwhile, though they are connected. */
   setQuorum(node, hasQuorum) {
     node.hasQuorum = hasQuorum;
-    for (const { node: itsNode, session } of this.connections) if (itsNode === node && session) this.setOnline(session, hasQuorum);
+    for (const { node: itsNode, session } of this.connections) if (itsNode === node && session) session.setOnline(hasQuorum);
+  }
+
+  // Connections
+
+  /** The node of these connections stops: their clients learn until when their locks wait for them. */
+  drain(connections) {
+    for (const connection of connections) {
+      const { session, acked } = connection;
+      if (session?.isOnline) connection.deliver({ event: "heartbeat", n: ++connection.beat, acked, quorum: true });
+      this.close(connection, !session || session.isOnline ? DRAINING : BROKEN);
+    }
+  }
+
+  close(connection, code) {
+    if (code === DRAINING) this.awaitReturn(connection, RETURN_MS);
+    super.close(connection, code);
+  }
+
+  /** The service causes the end of this connection, so the locks and waits of its session stay for at least so long. */
+  awaitReturn(connection, ms) {
+    const { session } = connection;
+    if (session?.connection === connection && session.isOnline) session.keptUntil = Math.max(session.keptUntil, this.now + ms);
+  }
+
+  onActive(connection) {
+    if (!connection.node.hasQuorum) return void (connection.activeAt = this.now);
+    if (connection.session) connection.session.activeAt = this.now;
+    super.onActive(connection);
   }
 
   // Requests
@@ -49,74 +137,22 @@ export class ModelServer extends Service {
     const isTroubled = () => !this.isCalm && this.world.chance(0.05);
     if (isTroubled()) return this.close(connection, 1013);
     if (!connection.node.hasQuorum || isTroubled()) throw new GatewayRefusal(-14009, "no shard answers");
+    const former = this.sessions.get(request.resumeToken)?.connection;
+    if (former) former.successor = connection.page;
     super.login(connection, request);
-    this.#noteId(connection.session, request);
+    connection.session.activeAt = this.now;
+    connection.session.noteId(request);
+    // The first heartbeat may come at any time.
+    connection.timer.cancel();
+    connection.timer = this.after(this.world.between(0, this.settings["session.heartbeatMs"]), () => this.tick(connection));
   }
 
-  onRequest(session, connection, request) {
-    const { world } = this;
-    this.#noteId(session, request);
-    if (!connection.node.hasQuorum) throw new GatewayRefusal(-14009, "no shard answers");
-    const known = session.requests.get(request.id);
-    if (known) known.isMuted = false;
-    const trouble = !known && !this.isCalm && world.chance(0.06) && world.pick([-14009, -10021, -14002, -14002]);
-    if (trouble) this.refuseFrame(connection, request, new GatewayRefusal(trouble, "trouble"));
-    if (trouble && (trouble !== -14002 || world.chance(0.5))) return;
-    super.onRequest(session, connection, { ...request, isMuted: !!trouble });
-  }
-
-  #noteId(session, { id, op, channel, lockName }) {
-    const what = [op, channel, lockName].join();
-    session.ids ??= new Map();
-    const before = session.ids.get(id) ?? what;
-    if (before !== what) this.world.broken("noIdIsUsedAgain", `${id}: ${before}, then ${what}`);
-    session.ids.set(id, what);
-  }
-
-  sendAnswer(session, request) {
-    if (!request.isMuted) super.sendAnswer(session, request);
-  }
-
-  // Choices
-
-  hasQuorum({ node }) {
-    return node.hasQuorum;
-  }
-
-  nodeOf({ node }) {
-    return node.name;
-  }
-
-  onTakenOver(former, successor) {
-    former.successor = successor.page;
-    super.onTakenOver(former);
-  }
-
-  firstHeartbeatMs() {
-    return this.world.between(0, super.firstHeartbeatMs());
+  newSession(userId) {
+    return new ModelSession(this, `s${++this.serial}`, userId);
   }
 
   /** Of all channels: the simulation tells grants by it. */
   nextToken() {
     return ++this.lastToken;
-  }
-
-  /** The ttl may run from when the owner was last heard; the time to return runs from now. */
-  expiryMs(holder) {
-    const { session, hasLeft } = holder;
-    const unheardMs = session && !hasLeft && this.world.chance(0.5) ? this.now - session.heardAt : 0;
-    const laterMs = this.world.chance(0.5) ? 0 : this.world.between(0, LATER_MS);
-    const returnMs = session ? session.keptUntil - this.now : 0;
-    return Math.max(0, returnMs, super.expiryMs(holder) - unheardMs) + laterMs;
-  }
-
-  sendLoss(lock, holder, cause, revocation) {
-    if (cause !== "OFFLINE") this.taken.add(holder.token);
-    super.sendLoss(lock, holder, cause, revocation);
-  }
-
-  sendEvent(session, channel, event) {
-    if (event.event === "lock" && this.world.chance(0.02)) this.sendSnapshots(session, channel);
-    else super.sendEvent(session, channel, event);
   }
 }

@@ -147,7 +147,8 @@ export class ReturnSimulation extends Simulation {
   /** The time that a lock has left begins when the service is back. */
   #crash(connection, awayMs) {
     connection.endFromServer(BROKEN);
-    this.server.ended(connection, BROKEN, awayMs + RETURN_MS);
+    this.server.awaitReturn(connection, awayMs + RETURN_MS);
+    this.server.ended(connection, BROKEN);
   }
 
   #setReach(reach) {

@@ -64,9 +64,9 @@ function everyPromiseSettles(world) {
 }
 
 function nothingIsLeftBehind(world) {
-  for (const { ref, holders, waiters } of world.server.locks) {
+  for (const { ref, owners, waiters } of world.server.locks) {
     const lock = `${ref.channel} ${ref.lockName}`;
-    for (const { session, token } of holders)
+    for (const { session, token } of owners)
       world.broken("nothingIsLeftBehind", `${lock} with ${token} is owned by ${session.userId} ${session.id}`);
     if (waiters.length) world.broken("nothingIsLeftBehind", `${lock} has waiters`);
   }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { LockService } from "../../main/js/testing/index.js";
-import { estimateValidMs } from "../../main/js/testing/queue-notices.js";
+import { estimateOf } from "../../main/js/testing/queue-notifier.js";
 
 const SEAT = { channel: "room", lockName: "seat-12", create: true };
 
@@ -151,7 +151,7 @@ test("waiter_isToldHowLongItTakes_fromTheTimesOfTheLastOwners", withClock(async 
 }));
 
 test("estimate_endingWithinAMillisecond_isValidForAWholeOne", () =>
-  assert.equal(estimateValidMs({ holders: [{ since: 0 }], holds: [10, 10, 10] }, 10.999), 1));
+  assert.equal(estimateOf([10, 10, 10], { since: 0 }, 10.999).validMs, 1));
 
 test("writeWithAnEmptyTicket_isRefused", withService({}, async (service) => {
   const backend = await service.login("backend");

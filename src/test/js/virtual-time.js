@@ -5,10 +5,9 @@ import { turn } from "./scripted-server.js";
 /** The clocks, timers and chance the SDK uses, replaced by ones that move only when a test says so. */
 export class VirtualTime extends FakeTimers {
   #random = Math.random;
-
-  constructor() {
-    super({ wallMs: 1_700_000_001_000, monotonicMs: 1000 });
-  }
+  wallMs = 1_700_000_001_000;
+  monotonicMs = 1000;
+  settle = turn;
 
   install() {
     Math.random = () => 0.5;
@@ -18,10 +17,6 @@ export class VirtualTime extends FakeTimers {
   uninstall() {
     Math.random = this.#random;
     this.restore();
-  }
-
-  settle() {
-    return turn();
   }
 
   /** The clocks go on, no timer runs. */

@@ -12,7 +12,7 @@ export const settle = async () => {
   for (let step = 0; step < STEPS_MAX; step++) await undefined;
 };
 
-/** As Node's; a browser's is a number, which nobody calculates with. */
+/** Has the shape of Node's timers. Code for browsers expects a number, but only passes it to `clearTimeout`. */
 class Timer {
   /** @param {() => void} run @param {number} due @param {number | undefined} everyMs */
   constructor(run, due, everyMs) {
@@ -29,20 +29,17 @@ class Timer {
 }
 
 export class FakeTimers {
-  /** Milliseconds that have passed. */
+  wallMs = Date.now();
+  monotonicMs = performance.now();
+  /** Milliseconds that have passed since those two. */
   elapsed = 0;
   /** In the order of their start. @type {Set<Timer>} */
   timers = new Set();
-  /** What was there before, by name. @type {Record<string, any>} */
+  /** The replaced globals, by name. @type {Record<string, any>} */
   real = {};
   /** Of `performance.now`, where it is not inherited. @type {PropertyDescriptor | undefined} */
   realNow = undefined;
-
-  /** @param {{ wallMs?: number, monotonicMs?: number }} [start] */
-  constructor({ wallMs = Date.now(), monotonicMs = performance.now() } = {}) {
-    this.wallMs = wallMs;
-    this.monotonicMs = monotonicMs;
-  }
+  settle = settle;
 
   install() {
     const global = /** @type {any} */ (globalThis);
@@ -96,10 +93,6 @@ export class FakeTimers {
       await this.settle();
     }
     this.elapsed = Math.max(this.elapsed, end);
-  }
-
-  settle() {
-    return settle();
   }
 
   /** @param {number} end @returns {Timer | undefined} */

@@ -1,296 +1,224 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What each request of a channel does: it replies, or throws a refusal (PROTOCOL.md §3, §4 and §6). */
-import { keptFor, outlasts } from "./keep.js";
-import { canReplace, holderOf, isAvailable, noSuchLock, ownerText, refusalOf, tooMany, waiterOf } from "./lock-rules.js";
-import { Locks } from "./locks.js";
-import { queueChanged } from "./queue-notices.js";
+/** What each request of a channel does: it replies, waits, or throws a refusal (PROTOCOL.md §3, §4 and §6). */
+import { Lock } from "./lock.js";
 import { GatewayRefusal, Refusal } from "./requests.js";
 import { Storage } from "./storage.js";
-import { takesOverAtOnce } from "./take-over.js";
-import { endsInMs, queueEvent, snapshotEvent } from "./views.js";
+import { ticketOf, userOfTicket } from "./tickets.js";
+import { Waiter, queuesChanged } from "./waiter.js";
 
-const TICKET_MS_MAX = 60_000;
-const CLOCK_DIFFERENCE_MS = 2000;
-const TICKET_LEEWAY_MS = 3_600_000;
-const TICKET_EXPIRED =
-  "the ticket is refused: the token has expired: get a new one. If it is new, the clocks of its issuer and of this server differ";
+/** @typedef {import("./session.js").Session} Session @typedef {import("./channel.js").Channel} Channel */
+/** @typedef {(session: Session, request: any, channel: Channel) => void} Operation */
 
-/** @typedef {any} Session @typedef {any} Request @typedef {any} Lock @typedef {any} Holder @typedef {any} Waiter @typedef {any} Channel */
-
-const base64Url = (/** @type {unknown} */ part) => {
-  const ascii = JSON.stringify(part).replace(/[^\x00-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
-  return btoa(ascii).replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
+/** @type {Operation} */
+const writeStorage = (session, request, channel) => {
+  const { storage, service } = channel;
+  const { "limits.metadataBytes": bytesMax } = service.settings;
+  Storage.check(request, bytesMax);
+  let { userId } = session;
+  if (request.ticket !== undefined) userId = userOfTicket(request, channel);
+  else if (request.lockName) guardOf(session, request, channel);
+  channel.checkRoomInShard();
+  const revisionBefore = storage.majorRevision;
+  const metadata = storage.write(request, { userId, now: service.now, bytesMax });
+  session.reply(request, { ...storage.view(), metadata });
+  if (storage.majorRevision !== revisionBefore) channel.publish("withStorage", channel.storageEvent("UPDATE", userId));
 };
 
-/** The claims of a ticket that this service has made. @param {string} ticket */
-const claimsOf = (ticket) => {
-  if (!ticket) throw new GatewayRefusal(-12008, "the ticket is refused: it is empty");
-  try {
-    return JSON.parse(atob(ticket.split(".")[1].replace(/-/g, "+").replace(/_/g, "/")));
-  } catch {
-    throw new GatewayRefusal(-12008, "the ticket is refused: it is not one of this service");
-  }
-};
+/** @type {Record<string, Operation>} */
+export const OPERATIONS = {
+  getLock(session, request, channel) {
+    const locks = channel.views(request.withQueue);
+    session.reply(request, { totalLocks: locks.length, locks, seq: channel.seq });
+  },
 
-export class Operations extends Locks {
-  // Locks
-
-  getLock(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const locks = this.views(channel, request.withQueue);
-    this.reply(session, request, { totalLocks: locks.length, locks, seq: channel.seq });
-  }
-
-  setLock(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
+  setLock(session, request, channel) {
     const { lockName, ifExists } = request;
     const known = channel.locks.get(lockName);
-    const lock = known ?? this.newLock(lockName, request, channel);
-    if (!known) this.add([lock], session, channel);
-    this.makeLasting(lock);
+    const lock = known ?? new Lock(channel, lockName, request);
+    if (!known) channel.add([lock], session);
+    lock.makeLasting();
     if (known && ifExists === "error") throw new Refusal(-14004, `the lock '${lockName}' is already set`);
     if (known && ifExists === "update") {
-      this.update(lock, request);
-      this.publish(lock, "SET", { publisher: session.userId });
+      lock.update(request);
+      lock.publish("SET", { publisher: session.userId });
     }
-    this.reply(session, request, { ttl: lock.ttl });
-    this.grantToWaiters(lock);
-  }
+    session.reply(request, { ttl: lock.ttl });
+    lock.grantToWaiters();
+  },
 
-  makeLasting(/** @type {Lock} */ lock) {
-    lock.isTemporary = false;
-    lock.removal?.cancel();
-  }
-
-  acquireLock(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const { lockName, lockNames = [lockName], create } = request;
-    const isNew = (/** @type {Lock} */ { ref }) => !channel.locks.has(ref.lockName);
-    const locks = lockNames.map((/** @type {string} */ name) => channel.locks.get(name) ?? this.newLock(name, request, channel));
-    const awaited = locks.find((/** @type {Lock} */ lock) => waiterOf(lock, session));
+  acquireLock(session, request, channel) {
+    const { create, takeOver } = request;
+    const locks = namesIn(request).map((name) => channel.locks.get(name) ?? new Lock(channel, name, request));
+    const waiter = new Waiter(session, request, locks);
+    const awaited = locks.find((lock) => lock.waiterOf(session));
     if (awaited) throw new Refusal(-14003, "you already wait for this lock", undefined, awaited.ref.lockName);
-    if (!create) for (const { ref } of locks.filter(isNew)) throw noSuchLock(ref.lockName);
-    if (locks.some((/** @type {Lock} */ lock) => holderOf(lock, session))) return this.acquireAgain(locks, session, request);
-    this.checkOwned(session, locks.length);
-    if (!create) for (const lock of locks) this.makeLasting(lock);
-    const busy = locks.find((/** @type {Lock} */ lock) => !isAvailable(lock, session, request));
-    if (busy && !takesOverAtOnce(request)) this.checkMayWait(locks, busy, session, request);
-    this.add(locks.filter(isNew), session, channel);
-    if (busy) this.enqueue(locks, session, request);
-    else this.grantAll(locks, { session, request, since: this.now });
-    for (const lock of locks) this.removeWhenUnused(lock);
-    this.grantPending();
-  }
+    if (!create) for (const name of namesIn(request)) channel.lock(name);
+    if (locks.some((lock) => lock.ownerOf(session))) return waiter.grantAgain();
+    checkMayOwn(waiter);
+    if (!create) for (const lock of locks) lock.makeLasting();
+    const busy = waiter.firstUnavailable();
+    const takesOverAtOnce = takeOver && !takeOver.noticeSeconds;
+    if (busy && !takesOverAtOnce) checkMayWait(waiter, busy);
+    channel.add(locks.filter((lock) => !lock.exists), session);
+    if (busy) waiter.enqueue();
+    else waiter.grant();
+    for (const lock of locks) lock.removeWhenUnused();
+    channel.service.grantPending();
+  },
 
-  /** @param {Session} session @param {number} added */
-  checkOwned({ userId }, added) {
-    const { "limits.locksPerUser": ownedMax } = this.settings;
-    const owned = this.locks.flatMap(({ holders }) => holders).filter((/** @type {Holder} */ it) => it.session.userId === userId).length;
-    if (owned + added > ownedMax)
-      throw tooMany("TOO_MANY_HELD", `your sessions own ${owned} locks, and limits.locksPerUser allows ${ownedMax}: release some first`);
-  }
+  cancelAcquire(session, request, channel) {
+    const waiter = channel.lock(request.lockName).waiterOf(session);
+    waiter?.refuse("CANCELLED", "you cancelled the request");
+    session.reply(request, { cancelled: !!waiter });
+  },
 
-  /** @param {Lock[]} locks @param {Lock} busy @param {Session} session @param {Request} request */
-  checkMayWait(locks, busy, { userId }, { retry }) {
-    const { "limits.waitersPerLock": waitersMax, "limits.waitersPerUser": waitsMax } = this.settings;
-    if (!retry) throw refusalOf(busy, -14007, ownerText(busy), "BUSY");
-    const full = locks.find(({ waiters }) => waiters.length >= waitersMax);
-    if (full) {
-      const count = `${full.waiters.length} waiters, as many as limits.waitersPerLock allows`;
-      throw refusalOf(full, -14007, `${ownerText(full)} and its queue is full: ${count}`, "QUEUE_FULL");
-    }
-    const waits = this.locks.flatMap(({ waiters }) => waiters).filter((/** @type {Waiter} */ it) => it.session.userId === userId).length;
-    if (waits + locks.length > waitsMax) {
-      const count = `your sessions already wait for ${waits} locks, as many as limits.waitersPerUser allows`;
-      throw refusalOf(busy, -14007, `${ownerText(busy)}, and ${count}`, "TOO_MANY_WAITS");
-    }
-  }
-
-  cancelAcquire(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const lock = this.lockOf(request, channel);
-    const waiter = waiterOf(lock, session);
-    if (waiter) this.refuseWaiter(waiter, "CANCELLED", "you cancelled the request");
-    this.reply(session, request, { cancelled: !!waiter });
-  }
-
-  askForLock(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const lock = this.lockOf(request, channel);
-    const waiter = waiterOf(lock, session);
-    if (!waiter) throw refusalOf(lock, -14007, "you do not wait for this lock", "NOT_WAITING");
+  askForLock(session, request, channel) {
+    const lock = channel.lock(request.lockName);
+    const waiter = lock.waiterOf(session);
+    if (!waiter) throw lock.refusal(-14007, "you do not wait for this lock", "NOT_WAITING");
     waiter.message = request.message;
-    this.reply(session, request);
-    for (const each of waiter.locks) queueChanged(this, each);
-  }
+    session.reply(request);
+    for (const each of waiter.locks) each.notifier.changed();
+  },
 
-  releaseLock(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const { lockName, lockNames = [lockName], fencingToken, to, keep } = request;
-    const grants = lockNames.map((/** @type {string} */ name) => {
-      const lock = this.lockOf({ lockName: name }, channel);
-      return { lock, holder: this.ownGrant(lock, session, request) };
-    });
-    const heir = to && this.heir(grants[0], to);
-    this.reply(session, request);
-    const more = { publisher: session.userId, heir };
-    for (const { lock, holder } of grants) {
-      const isLeftToUser = keep && !to && outlasts(lock, holder, "LOGOUT", this.now);
-      this.endOwnership(lock, holder, "RELEASED", isLeftToUser ? "LOGOUT" : "RELEASED", more);
+  releaseLock(session, request, channel) {
+    const { to, keep } = request;
+    const owners = namesIn(request).map((name) => grantToRelease(channel.lock(name), session, request));
+    const heir = to && heirOf(owners[0], to);
+    session.reply(request);
+    for (const owner of owners) {
+      const isLeftToUser = keep && !to && owner.outlasts("LOGOUT");
+      owner.lock.endOwnership(owner, "RELEASED", isLeftToUser ? "LOGOUT" : "RELEASED", { publisher: session.userId, heir });
     }
-  }
+  },
 
-  /** The waiter who gets the lock from its owner, whatever the place in the queue. @param {any} grant @param {string} to */
-  heir({ lock, holder }, to) {
-    const isMeant = (/** @type {Waiter} */ { session, request }) =>
-      session.isOnline && session.userId === to && !request.lockNames && canReplace(lock, holder, request);
-    const heir = lock.waiters.find(isMeant);
-    if (heir) return heir;
-    const reason = `you keep the lock: '${to}' is not online, does not wait for it, or not for it alone`;
-    throw refusalOf(lock, -14007, reason, "NOT_WAITING");
-  }
+  revokeLock(session, request, channel) {
+    const lock = channel.lock(request.lockName);
+    const { owner, reason } = request;
+    const revoked = lock.owners.filter((each) => owner === undefined || owner === each.session.userId);
+    if (!revoked.length) throw lock.refusal(-14006, lock.owners.length ? `${lock.ownerText()}, not by '${owner}'` : "nobody owns the lock");
+    lock.revoke(revoked, session.userId, { revokedBy: session.userId, reason: reason || undefined });
+    session.reply(request, { owner: revoked[0].session.userId });
+  },
 
-  /** The grant that a release ends. @param {Lock} lock @param {Session} session @param {Request} request */
-  ownGrant(lock, session, { fencingToken, keep }) {
-    const kept = keptFor(lock, session, {});
-    const own = holderOf(lock, session) ?? (keep ? undefined : kept);
-    const [owner] = lock.holders;
-    if (!own) {
-      if (kept) throw refusalOf(lock, -14006, "none of your sessions has the lock, and it is kept for you already");
-      const isOwn = owner?.session.userId === session.userId && !owner.isLeft;
-      const reason = !owner ? "nobody owns the lock" : isOwn ? "another session of yours owns the lock" : ownerText(lock);
-      throw refusalOf(lock, -14006, reason);
-    }
-    if (fencingToken && fencingToken !== own.token)
-      throw refusalOf(lock, -14006, `you own the lock with token ${own.token}, not ${fencingToken}`);
-    return own;
-  }
-
-  revokeLock(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const lock = this.lockOf(request, channel);
-    const { owner, reason: why } = request;
-    const revoked = lock.holders.filter((/** @type {Holder} */ it) => (owner ?? it.session.userId) === it.session.userId);
-    if (!revoked.length) {
-      const reason = lock.holders.length ? `${ownerText(lock)}, not by '${owner}'` : "nobody owns the lock";
-      throw refusalOf(lock, -14006, reason);
-    }
-    this.revoke(lock, revoked, session.userId, { revokedBy: session.userId, reason: why || undefined });
-    this.reply(session, request, { owner: revoked[0].session.userId });
-  }
-
-  removeLock(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const lock = this.lockOf(request, channel);
-    const [owner] = lock.holders;
-    const { userId } = session;
-    if (request.onlyIfFree && owner) throw refusalOf(lock, -14007, ownerText(lock), "BUSY");
+  removeLock(session, request, channel) {
+    const lock = channel.lock(request.lockName);
+    const { owners, waiters } = lock;
+    const [owner] = owners;
+    if (request.onlyIfFree && owner) throw lock.refusal(-14007, lock.ownerText(), "BUSY");
     channel.locks.delete(request.lockName);
     lock.removal?.cancel();
-    for (const holder of [...lock.holders]) {
-      this.sendLoss(lock, holder, "REMOVED");
-      this.removeHolder(lock, holder);
+    for (const each of owners) {
+      each.sendLoss("REMOVED");
+      lock.removeOwner(each);
     }
-    this.reply(session, request);
-    const waiters = [...lock.waiters];
+    session.reply(request);
+    const refusal = new Refusal(-14008, `the lock was removed by '${session.userId}'`, { cause: "REMOVED" }, request.lockName);
     for (const waiter of waiters) {
-      this.removeWaiter(waiter);
-      const reason = `the lock was removed by '${userId}'`;
-      this.refuse(waiter.session, waiter.request, new Refusal(-14008, reason, { cause: "REMOVED" }, request.lockName));
+      waiter.dequeue();
+      waiter.session.refuse(waiter.request, refusal);
     }
     const former = owner ? { cause: "REMOVED", previousOwner: owner.session.userId } : { previousOwner: "" };
-    this.publish(lock, "REMOVED", { holder: owner?.isLeft ? undefined : owner, publisher: userId, ...former });
-    for (const waiter of waiters) this.queuesChanged(waiter.locks.filter((/** @type {Lock} */ it) => it !== lock));
-  }
+    lock.publish("REMOVED", { publisher: session.userId, ...former }, owner?.isLeft ? undefined : owner);
+    for (const waiter of waiters) queuesChanged(waiter.locks.filter((each) => each !== lock));
+  },
 
-  // Subscriptions, tickets and storage
-
-  subscribe(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const count = session.subscriptions.size;
-    if (!session.subscriptions.has(channel) && count >= this.settings["limits.subscriptionsPerSession"]) {
+  subscribe(session, request, channel) {
+    const { subscriptions } = session;
+    if (!subscriptions.has(channel) && subscriptions.size >= channel.service.settings["limits.subscriptionsPerSession"]) {
       const limit = "as many as limits.subscriptionsPerSession allows: unsubscribe from a channel first";
-      throw new GatewayRefusal(-14001, `the session has ${count} subscriptions, ${limit}`, { cause: "TOO_MANY_SUBSCRIPTIONS" });
+      const reason = `the session has ${subscriptions.size} subscriptions, ${limit}`;
+      throw new GatewayRefusal(-14001, reason, { cause: "TOO_MANY_SUBSCRIPTIONS" });
     }
-    session.subscriptions.set(channel, request);
-    this.subscriptionChanged(session, channel, false);
-    this.reply(session, request, { seq: channel.seq });
-    this.sendSnapshots(session, channel);
-  }
+    subscriptions.set(channel, request);
+    setUnsubscribed(session, channel, false);
+    session.reply(request, { seq: channel.seq });
+    channel.sendSnapshots(session);
+  },
 
-  unsubscribe(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
+  unsubscribe(session, request, channel) {
     if (session.subscriptions.has(channel)) {
-      for (const waiter of this.waitersOf(session))
-        if (waiter.locks[0].channel === channel) this.refuseWaiter(waiter, "UNSUBSCRIBED", "you unsubscribed from the channel");
-      this.subscriptionChanged(session, channel, true);
+      for (const waiter of session.waiters())
+        if (waiter.locks[0].channel === channel) waiter.refuse("UNSUBSCRIBED", "you unsubscribed from the channel");
+      setUnsubscribed(session, channel, true);
       session.subscriptions.delete(channel);
     }
-    this.reply(session, request);
-  }
+    session.reply(request);
+  },
 
-  subscriptionChanged(/** @type {Session} */ session, /** @type {Channel} */ channel, /** @type {boolean} */ hasLeft) {
-    for (const { lock, holder } of this.grants(session))
-      if (lock.channel === channel) this.presenceChanged(lock, Object.assign(holder, { hasLeft }));
-  }
+  getTicket: (session, request, channel) => session.reply(request, { ticket: ticketOf(guardOf(session, request, channel)) }),
+  getChannelMetadata: (session, request, { storage }) => session.reply(request, storage.view()),
+  setChannelMetadata: writeStorage,
+  updateChannelMetadata: writeStorage,
+  removeChannelMetadata: writeStorage,
+};
 
-  sendSnapshots(/** @type {Session} */ session, /** @type {Channel} */ channel) {
-    const { withLock, withStorage, withQueue } = session.subscriptions.get(channel);
-    if (withLock) this.send(session, snapshotEvent(channel, this.views(channel), this.now));
-    if (withStorage) this.send(session, this.storageEvent(channel, "SNAPSHOT", ""));
-    if (withQueue) for (const lock of channel.locks.values()) if (lock.waiters.length) this.send(session, queueEvent(lock, this.now));
-  }
+/** @param {any} request @returns {string[]} */
+const namesIn = ({ lockName, lockNames = [lockName] }) => lockNames;
 
-  /** Says why a lock does not guard a write or give a ticket. */
-  checkGuard(/** @type {Session} */ session, /** @type {Request} */ { lockName, fencingToken, mode }, /** @type {Channel} */ channel) {
-    const lock = channel.locks.get(lockName);
-    const own = lock && holderOf(lock, session);
-    if (!own) throw new Refusal(-12008, `you do not own the lock '${lockName}'`);
-    if (fencingToken && fencingToken !== own.token)
-      throw new Refusal(-12008, `you own the lock '${lockName}' with token ${own.token}, not ${fencingToken}`);
-    if (own.isShared && mode !== "shared") throw new Refusal(-12008, `you own the lock '${lockName}' in 'shared' mode`);
-    return own;
-  }
+const checkMayOwn = (/** @type {Waiter} */ { service, session: { userId }, locks }) => {
+  const { "limits.locksPerUser": ownedMax } = service.settings;
+  const owned = service.locks.flatMap(({ owners }) => owners).filter(({ session }) => session.userId === userId).length;
+  if (owned + locks.length <= ownedMax) return;
+  const reason = `your sessions own ${owned} locks, and limits.locksPerUser allows ${ownedMax}: release some first`;
+  throw new Refusal(-14001, reason, { cause: "TOO_MANY_HELD" });
+};
 
-  /** The ticket has all claims, but no backend can verify its signature. */
-  getTicket(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const own = this.checkGuard(session, request, channel);
-    const { token, ttl, hasLeft } = own;
-    const leftMs = endsInMs(this.lockOf(request, channel), own, this.now) ?? Infinity;
-    const lifeMs = Math.min(TICKET_MS_MAX, ttl * 1000, leftMs) - CLOCK_DIFFERENCE_MS;
-    const reason = hasLeft
-      ? "you unsubscribed from the channel, so the lock expires: subscribe again"
-      : `the lock has a ttl of ${ttl} s, or its time to hold ends: a ticket needs 3 s`;
-    if (hasLeft || lifeMs < 1000) throw new GatewayRefusal(-14001, reason);
-    const times = { iat: Math.floor(this.now / 1000), exp: Math.floor((this.now + lifeMs) / 1000) };
-    const lock = { ...channel.ref, lockName: request.lockName, fencingToken: token };
-    const claims = { sub: session.userId, iss: "rtm-locks", ...lock, mayWriteStorage: true, ...times };
-    this.reply(session, request, { ticket: `${base64Url({ alg: "ES256", typ: "JWT" })}.${base64Url(claims)}.${base64Url("unsigned")}` });
+/** @param {Waiter} waiter @param {Lock} busy */
+const checkMayWait = ({ service, session: { userId }, request, locks }, busy) => {
+  const { "limits.waitersPerLock": waitersMax, "limits.waitersPerUser": waitsMax } = service.settings;
+  if (!request.retry) throw busy.refusal(-14007, busy.ownerText(), "BUSY");
+  const full = locks.find(({ waiters }) => waiters.length >= waitersMax);
+  if (full) {
+    const count = `${full.waiters.length} waiters, as many as limits.waitersPerLock allows`;
+    throw full.refusal(-14007, `${full.ownerText()} and its queue is full: ${count}`, "QUEUE_FULL");
   }
+  const waits = service.locks.flatMap(({ waiters }) => waiters).filter(({ session }) => session.userId === userId).length;
+  if (waits + locks.length > waitsMax) {
+    const count = `your sessions already wait for ${waits} locks, as many as limits.waitersPerUser allows`;
+    throw busy.refusal(-14007, `${busy.ownerText()}, and ${count}`, "TOO_MANY_WAITS");
+  }
+};
 
-  /** The write is one of the user whose ticket it has. @param {Request} request @param {Channel} channel */
-  checkTicket(request, channel) {
-    const { sub, exp, channel: name, channelType, lockName, fencingToken } = claimsOf(request.ticket);
-    if (exp * 1000 + TICKET_LEEWAY_MS <= this.now) throw new GatewayRefusal(-12008, TICKET_EXPIRED);
-    if (name !== channel.ref.channel || channelType !== channel.ref.channelType)
-      throw new GatewayRefusal(-12008, "the ticket is refused: it is for another channel");
-    const [owner] = channel.locks.get(lockName)?.holders ?? [];
-    Object.assign(request, { lockName, ticketOwner: { userId: sub } });
-    if (owner?.token !== fencingToken || owner.session.userId !== sub)
-      throw new Refusal(-12008, `the ticket is outdated: '${sub}' does not own the lock '${lockName}' with its token`);
+/** @param {Lock} lock @param {Session} session @param {any} request */
+const grantToRelease = (lock, session, { fencingToken, keep }) => {
+  const kept = lock.keptFor(session);
+  const own = lock.ownerOf(session) ?? (keep ? undefined : kept);
+  const [owner] = lock.owners;
+  if (!own) {
+    if (kept) throw lock.refusal(-14006, "none of your sessions has the lock, and it is kept for you already");
+    const isOwn = owner?.session.userId === session.userId && !owner.isLeft;
+    throw lock.refusal(-14006, !owner ? "nobody owns the lock" : isOwn ? "another session of yours owns the lock" : lock.ownerText());
   }
+  if (fencingToken && fencingToken !== own.token)
+    throw lock.refusal(-14006, `you own the lock with token ${own.token}, not ${fencingToken}`);
+  return own;
+};
 
-  storageEvent(/** @type {Channel} */ { ref, storage }, /** @type {string} */ eventType, /** @type {string} */ publisher) {
-    const { majorRevision, items } = storage;
-    return { event: "storage", eventType, ...ref, majorRevision, metadata: Object.fromEntries(items), publisher, timestamp: this.now };
-  }
+/** The waiter that gets the lock from its owner, whatever its position. @param {import("./owner.js").Owner} owner @param {string} to */
+const heirOf = (owner, to) => {
+  const { lock } = owner;
+  const others = lock.owners.filter((each) => each !== owner);
+  const heir = lock.waiters.find((waiter) =>
+    waiter.session.isOnline && waiter.session.userId === to && !waiter.request.lockNames && lock.hasRoom(waiter, others));
+  if (heir) return heir;
+  throw lock.refusal(-14007, `you keep the lock: '${to}' is not online, does not wait for it, or not for it alone`, "NOT_WAITING");
+};
 
-  writeStorage(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ channel) {
-    const { storage } = channel;
-    Storage.check(request, this.settings["limits.metadataBytes"]);
-    if (request.ticket !== undefined) this.checkTicket(request, channel);
-    else if (request.lockName) this.checkGuard(session, request, channel);
-    this.checkRoomForChannel(channel);
-    const { majorRevision: revisionBefore } = storage;
-    const { userId } = request.ticketOwner ?? session;
-    const metadata = storage.write(request, { userId, now: this.now, bytesMax: this.settings["limits.metadataBytes"] });
-    const { majorRevision, items } = storage;
-    this.reply(session, request, { totalCount: items.size, majorRevision, metadata });
-    if (majorRevision !== revisionBefore) this.publishTo(channel, "withStorage", this.storageEvent(channel, "UPDATE", userId));
-  }
+/** The grant that guards a write, or that a ticket proves. @param {Session} session @param {any} request @param {Channel} channel */
+const guardOf = (session, { lockName, fencingToken, mode }, channel) => {
+  const own = channel.locks.get(lockName)?.ownerOf(session);
+  if (!own) throw new Refusal(-12008, `you do not own the lock '${lockName}'`);
+  if (fencingToken && fencingToken !== own.token)
+    throw new Refusal(-12008, `you own the lock '${lockName}' with token ${own.token}, not ${fencingToken}`);
+  if (own.isShared && mode !== "shared") throw new Refusal(-12008, `you own the lock '${lockName}' in 'shared' mode`);
+  return own;
+};
 
-  getChannelMetadata(/** @type {Session} */ session, /** @type {Request} */ request, /** @type {Channel} */ { storage }) {
-    const { items, majorRevision } = storage;
-    this.reply(session, request, { totalCount: items.size, majorRevision, metadata: Object.fromEntries(items) });
+/** @param {Session} session @param {Channel} channel @param {boolean} isUnsubscribed */
+const setUnsubscribed = (session, channel, isUnsubscribed) => {
+  for (const owner of session.grants().filter(({ lock }) => lock.channel === channel)) {
+    owner.isUnsubscribed = isUnsubscribed;
+    owner.presenceChanged();
   }
-}
+};

@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The service in one process: sessions and their connections (PROTOCOL.md §2), above the locks and storage of channels.
+ * The service in one process: connections and logins (PROTOCOL.md §2), above sessions and channels.
  *
- * A connection has `deliver(frame)`, `endFromServer(code, reason)` and `ping()`, and tells of itself by `accept`, `receive`, `onPong` and
- * `ended`. Each call is one step: all frames that follow from it are delivered in it.
+ * A connection has `deliver(frame)`, `endFromServer(code, reason)` and `ping()`, and calls `accept`, `receive`, `onPong` and `ended`.
+ * Each call is one step, which delivers all frames that follow from it.
  */
-import { keptMs } from "./keep.js";
-import { Operations } from "./operations.js";
-import { queueChanged, sendPositions } from "./queue-notices.js";
+import { Channel } from "./channel.js";
 import { Refusal, checkShape, parse, readRequest, refusalFrame } from "./requests.js";
+import { Session } from "./session.js";
 
-/** Close codes, with the reason that the service gives. */
-const CLOSE_REASONS = /** @type {Record<number, string>} */ ({
-  1000: "done",
-  1001: "this node is draining: reconnect now, to another node",
-  1013: "overloaded: reconnect later",
-  4408: "no login in time",
-  4409: "the session has another connection now",
-});
+const NORMAL = 1000;
 const PAGE_LEFT = [1001, 4001];
+/** The connection ended without a close frame. */
 export const BROKEN = 1006;
-const DRAINING = 1001;
+const NO_LOGIN = 4408;
+export const TAKEN_OVER = 4409;
+/** @type {Record<number, string>} */
+const CLOSE_REASONS = { [NORMAL]: "done", [NO_LOGIN]: "no login in time", [TAKEN_OVER]: "the session has another connection now" };
 
-/** For how long locks wait for a session at least when the service causes its absence. */
+/** The longest time for which locks wait for a page that reloads. */
 export const RETURN_MS = 30_000;
 /** For how long pongs keep a session online whose page the user sees. */
 const DIALOG_MS_MAX = 300_000;
 /** The locks of a page that left are released before they could expire. */
 const RELEASE_MARGIN_MS = 1000;
+/** So many fencing tokens of a channel fit into a millisecond. */
+const TOKENS_PER_MS = 1024;
+/** A timer with a longer delay would fire at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** Settings that change what the service does, with their defaults in a node. */
 export const SETTINGS = {
@@ -50,112 +50,133 @@ export const SETTINGS = {
   "session.rememberedMs": 300_000,
 };
 
-const IS_STORAGE_WRITE = /^(set|update|remove)ChannelMetadata$/;
+/** @typedef {any} Connection @typedef {{ cancel: () => void }} Timer */
 
-/** @typedef {any} Session @typedef {any} Connection @typedef {any} Request @typedef {any} Channel */
-
-export class Service extends Operations {
-  /** @type {Map<string, Session>} */
-  byToken = new Map();
-  serial = 0;
+export class Service {
+  /** @type {Set<Connection>} */
+  connections = new Set();
+  /** By resume token. @type {Map<string, Session>} */
+  sessions = new Map();
+  /** @type {Map<string, Channel>} */
+  channels = new Map();
+  /** Locks that may have room because another lock was granted. @type {Set<import("./lock.js").Lock>} */
+  toGrant = new Set();
   /** Planned by a test, by operation. @type {Map<string, Refusal[]>} */
   refusals = new Map();
+  /** @type {Set<Timer>} */
+  timers = new Set();
+  serial = 0;
 
-  /** @param {import("./delivery.js").Time} time @param {object} [settings] */
-  constructor(time, settings) {
-    super(time, { ...SETTINGS, ...settings });
+  constructor(settings = {}) {
+    this.settings = { ...SETTINGS, ...settings };
+  }
+
+  get now() {
+    return Date.now();
+  }
+
+  /** Runs on the clock that is the global one now. @param {number} ms @param {() => void} run @returns {Timer} */
+  after(ms, run) {
+    const fire = () => this.timers.delete(timer) && run();
+    const id = ms <= TIMER_MS_MAX ? setTimeout(fire, ms) : undefined;
+    const timer = { cancel: () => this.timers.delete(timer) && clearTimeout(id) };
+    this.timers.add(timer);
+    return timer;
+  }
+
+  // Channels
+
+  get locks() {
+    return [...this.channels.values()].flatMap(({ locks }) => [...locks.values()]);
+  }
+
+  /** @param {{ channel: string, channelType: string }} ref @returns {Channel} */
+  channel({ channel: name, channelType }) {
+    const key = `${channelType}/${name}`;
+    const channel = this.channels.get(key) ?? new Channel(this, { channel: name, channelType });
+    this.channels.set(key, channel);
+    return channel;
+  }
+
+  nextToken(/** @type {Channel} */ channel) {
+    return (channel.token = Math.max(channel.token + 1, this.now * TOKENS_PER_MS));
+  }
+
+  grantPending() {
+    for (const lock of this.toGrant) {
+      this.toGrant.delete(lock);
+      lock.grantToWaiters();
+    }
+  }
+
+  reportDeadlocks() {
+    for (const channel of this.channels.values()) channel.reportDeadlocks();
   }
 
   // Connections
 
   accept(/** @type {Connection} */ connection) {
-    Object.assign(connection, { session: undefined, heardAt: this.now, activeAt: this.now, beat: 0, acked: 0 });
+    Object.assign(connection, { session: undefined, receivedAt: this.now, activeAt: this.now, beat: 0, acked: 0 });
     this.connections.add(connection);
-    connection.late = this.after(this.settings["session.loginWithinMs"], () => this.close(connection, 4408));
+    connection.timer = this.after(this.settings["session.loginWithinMs"], () => this.close(connection, NO_LOGIN));
   }
 
   /** The service ends a connection. @param {Connection} connection @param {number} code */
   close(connection, code) {
     if (!this.connections.has(connection)) return;
     connection.endFromServer(code, CLOSE_REASONS[code]);
-    this.ended(connection, BROKEN, code === DRAINING ? RETURN_MS : 0);
+    this.ended(connection, BROKEN);
   }
 
-  /** The node of these connections stops: their clients hear until when their locks wait for them. */
-  drain(/** @type {Iterable<Connection>} */ connections) {
-    for (const connection of [...connections]) {
-      const isOnline = !connection.session || connection.session.isOnline;
-      if (connection.session && isOnline) this.sendHeartbeat(connection);
-      this.close(connection, isOnline ? DRAINING : BROKEN);
-    }
-  }
-
-  /**
-   * A connection ended, as the service sees it.
-   * @param {Connection} connection
-   * @param {number} code of the client
-   * @param {number} [returnMs] for how long locks and waits stay at least
-   */
-  ended(connection, code, returnMs = 0) {
+  /** A connection has ended. @param {Connection} connection @param {number} code of the client */
+  ended(connection, code) {
     if (!this.connections.delete(connection)) return;
-    connection.late.cancel();
-    connection.tick?.cancel();
+    connection.timer.cancel();
     const { session } = connection;
     if (session?.connection !== connection) return;
     session.connection = undefined;
     session.subscriptions.clear();
-    if (code === 1000) return this.end(session);
+    if (code === NORMAL) return this.end(session);
     const { "session.leaveGraceMs": leaveGraceMs, "session.rememberedMs": rememberedMs } = this.settings;
-    const graceMs = Math.max(leaveGraceMs, Math.min(session.reloadMs, RETURN_MS));
+    const graceMs = Math.max(leaveGraceMs, Math.min(connection.reloadMs, RETURN_MS));
     const hasLeft = PAGE_LEFT.includes(code);
-    const keptMs = hasLeft ? graceMs + RELEASE_MARGIN_MS : returnMs;
-    if (session.isOnline) session.keptUntil = Math.max(session.keptUntil, this.now + keptMs);
-    this.setOnline(session, false);
-    if (hasLeft) session.leaving = this.after(graceMs, () => this.releaseAll(session));
-    session.over = this.after(Math.max(rememberedMs, returnMs), () => this.forget(session));
-    this.tellOfDeadlocks();
+    if (hasLeft && session.isOnline) session.keptUntil = Math.max(session.keptUntil, this.now + graceMs + RELEASE_MARGIN_MS);
+    session.setOnline(false);
+    if (hasLeft) session.timers.push(this.after(graceMs, () => session.releaseAll()));
+    session.timers.push(this.after(rememberedMs, () => this.forget(session)));
+    this.reportDeadlocks();
   }
 
-  /** A browser answers also for a page whose code stands still, as it does behind a dialog. @param {Connection} connection */
+  /** A browser sends pongs also while a dialog stops the code of its page. @param {Connection} connection */
   onPong(connection) {
     if (!this.connections.has(connection)) return;
-    connection.heardAt = this.now;
-    const { acked, isVisible, dataAt } = connection;
-    const isBehindDialog = isVisible && this.now - dataAt < DIALOG_MS_MAX - this.settings["session.offlineAfterMs"];
+    connection.receivedAt = this.now;
+    const { acked, isVisible, frameAt } = connection;
+    const isBehindDialog = isVisible && this.now - frameAt < DIALOG_MS_MAX - this.settings["session.offlineAfterMs"];
     if (!acked || isBehindDialog) this.onActive(connection);
   }
 
   onActive(/** @type {Connection} */ connection) {
     const { session } = connection;
     connection.activeAt = this.now;
-    if (session?.connection !== connection || !this.hasQuorum(connection)) return;
-    session.heardAt = this.now;
-    if (!session.isOnline) this.setOnline(session, true);
-  }
-
-  /** Whether shards can decide about what comes from here. */
-  hasQuorum(/** @type {Connection} */ _connection) {
-    return true;
+    if (session && !session.isOnline) session.setOnline(true);
   }
 
   tick(/** @type {Connection} */ connection) {
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
-    if (this.now - connection.heardAt >= offlineAfterMs) return this.close(connection, 1006);
+    if (this.now - connection.receivedAt >= offlineAfterMs) return this.close(connection, BROKEN);
     connection.ping();
-    const { session } = connection;
-    if (this.now - connection.activeAt >= offlineAfterMs && session.isOnline) this.setOnline(session, false);
-    this.sendHeartbeat(connection);
-    connection.tick = this.after(heartbeatMs, () => this.tick(connection));
+    const { session, acked } = connection;
+    if (this.now - connection.activeAt >= offlineAfterMs) session.setOnline(false);
+    connection.deliver({ event: "heartbeat", n: ++connection.beat, acked, quorum: session.isOnline });
+    connection.timer = this.after(heartbeatMs, () => this.tick(connection));
   }
 
-  sendHeartbeat(/** @type {Connection} */ connection) {
-    const { acked, session } = connection;
-    connection.deliver({ event: "heartbeat", n: ++connection.beat, acked, quorum: session.isOnline && this.hasQuorum(connection) });
-  }
+  // Frames
 
   receive(/** @type {Connection} */ connection, /** @type {string} */ text) {
     if (!this.connections.has(connection)) return;
-    connection.heardAt = connection.dataAt = this.now;
+    connection.receivedAt = connection.frameAt = this.now;
     this.onActive(connection);
     /** @type {any} */
     let frame = {};
@@ -170,7 +191,7 @@ export class Service extends Operations {
     }
   }
 
-  /** Refuses before a shard has seen the request. @param {Connection} connection @param {any} frame @param {Refusal} refusal */
+  /** Refuses a request that no shard has seen. @param {Connection} connection @param {any} frame @param {Refusal} refusal */
   refuseFrame(connection, frame, refusal) {
     connection.deliver({ ...refusalFrame(frame, refusal), timestamp: this.now });
   }
@@ -184,175 +205,66 @@ export class Service extends Operations {
     const planned = this.refusals.get(op)?.shift();
     if (planned) throw planned;
     if (op === "login") this.login(connection, request);
-    else if (op === "heartbeat") this.onHeartbeat(session, connection, request);
-    else if (op === "logout") this.logout(session, request);
+    else if (op === "heartbeat") this.onHeartbeat(connection, request);
+    else if (op === "logout") this.logout(connection, request);
     else if (op === "ping" || op === "renewToken") connection.deliver({ id, errorCode: 0, timestamp: this.now });
-    else this.onRequest(session, connection, request);
+    else session.onRequest(request);
   }
 
-  onHeartbeat(/** @type {Session} */ session, /** @type {Connection} */ connection, { n = 0, visible = false }) {
+  onHeartbeat(/** @type {Connection} */ connection, { n = 0, visible = false }) {
+    const { session } = connection;
     connection.acked = Math.max(connection.acked, n);
     connection.isVisible = visible;
     session.losses = session.losses.filter((/** @type {any} */ { at, beat }) => at !== connection || beat >= n);
   }
 
-  /** Refuses the next request of this kind. */
-  refuseNext(/** @type {string} */ op, /** @type {Refusal} */ refusal) {
-    this.refusals.set(op, [...(this.refusals.get(op) ?? []), refusal]);
-  }
-
   // Sessions
 
-  login(/** @type {Connection} */ connection, /** @type {Request} */ request) {
-    connection.late.cancel();
-    const found = this.byToken.get(request.resumeToken);
-    const known = found?.userId === request.userId ? found : undefined;
-    const session = known ?? this.newSession(request);
+  login(/** @type {Connection} */ connection, /** @type {any} */ { id, userId, resumeToken: used, reloadMs = 0 }) {
+    const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
+    const found = this.sessions.get(used);
+    const resumed = found?.userId === userId;
+    const session = resumed && found ? found : this.newSession(userId);
     const former = session.connection;
     session.connection = connection;
-    if (former) this.onTakenOver(former, connection);
-    session.over?.cancel();
-    session.leaving?.cancel();
-    for (const token of session.tokens) if (token !== request.resumeToken) this.byToken.delete(token);
+    if (former) this.close(former, TAKEN_OVER);
+    for (const timer of session.timers.splice(0)) timer.cancel();
+    // The used token stays valid, because the reply may get lost.
+    this.forget(session, used);
     const resumeToken = `r${++this.serial}`;
-    session.tokens = [request.resumeToken, resumeToken];
-    this.byToken.set(resumeToken, session);
-    session.heardAt = this.now;
-    session.reloadMs = request.reloadMs ?? 0;
-    Object.assign(connection, { session, heardAt: this.now });
-    const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
-    const reply = { id: request.id, errorCode: 0, timestamp: this.now, userId: session.userId, sessionId: session.id, resumeToken };
-    const places = known && { held: this.held(session), waiting: this.waiting(session) };
-    connection.deliver({ ...reply, resumed: !!known, heartbeatMs, offlineAfterMs, node: this.nodeOf(connection), ...places });
-    for (const waiter of this.waitersOf(session)) waiter.isToldOfDeadlock = false;
-    this.setOnline(session, true);
-    this.tellOfDeadlocks();
-    connection.tick = this.after(this.firstHeartbeatMs(), () => this.tick(connection));
+    this.sessions.set(resumeToken, session);
+    Object.assign(connection, { session, reloadMs });
+    const reply = { id, errorCode: 0, timestamp: this.now, userId, sessionId: session.id, resumeToken, resumed };
+    connection.deliver({ ...reply, heartbeatMs, offlineAfterMs, node: "node-1", ...(resumed && session.view()) });
+    for (const waiter of session.waiters()) waiter.isDeadlockReported = false;
+    session.setOnline(true);
+    this.reportDeadlocks();
+    connection.timer.cancel();
+    connection.timer = this.after(heartbeatMs, () => this.tick(connection));
   }
 
-  firstHeartbeatMs() {
-    return this.settings["session.heartbeatMs"];
+  newSession(/** @type {string} */ userId) {
+    return new Session(this, `s${++this.serial}`, userId);
   }
 
-  nodeOf(/** @type {Connection} */ _connection) {
-    return "node-1";
-  }
-
-  onTakenOver(/** @type {Connection} */ former, /** @type {Connection} */ _successor) {
-    this.close(former, 4409);
-  }
-
-  /** @returns {Session} */
-  newSession(/** @type {Request} */ { userId }) {
-    const fields = { connection: undefined, tokens: [], requests: new Map(), subscriptions: new Map(), isOnline: false };
-    return { id: `s${++this.serial}`, userId, losses: [], outbox: [], reloadMs: 0, keptUntil: 0, ...fields };
-  }
-
-  held(/** @type {Session} */ session) {
-    return this.grants(session).map(({ lock, holder }) => ({ ...lock.ref, fencingToken: holder.token, keptMs: keptMs(holder, this.now) }));
-  }
-
-  waiting(/** @type {Session} */ session) {
-    return this.waitersOf(session).flatMap((waiter) =>
-      waiter.locks.map((/** @type {any} */ { ref, waiters }) =>
-        ({ ...ref, requestId: waiter.request.id, position: waiters.indexOf(waiter) + 1 })));
-  }
-
-  setOnline(/** @type {Session} */ session, /** @type {boolean} */ isOnline) {
-    const hasChanged = session.isOnline !== isOnline;
-    session.isOnline = isOnline;
-    if (isOnline) this.flush(session);
-    if (!hasChanged) return;
-    for (const { lock, holder } of this.grants(session)) this.presenceChanged(lock, holder);
-    for (const waiter of this.waitersOf(session)) this.waiterPresenceChanged(waiter);
-  }
-
-  /** What a session missed, first the losses of which it has not shown that it knows. @param {Session} session */
-  flush(session) {
-    const { connection } = session;
-    for (const loss of session.losses) {
-      connection.deliver(loss.frame);
-      Object.assign(loss, { at: connection, beat: connection.beat });
-    }
-    const missed = session.outbox.splice(0);
-    for (const frame of missed) connection.deliver(frame);
-    // A reply is kept from its delivery on.
-    for (const request of session.requests.values()) if (missed.includes(request.answer)) request.answeredAt = this.now;
-    for (const { lock, holder } of this.grants(session)) {
-      this.warn(lock, holder);
-      if (holder.withWaiters) queueChanged(this, lock);
-    }
-    for (const channel of session.subscriptions.keys()) this.sendSnapshots(session, channel);
-  }
-
-  endWaits(/** @type {Session} */ session) {
-    for (const waiter of this.waitersOf(session)) this.refuseWaiter(waiter, "LOGOUT", "you logged out");
-  }
-
-  releaseAll(/** @type {Session} */ session) {
-    this.endWaits(session);
-    const publisher = session.userId;
-    for (const { lock, holder } of this.grants(session)) this.endOwnership(lock, holder, "RELEASED", "LOGOUT", { publisher });
-  }
-
-  /** The session is over, on purpose. @param {Session} session */
-  end(session) {
-    session.leaving?.cancel();
-    session.isOnline = false;
-    this.releaseAll(session);
-    this.forget(session);
-  }
-
-  /** Nobody can come back to it. A lock with a longer ttl waits that long all the same. @param {Session} session */
-  forget(session) {
-    session.over?.cancel();
-    for (const token of session.tokens) this.byToken.delete(token);
-  }
-
-  logout(/** @type {Session} */ session, /** @type {Request} */ { id }) {
-    const { connection } = session;
-    this.endWaits(session);
+  logout(/** @type {Connection} */ connection, /** @type {any} */ { id }) {
+    const { session } = connection;
+    session.endWaits();
     this.end(session);
     connection.deliver({ id, errorCode: 0, timestamp: this.now });
     session.connection = undefined;
-    this.close(connection, 1000);
+    this.close(connection, NORMAL);
   }
 
-  // Requests
-
-  onRequest(/** @type {Session} */ session, /** @type {Connection} */ connection, /** @type {Request} */ request) {
-    const known = session.requests.get(request.id);
-    if (known?.answer && this.now - known.answeredAt < this.settings["limits.answerKeptMs"]) return this.send(session, known.answer);
-    if (known && !known.answer) return this.onRepeated(session, known, request);
-    this.checkBeforeShard(session, request);
-    session.requests.set(request.id, request);
-    this.carryOut(session, request);
+  /** The client has ended the session on purpose. @param {Session} session */
+  end(session) {
+    session.isOnline = false;
+    session.releaseAll();
+    this.forget(session);
   }
 
-  /** A request that waits is sent again. */
-  onRepeated(/** @type {Session} */ session, /** @type {Request} */ known, /** @type {Request} */ { withPosition }) {
-    known.withPosition ||= withPosition;
-    for (const waiter of this.waitersOf(session)) if (waiter.request === known) sendPositions(this, waiter);
-  }
-
-  /** @param {Session} session @param {Request} request */
-  checkBeforeShard(session, request) {
-    if (this.waitersOf(session).length >= this.settings["limits.inFlightPerSession"]) {
-      const reason = "more requests without a reply than limits.inFlightPerSession allows: wait for some replies";
-      throw new Refusal(-10021, reason, { cause: "TOO_MANY_IN_FLIGHT" });
-    }
-  }
-
-  /** @param {Session} session @param {Request} request */
-  carryOut(session, request) {
-    const channel = this.channel(request);
-    const operation = IS_STORAGE_WRITE.test(request.op) ? "writeStorage" : request.op;
-    try {
-      /** @type {any} */ (this)[operation](session, request, channel);
-    } catch (refusal) {
-      if (!(refusal instanceof Refusal)) throw refusal;
-      this.refuse(session, request, refusal);
-    }
-    this.tellOfDeadlocks();
+  /** Ends the resume tokens of a session. Its locks still wait for their ttl. @param {Session} session @param {string} [except] */
+  forget(session, except) {
+    for (const [token, each] of this.sessions) if (each === session && token !== except) this.sessions.delete(token);
   }
 }

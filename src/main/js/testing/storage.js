@@ -23,6 +23,10 @@ export class Storage {
   items = new Map();
   majorRevision = 0;
 
+  view() {
+    return { totalCount: this.items.size, majorRevision: this.majorRevision, metadata: Object.fromEntries(this.items) };
+  }
+
   /** Refuses what no storage could take. @param {any} request @param {number} bytesMax */
   static check({ op, data = [] }, bytesMax) {
     checkKeys(data);
@@ -63,10 +67,8 @@ const checkRevisions = (storage, { op, changes, majorRevision }) => {
 
 /** @param {[string, any][]} items @param {number} bytesMax */
 const checkSize = (items, bytesMax) => {
-  const refuse = (/** @type {string} */ reason) => {
-    throw new Refusal(-12012, `the channel's metadata would have ${reason}`);
-  };
+  const tooLarge = (/** @type {string} */ size) => new Refusal(-12012, `the channel's metadata would have ${size}`);
   const bytes = bytesOf(items);
-  if (items.length > KEYS_MAX) refuse(`${items.length} keys, ${KEYS_MAX} are allowed`);
-  if (bytes > bytesMax) refuse(`${bytes} bytes, limits.metadataBytes allows ${bytesMax}`);
+  if (items.length > KEYS_MAX) throw tooLarge(`${items.length} keys, ${KEYS_MAX} are allowed`);
+  if (bytes > bytesMax) throw tooLarge(`${bytes} bytes, limits.metadataBytes allows ${bytesMax}`);
 };

@@ -3,45 +3,21 @@
 import { FakeTimers, settle } from "./fake-timers.js";
 import { createSocketClass } from "./memory-socket.js";
 import { GatewayRefusal } from "./requests.js";
-import { SETTINGS, Service } from "./service.js";
+import { SETTINGS, Service, TAKEN_OVER } from "./service.js";
 
-/** Nobody connects to it. Each client has one of its own: by the URL the SDK finds the session of a page before. */
+/** Never connected to. Each client has a URL of its own, because the SDK finds a stored session by its URL. */
 const URL = "ws://rtm-locks.test/rtm?client=";
 let clientCount = 0;
 
-/** Who revokes locks when no client does, as in events of the service. */
+/** The publisher of an operator's changes. */
 const OPERATOR = "_admin";
-const TAKEN_OVER = 4409;
-/** A longer one would fire at once. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
-/** The timers of the service, on whatever clock is the global one when they start. */
-const createTime = () => {
-  /** @type {Set<() => void>} */
-  const cancels = new Set();
-  const after = (/** @type {number} */ ms, /** @type {() => void} */ run) => {
-    const cancel = () => {
-      clearTimeout(timer);
-      cancels.delete(cancel);
-    };
-    const fire = () => {
-      cancels.delete(cancel);
-      run();
-    };
-    const timer = ms <= TIMER_MS_MAX ? setTimeout(fire, ms) : undefined;
-    cancels.add(cancel);
-    return { cancel };
-  };
-  return { now: () => Date.now(), after, stop: () => cancels.forEach((cancel) => cancel()) };
-};
 
 /** @param {any} RTM the class of clients @param {{ fakeTimers?: boolean, settings?: object }} [options] @returns {any} */
 export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {}) => {
   for (const name of Object.keys(settings))
     if (!(name in SETTINGS)) throw new Error(`no such setting: ${name}, but ${Object.keys(SETTINGS).join(", ")}`);
   const clock = fakeTimers ? new FakeTimers().install() : undefined;
-  const time = createTime();
-  const service = new Service(time, settings);
+  const service = new Service(settings);
   const cut = new Set();
   const frozen = new Map();
   const WebSocket = createSocketClass(service, cut, frozen);
@@ -54,11 +30,11 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     return rtm;
   };
 
-  /** A lock that somebody owns. @param {any} ref @returns {any} */
+  /** @param {any} ref */
   const ownedLock = ({ channel, channelType, lockName }) => {
     const type = channelType === 2 || channelType === "STREAM" ? "STREAM" : "MESSAGE";
     const lock = service.channel({ channel, channelType: type }).locks.get(lockName);
-    if (!lock?.holders.length) throw new Error(`nobody owns the lock '${lockName}' of the channel '${channel}'`);
+    if (!lock?.owners.length) throw new Error(`nobody owns the lock '${lockName}' of the channel '${channel}'`);
     return lock;
   };
 
@@ -74,18 +50,18 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
 
     async revoke(/** @type {any} */ { revokedBy = OPERATOR, reason, ...ref }) {
       const lock = ownedLock(ref);
-      service.revoke(lock, lock.holders, OPERATOR, { revokedBy, reason });
+      lock.revoke(lock.owners, OPERATOR, { revokedBy, reason });
       await settle();
     },
 
     async expire(/** @type {any} */ ref) {
-      const lock = ownedLock(ref);
-      for (const holder of [...lock.holders]) service.expire(lock, holder, "OFFLINE");
+      for (const owner of [...ownedLock(ref).owners]) owner.expire("OFFLINE");
       await settle();
     },
 
     refuseNext(/** @type {string} */ op, /** @type {number} */ errorCode, /** @type {string | undefined} */ cause) {
-      service.refuseNext(op, new GatewayRefusal(errorCode, `refused by the test: ${errorCode}`, cause ? { cause } : undefined));
+      const refusal = new GatewayRefusal(errorCode, `refused by the test: ${errorCode}`, cause ? { cause } : undefined);
+      service.refusals.set(op, [...(service.refusals.get(op) ?? []), refusal]);
     },
 
     async disconnect(/** @type {string} */ userId) {
@@ -121,7 +97,7 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     async stop() {
       for (const connection of [...service.connections]) service.close(connection, TAKEN_OVER);
       await settle();
-      time.stop();
+      for (const timer of service.timers) timer.cancel();
       clock?.restore();
     },
   };

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A lock with its owners and its queue: the transitions of `lock/Lock.java`, in one process and without replicas. */
+import { Owner } from "./owner.js";
+import { OWNERS_SHOWN_MAX, QueueNotifier } from "./queue-notifier.js";
+import { Refusal } from "./requests.js";
+
+/** @typedef {import("./session.js").Session} Session @typedef {import("./waiter.js").Waiter} Waiter */
+
+const QUEUE_SHOWN_MAX = 100;
+
+export class Lock {
+  /** @type {Owner[]} */
+  owners = [];
+  /** @type {Waiter[]} */
+  waiters = [];
+  /** @type {{ waiter: Waiter, endsAt: number, revocation: object, notice?: import("./service.js").Timer } | undefined} */
+  takeOver = undefined;
+
+  /** Not in its channel yet. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */
+  constructor(channel, lockName, { op, ttl, maxHoldSeconds, maxHolders }) {
+    this.service = channel.service;
+    this.channel = channel;
+    this.ref = { ...channel.ref, lockName };
+    this.ttl = this.ttlInRange(ttl);
+    this.isTemporary = op === "acquireLock";
+    this.maxHoldSeconds = this.isTemporary ? 0 : maxHoldSeconds;
+    this.maxHolders = maxHolders;
+    this.notifier = new QueueNotifier(this);
+  }
+
+  // Questions
+
+  /** False before the channel has added the lock, and after its removal. */
+  get exists() {
+    return this.channel.locks.get(this.ref.lockName) === this;
+  }
+
+  ownerOf(/** @type {Session} */ session) {
+    return this.owners.find((owner) => owner.session === session && !owner.isLeft);
+  }
+
+  /** The grant that waits for the next session of this user. */
+  keptFor(/** @type {Session} */ { userId }) {
+    return this.owners.find(({ isLeft, keep, session }) => isLeft && keep?.isForUser && session.userId === userId);
+  }
+
+  waiterOf(/** @type {Session} */ session) {
+    return this.waiters.find((waiter) => waiter.session === session);
+  }
+
+  nextWaiter() {
+    return this.waiters.find(({ session }) => session.isOnline);
+  }
+
+  hasRoom(/** @type {Waiter} */ { isShared }, owners = this.owners) {
+    return !owners.length || (isShared && owners[0].isShared && owners.length < (this.maxHolders || Infinity));
+  }
+
+  ownerText() {
+    const { owners } = this;
+    const next = this.nextWaiter();
+    if (!owners.length) return next ? `'${next.session.userId}' waits for the lock with others` : "the lock is free";
+    const [{ session: { userId }, isLeft, keep }] = owners;
+    if (!isLeft) return `the lock is owned by '${userId}'${owners[1] ? ` and ${owners.length - 1} more` : ""}`;
+    return keep?.isForUser ? `the lock is kept for '${userId}'` : `'${userId}' has released the lock, and it becomes free later`;
+  }
+
+  /** A refusal that names the present owner. @param {number} errorCode @param {string} reason @param {string} [cause] */
+  refusal(errorCode, reason, cause) {
+    const [owner] = this.owners;
+    const detail = { cause, owner: owner?.session.userId ?? "", since: owner?.since ?? 0, waiters: this.waiters.length };
+    return new Refusal(errorCode, reason, detail, this.ref.lockName);
+  }
+
+  // Settings
+
+  /** @returns {number} */
+  ttlInRange(seconds = this.service.settings["lock.ttlDefaultSeconds"]) {
+    const { "lock.ttlMinSeconds": min, "lock.ttlMaxSeconds": max } = this.service.settings;
+    return Math.min(max, Math.max(min, seconds));
+  }
+
+  /** A longer ttl applies at once, a shorter one from the next grant on. @param {any} request */
+  update({ ttl, maxHoldSeconds, maxHolders }) {
+    if (ttl !== undefined) this.ttl = this.ttlInRange(ttl);
+    this.maxHolders = maxHolders ?? this.maxHolders;
+    this.maxHoldSeconds = maxHoldSeconds ?? this.maxHoldSeconds;
+    for (const owner of this.owners) {
+      const addedMs = Math.max(0, this.ttl - owner.ttl) * 1000;
+      owner.ttl = Math.max(owner.ttl, this.ttl);
+      if (addedMs && owner.expiry) owner.startExpiry(owner.expiresAt - this.service.now + addedMs);
+      if (maxHoldSeconds !== undefined) owner.restartHold();
+    }
+  }
+
+  makeLasting() {
+    this.isTemporary = false;
+    this.removal?.cancel();
+  }
+
+  removeWhenUnused() {
+    if (!this.isTemporary || this.owners.length) return;
+    this.removal?.cancel();
+    this.removal = this.service.after(this.service.settings["session.rememberedMs"], () => {
+      if (this.waiters.length) return this.removeWhenUnused();
+      this.channel.locks.delete(this.ref.lockName);
+      this.publish("REMOVED", { publisher: "", previousOwner: "" });
+    });
+  }
+
+  // Owners
+
+  /** @param {Waiter} waiter @returns {Owner} */
+  addOwner(waiter) {
+    const kept = !waiter.isShared && this.keptFor(waiter.session);
+    if (kept) this.removeOwner(kept);
+    this.removal?.cancel();
+    const owner = new Owner(this, waiter);
+    this.owners.push(owner);
+    if (kept) {
+      owner.continueGrant(kept);
+      this.notifier.changed();
+    } else owner.restartTimes(waiter.request);
+    owner.presenceChanged();
+    return owner;
+  }
+
+  removeOwner(/** @type {Owner} */ owner) {
+    this.owners = this.owners.filter((each) => each !== owner);
+    this.notifier.addHold(owner);
+    for (const timer of [owner.expiry, owner.holdEnd, owner.keepEnd]) timer?.cancel();
+  }
+
+  /**
+   * The session of an owner loses the lock; others may have room now.
+   * @param {Owner} owner
+   * @param {string} eventType
+   * @param {string} cause
+   * @param {{ publisher?: string, revocation?: object, heir?: Waiter }} [more] `heir`: the waiter that gets the lock before all others
+   */
+  endOwnership(owner, eventType, cause, { publisher = "", revocation, heir } = {}) {
+    const former = { previousOwner: owner.session.userId, cause };
+    if (!heir && owner.outlasts(cause)) {
+      owner.stopExpiry();
+      owner.isLeft = true;
+      owner.terms.withWaiters = false;
+      this.publish(eventType, { publisher, ...former }, owner);
+      this.notifier.changed();
+      return this.grantToWaiters();
+    }
+    this.removeOwner(owner);
+    this.publish(eventType, { publisher, ...former, ...revocation }, owner.isLeft ? undefined : owner);
+    heir?.grantFromQueue(this, former);
+    this.grantToWaiters(former);
+    this.removeWhenUnused();
+  }
+
+  /** The owners learn of their loss before subscribers do. @param {Owner[]} owners @param {string} publisher @param {object} revocation */
+  revoke(owners, publisher, revocation) {
+    const revoked = [...owners];
+    for (const owner of revoked) owner.sendLoss("REVOKED", revocation);
+    for (const owner of revoked) this.endOwnership(owner, "RELEASED", "REVOKED", { publisher, revocation });
+  }
+
+  /** First come, first served, as long as there is room. @param {object} [former] how the lock became free */
+  grantToWaiters(former) {
+    const findNext = () => this.waiters.find((waiter) => waiter.session.isOnline && !waiter.firstUnavailable());
+    for (let next = findNext(); next; next = findNext()) next.grantFromQueue(this, former);
+    this.service.grantPending();
+  }
+
+  // Views
+
+  /** @param {boolean} withQueue @param {Set<Session>} deadlocked */
+  view(withQueue, deadlocked) {
+    const { owners, waiters } = this;
+    const [owner] = owners;
+    const deadlock = deadlocked.has(owner?.session) || undefined;
+    return {
+      lockName: this.ref.lockName,
+      owner: owner?.session.userId ?? "",
+      ttl: this.ttl,
+      fencingToken: owner?.token ?? 0,
+      since: owner?.since ?? 0,
+      ownerOnline: !!owner?.isOnline,
+      waiters: waiters.length,
+      expiresInMs: owner?.expiresInMs(),
+      maxHoldSeconds: this.maxHoldSeconds || undefined,
+      endsInMs: owner?.endsInMs(),
+      maxHolders: this.maxHolders || undefined,
+      ...(owner?.isShared && { mode: "shared", holderCount: owners.length, holders: owners.map((each) => each.view()) }),
+      note: owner?.terms.note || undefined,
+      queue: withQueue ? waiters.slice(0, QUEUE_SHOWN_MAX).map((waiter) => ({ ...waiter.view(), deadlock })) : undefined,
+    };
+  }
+
+  /** Publishes the new state. @param {string} eventType @param {object} change @param {Owner} [subject] the owner that came or left */
+  publish(eventType, change, subject) {
+    const { owners, ttl, ref, channel } = this;
+    const [first] = owners;
+    const event = { event: "lock", eventType, ...ref, owner: first?.session.userId ?? "", ttl, fencingToken: subject?.token, ...change };
+    const limits = eventType === "SET" && { maxHoldSeconds: this.maxHoldSeconds || undefined, maxHolders: this.maxHolders || undefined };
+    const kept = first?.isLeft && { expiresInMs: first.expiresInMs() };
+    const holders = subject && first && owners.length <= OWNERS_SHOWN_MAX ? owners.map((owner) => owner.view()) : undefined;
+    const shared = (subject ?? first)?.isShared && { mode: "shared", holderCount: owners.length, holders };
+    const note = (eventType === "ACQUIRED" && subject?.terms.note) || undefined;
+    channel.publish("withLock", { ...event, ...limits, ...kept, ...shared, note, seq: ++channel.seq, timestamp: this.service.now });
+  }
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An owner of a lock, with the times that end its grant: the ttl, the longest time to hold, and the keep (`lock/Keep.java`). */
+
+const WARNING_MS_MIN = 10_000;
+
+export class Owner {
+  /** The session has unsubscribed from the channel, so the ttl runs. */
+  isUnsubscribed = false;
+  /** The session has left the lock, which stays taken until the keep ends. */
+  isLeft = false;
+  expiresAt = 0;
+  /** The end of the longest time to hold. */
+  endsAt = Infinity;
+
+  /** @param {import("./lock.js").Lock} lock @param {import("./waiter.js").Waiter} waiter */
+  constructor(lock, { service, session, isShared, request: { maxHoldSeconds, withWaiters, note } }) {
+    this.service = service;
+    this.session = session;
+    this.lock = lock;
+    this.token = service.nextToken(lock.channel);
+    this.since = service.now;
+    this.ttl = lock.ttl;
+    this.isShared = isShared;
+    this.terms = { maxHoldSeconds, withWaiters, note };
+  }
+
+  get isOnline() {
+    return this.session.isOnline && !this.isUnsubscribed && !this.isLeft;
+  }
+
+  view() {
+    const { session: { userId }, since, isOnline, token, terms } = this;
+    return { userId, since, online: isOnline, expiresInMs: this.expiresInMs(), fencingToken: token, note: terms.note || undefined };
+  }
+
+  /** An event about this grant. @param {string} type @param {object} fields */
+  event(type, fields) {
+    return { event: "session", type, ...this.lock.ref, fencingToken: this.token, ...fields };
+  }
+
+  sendLoss(/** @type {string} */ cause, revocation = {}) {
+    if (!this.isLeft) this.session.sendLoss(this.event("LOCK_LOST", { cause, ...revocation, timestamp: this.service.now }));
+  }
+
+  /** One of the times is over. @param {string} cause */
+  expire(cause) {
+    this.sendLoss(cause);
+    this.lock.endOwnership(this, "EXPIRED", cause);
+    this.service.reportDeadlocks();
+  }
+
+  // The ttl
+
+  /** The ttl runs while the owner is not online. */
+  presenceChanged() {
+    if (this.isOnline === !this.expiry) return;
+    if (this.expiry) this.stopExpiry();
+    else this.startExpiry(this.session.expiryMs(this));
+    this.lock.notifier.changed();
+  }
+
+  startExpiry(/** @type {number} */ ms) {
+    this.stopExpiry();
+    this.expiresAt = this.service.now + ms;
+    this.expiry = this.service.after(ms, () => this.expire("OFFLINE"));
+  }
+
+  stopExpiry() {
+    this.expiry?.cancel();
+    this.expiry = undefined;
+  }
+
+  /** How long the lock stays with an owner that is away. */
+  expiresInMs() {
+    if (this.isOnline) return undefined;
+    const keptUntil = this.isLeft || this.keep?.isForUser ? this.keptUntil() : 0;
+    return Math.max(1, Math.max(this.isLeft ? 0 : this.expiresAt, keptUntil) - this.service.now);
+  }
+
+  // The longest time to hold
+
+  /** @param {number} [endsAt] of a time that goes on */
+  restartHold(endsAt) {
+    const { service } = this;
+    const ms = 1000 * Math.min(this.lock.maxHoldSeconds || Infinity, this.terms.maxHoldSeconds || Infinity);
+    this.holdEnd?.cancel();
+    this.isEnding = false;
+    this.endsAt = Infinity;
+    if (ms === Infinity) return;
+    const warningMs = Math.min(ms, Math.max(ms / 10, WARNING_MS_MIN));
+    this.endsAt = endsAt ?? service.now + ms;
+    this.holdEnd = service.after(Math.max(0, this.endsAt - warningMs - service.now), () => {
+      this.isEnding = true;
+      this.holdEnd = service.after(this.endsAt - service.now, () => this.expire("MAX_HOLD"));
+      this.reportEnd();
+    });
+  }
+
+  /** How long the owner may still have the lock; nothing without a limit. */
+  endsInMs() {
+    const endsAt = Math.min(this.endsAt, this.lock.takeOver?.endsAt ?? Infinity);
+    return endsAt === Infinity ? undefined : Math.max(1, endsAt - this.service.now);
+  }
+
+  warnIfEnding() {
+    if (this.isEnding || this.lock.takeOver) this.reportEnd();
+  }
+
+  /** Tells an online owner when it loses the lock, or that it keeps the lock after all. */
+  reportEnd() {
+    const { takeOver } = this.lock;
+    const ending = (this.isEnding || takeOver) && { endsInMs: this.endsInMs(), ...takeOver?.revocation };
+    const event = this.event(ending ? "LOCK_ENDING" : "LOCK_KEPT", { ...ending, timestamp: this.service.now });
+    if (this.session.isOnline && !this.isLeft) this.session.send(event);
+  }
+
+  // The keep
+
+  /** Starts both times of a grant anew. @param {any} request */
+  restartTimes({ keepSeconds, minHoldSeconds }) {
+    const ms = (keepSeconds ?? minHoldSeconds ?? 0) * 1000;
+    this.restartHold();
+    if (ms) this.startKeep({ endsAt: this.service.now + ms, isForUser: !!keepSeconds });
+  }
+
+  /** Goes on with the grant that was kept for this user, until the same times. @param {Owner} kept */
+  continueGrant({ terms, keep, endsAt }) {
+    this.terms.note ??= terms.note;
+    this.terms.maxHoldSeconds = terms.maxHoldSeconds;
+    if (keep?.endsAt) this.startKeep(keep);
+    if (endsAt < Infinity) this.restartHold(endsAt);
+  }
+
+  /** @param {{ endsAt: number, isForUser: boolean }} keep its `endsAt` becomes 0 when the time is over */
+  startKeep(keep) {
+    this.keep = keep;
+    this.keepEnd?.cancel();
+    this.keepEnd = this.service.after(keep.endsAt - this.service.now, () => {
+      keep.endsAt = 0;
+      if (this.isLeft) this.expire("OFFLINE");
+    });
+  }
+
+  /** Whether the lock stays taken when the session loses it for this cause. @param {string} cause */
+  outlasts(cause) {
+    const { keep } = this;
+    if (!keep || keep.endsAt <= this.service.now || this.isLeft || this.lock.takeOver) return false;
+    return cause === "LOGOUT" || cause === (keep.isForUser ? "OFFLINE" : "RELEASED");
+  }
+
+  /** Until when the lock stays taken whatever becomes of the session; 0 without a keep. */
+  keptUntil() {
+    return Math.min(this.keep?.endsAt ?? 0, this.endsAt);
+  }
+
+  keptMs() {
+    return this.keptUntil() ? Math.max(1, this.keptUntil() - this.service.now) : undefined;
+  }
+}

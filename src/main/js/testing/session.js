@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A session: its requests, grants and waits, and the frames on their way to it. Frames wait for it while it is offline. */
+import { OPERATIONS } from "./operations.js";
+import { GatewayRefusal, Refusal, refusalFrame } from "./requests.js";
+
+/** The reply cache does not keep these: they run again when they are sent again. */
+const IS_REPEATED = /^(get|askFor|subscribe|unsubscribe)/;
+
+export class Session {
+  /** @type {import("./service.js").Connection} */
+  connection = undefined;
+  isOnline = false;
+  /** Until then its locks and waits stay, also beyond their ttl. */
+  keptUntil = 0;
+  /** By id: the requests that wait, and the reply cache. */
+  requests = new Map();
+  /** The `subscribe` request by channel. */
+  subscriptions = new Map();
+  /** The `LOCK_LOST` events that no heartbeat has acknowledged, each with the connection and heartbeat of its delivery. @type {any[]} */
+  losses = [];
+  /** @type {object[]} */
+  outbox = [];
+  /** They run from the end of a connection until the next login. @type {import("./service.js").Timer[]} */
+  timers = [];
+
+  /** @param {import("./service.js").Service} service @param {string} id @param {string} userId */
+  constructor(service, id, userId) {
+    this.service = service;
+    this.id = id;
+    this.userId = userId;
+  }
+
+  /** The oldest first. */
+  grants() {
+    return this.service.locks.flatMap((lock) => lock.ownerOf(this) ?? []).sort((a, b) => a.token - b.token);
+  }
+
+  waiters() {
+    return [...new Set(this.service.locks.flatMap((lock) => lock.waiterOf(this) ?? []))].sort((a, b) => a.request.id - b.request.id);
+  }
+
+  /** For the reply to a login that resumes the session. */
+  view() {
+    const held = this.grants().map((owner) => ({ ...owner.lock.ref, fencingToken: owner.token, keptMs: owner.keptMs() }));
+    const waiting = this.waiters().flatMap((waiter) =>
+      waiter.locks.map(({ ref, waiters }) => ({ ...ref, requestId: waiter.request.id, position: waiters.indexOf(waiter) + 1 })));
+    return { held, waiting };
+  }
+
+  // Requests
+
+  /** Runs a request of a channel once, however often it is sent. @param {any} request */
+  onRequest(request) {
+    const { service } = this;
+    const known = this.requests.get(request.id);
+    if (known?.reply && service.now - known.repliedAt < service.settings["limits.answerKeptMs"]) return this.send(known.reply);
+    const waiter = this.waiters().find((each) => each.request === known);
+    if (waiter) {
+      known.withPosition ||= request.withPosition;
+      return waiter.locks.forEach((lock) => lock.notifier.sendPosition(waiter));
+    }
+    if (this.waiters().length >= service.settings["limits.inFlightPerSession"]) {
+      const reason = "more requests without a reply than limits.inFlightPerSession allows: wait for some replies";
+      throw new Refusal(-10021, reason, { cause: "TOO_MANY_IN_FLIGHT" });
+    }
+    this.requests.set(request.id, request);
+    try {
+      OPERATIONS[request.op](this, request, service.channel(request));
+    } catch (refusal) {
+      if (!(refusal instanceof Refusal)) throw refusal;
+      this.refuse(request, refusal);
+    }
+    service.reportDeadlocks();
+  }
+
+  reply(/** @type {any} */ request, fields = {}) {
+    const { id, channel, channelType, op, lockNames } = request;
+    const lockName = /Lock|Acquire|Ticket/.test(op) && !lockNames ? request.lockName : undefined;
+    this.complete(request, { id, errorCode: 0, timestamp: this.service.now, channel, channelType, lockName, ...fields });
+  }
+
+  refuse(/** @type {any} */ request, /** @type {Refusal} */ refusal) {
+    const { channel, channelType } = request;
+    const place = refusal instanceof GatewayRefusal ? {} : { channel, channelType, lockName: refusal.lockName || request.lockName };
+    this.complete(request, { ...refusalFrame(request, refusal), timestamp: this.service.now, ...place });
+  }
+
+  complete(/** @type {any} */ request, /** @type {object} */ reply) {
+    Object.assign(request, { reply, repliedAt: this.service.now });
+    this.send(reply);
+    if (IS_REPEATED.test(request.op)) this.requests.delete(request.id);
+  }
+
+  // Delivery
+
+  send(/** @type {object} */ frame) {
+    if (this.isOnline) this.connection.deliver(frame);
+    else this.outbox.push(frame);
+  }
+
+  /** A node may send a snapshot of the channel instead; the SDK's simulation does. @param {object} event @param {object} _channel */
+  sendEvent(event, _channel) {
+    this.send(event);
+  }
+
+  sendLoss(/** @type {object} */ frame) {
+    const { isOnline, connection } = this;
+    this.losses.push({ frame, at: isOnline && connection, beat: connection?.beat });
+    if (isOnline) connection.deliver(frame);
+  }
+
+  /** Sends what the session missed, its losses first. */
+  flush() {
+    const { connection } = this;
+    for (const loss of this.losses) {
+      connection.deliver(loss.frame);
+      Object.assign(loss, { at: connection, beat: connection.beat });
+    }
+    const missed = this.outbox.splice(0);
+    for (const frame of missed) connection.deliver(frame);
+    // The cache keeps a reply from its delivery on.
+    for (const request of this.requests.values()) if (missed.includes(request.reply)) request.repliedAt = this.service.now;
+    for (const owner of this.grants()) {
+      owner.warnIfEnding();
+      if (owner.terms.withWaiters) owner.lock.notifier.changed();
+    }
+    for (const channel of this.subscriptions.keys()) channel.sendSnapshots(this);
+  }
+
+  // Presence
+
+  setOnline(/** @type {boolean} */ isOnline) {
+    const hasChanged = this.isOnline !== isOnline;
+    this.isOnline = isOnline;
+    if (isOnline) this.flush();
+    if (!hasChanged) return;
+    for (const owner of this.grants()) owner.presenceChanged();
+    for (const waiter of this.waiters()) waiter.presenceChanged();
+  }
+
+  /** For how long a grant or a wait stays that goes offline now. @param {{ ttl: number }} lease */
+  expiryMs({ ttl }) {
+    return Math.max(ttl * 1000, this.keptUntil - this.service.now);
+  }
+
+  endWaits() {
+    for (const waiter of this.waiters()) waiter.refuse("LOGOUT", "you logged out");
+  }
+
+  releaseAll() {
+    this.endWaits();
+    for (const owner of this.grants()) owner.lock.endOwnership(owner, "RELEASED", "LOGOUT", { publisher: this.userId });
+  }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tickets (PROTOCOL.md, Tickets). They have all claims, but no signature that a backend can verify. */
+import { GatewayRefusal, Refusal } from "./requests.js";
+
+const LIFE_MS_MAX = 60_000;
+const CLOCK_DIFFERENCE_MS = 2000;
+const LEEWAY_MS = 3_600_000;
+const EXPIRED = "the token has expired: get a new one. If it is new, the clocks of its issuer and of this server differ";
+
+const refused = (/** @type {string} */ reason) => new GatewayRefusal(-12008, `the ticket is refused: ${reason}`);
+
+const base64Url = (/** @type {unknown} */ part) => {
+  const ascii = JSON.stringify(part).replace(/[^\x00-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  return btoa(ascii).replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
+};
+
+const claimsOf = (/** @type {string} */ ticket) => {
+  try {
+    return JSON.parse(atob(ticket.split(".")[1].replace(/-/g, "+").replace(/_/g, "/")));
+  } catch {
+    throw refused(ticket ? "it is not one of this service" : "it is empty");
+  }
+};
+
+export const ticketOf = (/** @type {import("./owner.js").Owner} */ owner) => {
+  const { service: { now }, session, lock, token, ttl } = owner;
+  if (owner.isUnsubscribed) throw new GatewayRefusal(-14001, "you unsubscribed from the channel, so the lock expires: subscribe again");
+  const lifeMs = Math.min(LIFE_MS_MAX, ttl * 1000, owner.endsInMs() ?? Infinity) - CLOCK_DIFFERENCE_MS;
+  if (lifeMs < 1000) throw new GatewayRefusal(-14001, `the lock has a ttl of ${ttl} s, or its time to hold ends: a ticket needs 3 s`);
+  const times = { iat: Math.floor(now / 1000), exp: Math.floor((now + lifeMs) / 1000) };
+  const claims = { sub: session.userId, iss: "rtm-locks", ...lock.ref, fencingToken: token, mayWriteStorage: true, ...times };
+  return [{ alg: "ES256", typ: "JWT" }, claims, "unsigned"].map(base64Url).join(".");
+};
+
+/** Checks the ticket of a write, and returns its user. @param {any} request @param {import("./channel.js").Channel} channel */
+export const userOfTicket = (request, { service, ref, locks }) => {
+  const { sub, exp, channel, channelType, lockName, fencingToken } = claimsOf(request.ticket);
+  if (exp * 1000 + LEEWAY_MS <= service.now) throw refused(EXPIRED);
+  if (channel !== ref.channel || channelType !== ref.channelType) throw refused("it is for another channel");
+  const [owner] = locks.get(lockName)?.owners ?? [];
+  // Later refusals of the write name the lock.
+  request.lockName = lockName;
+  if (owner?.token !== fencingToken || owner.session.userId !== sub)
+    throw new Refusal(-12008, `the ticket is outdated: '${sub}' does not own the lock '${lockName}' with its token`);
+  return sub;
+};

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An `acquireLock` until its reply, for one lock or several. It enters their queues only if it cannot have all of them at once. */
+
+/** @typedef {import("./lock.js").Lock} Lock @typedef {import("./owner.js").Owner} Owner */
+
+/** After waiters have left, or changed their presence: those behind them may have room. @param {Lock[]} locks */
+export const queuesChanged = (locks) => {
+  for (const lock of locks) lock.notifier.changed();
+  for (const lock of locks) lock.grantToWaiters();
+};
+
+export class Waiter {
+  /** Of its latest `askForLock`. */
+  message = "";
+  isDeadlockReported = false;
+
+  /** @param {import("./session.js").Session} session @param {any} request @param {Lock[]} locks */
+  constructor(session, request, locks) {
+    this.service = session.service;
+    this.session = session;
+    this.request = request;
+    this.locks = locks;
+    this.since = this.service.now;
+    this.isShared = request.mode === "shared";
+  }
+
+  view() {
+    const { session: { userId, isOnline }, since, isShared, message } = this;
+    return { userId, since, online: isOnline, mode: isShared ? "shared" : undefined, message: message || undefined };
+  }
+
+  // Grants
+
+  /** A lock is available if it has room and nobody online waits before, or only for a lock that this session owns. */
+  firstUnavailable() {
+    const { session } = this;
+    return this.locks.find((lock) => {
+      if (!lock.hasRoom(this)) return this.isShared || !lock.keptFor(session);
+      const next = lock.nextWaiter();
+      if (!next || next.session === session) return false;
+      return !(next.request.lockNames && next.locks.some((each) => !each.hasRoom(next) && each.ownerOf(session)));
+    });
+  }
+
+  /** Grants all locks in one step. @param {Lock} [freed] the lock that became free @param {object} [former] how */
+  grant(freed, former) {
+    const { session, locks } = this;
+    const owners = locks.map((lock) => lock.addOwner(this));
+    this.replyGranted(owners, { waitedMs: this.service.now - this.since });
+    for (const owner of owners) {
+      owner.lock.publish("ACQUIRED", { publisher: session.userId, ...(owner.lock === freed && former) }, owner);
+      owner.warnIfEnding();
+    }
+    // Now the session may pass those that wait for one of these locks and for others, and sessions that share may follow.
+    for (const lock of [...session.waiters().flatMap((waiter) => waiter.locks), ...locks]) this.service.toGrant.add(lock);
+  }
+
+  /** @param {Lock} freed @param {object} [former] */
+  grantFromQueue(freed, former) {
+    this.dequeue();
+    this.grant(freed, former);
+    for (const lock of this.locks) lock.notifier.changed();
+  }
+
+  /** The session owns some of the locks already: it keeps its grants, with the new terms. */
+  grantAgain() {
+    const { session, request, locks } = this;
+    const owners = locks.flatMap((lock) => lock.ownerOf(session) ?? []);
+    const other = owners.find(({ isShared }) => isShared !== this.isShared);
+    if (other) {
+      const reason = `you own the lock in '${other.isShared ? "shared" : "exclusive"}' mode: release it first`;
+      throw other.lock.refusal(-14007, reason, "OTHER_MODE");
+    }
+    const missing = locks.find((lock) => !lock.ownerOf(session));
+    if (missing) {
+      const reason = "you own some of these locks, but not this one: release them first, or name only the others";
+      throw missing.refusal(-14007, reason, "PARTLY_OWNED");
+    }
+    for (const owner of owners) {
+      const { lock, terms } = owner;
+      const { withWaiters, note } = terms;
+      terms.withWaiters ||= request.withWaiters;
+      terms.note = request.note ?? note;
+      if (terms.withWaiters !== withWaiters || terms.note !== note) lock.notifier.changed();
+      if (lock.nextWaiter()) continue;
+      terms.maxHoldSeconds = request.maxHoldSeconds ?? terms.maxHoldSeconds;
+      owner.restartTimes(request);
+    }
+    this.replyGranted(owners, { waitedMs: 0, wanted: !request.lockNames && locks[0].nextWaiter() ? true : undefined });
+  }
+
+  /** @param {Owner[]} owners @param {object} more */
+  replyGranted(owners, more) {
+    const { session, request } = this;
+    const grantOf = (/** @type {Owner} */ owner) => ({ ttl: owner.ttl, fencingToken: owner.token, keptMs: owner.keptMs() });
+    const locks = request.lockNames && owners.map((owner) => ({ lockName: owner.lock.ref.lockName, ...grantOf(owner) }));
+    session.reply(request, { owner: session.userId, ...(locks ? { locks } : grantOf(owners[0])), ...more });
+  }
+
+  // The queues
+
+  enqueue() {
+    const { locks, request: { takeOver, timeoutMs } } = this;
+    for (const lock of locks) lock.waiters[takeOver ? "unshift" : "push"](this);
+    if (timeoutMs) this.timeout = this.service.after(timeoutMs, () => this.refuse("TIMEOUT", `timed out, ${this.busyLock().ownerText()}`));
+    for (const lock of locks) lock.notifier.sendPosition(this);
+    for (const lock of locks) lock.notifier.changed();
+    if (takeOver) this.beginTakeOver();
+  }
+
+  dequeue() {
+    for (const lock of this.locks) lock.waiters = lock.waiters.filter((waiter) => waiter !== this);
+    this.timeout?.cancel();
+    this.expiry?.cancel();
+    this.endTakeOver();
+  }
+
+  refuse(/** @type {string} */ cause, /** @type {string} */ reason) {
+    this.dequeue();
+    this.session.refuse(this.request, this.busyLock().refusal(-14007, reason, cause));
+    queuesChanged(this.locks);
+  }
+
+  /** The lock that a refusal names. */
+  busyLock() {
+    return this.locks.find(({ owners }) => owners.length) ?? this.locks[0];
+  }
+
+  /** An offline waiter keeps its place as long as it would keep the lock with the shortest ttl. */
+  presenceChanged() {
+    const { locks, session } = this;
+    const ttl = Math.min(...locks.map((lock) => lock.ttl));
+    const expire = () => this.refuse("OFFLINE", `you were offline for longer than ${ttl} s`);
+    this.expiry?.cancel();
+    if (!session.isOnline) this.expiry = this.service.after(session.expiryMs({ ttl }), expire);
+    queuesChanged(locks);
+    this.completeTakeOver();
+  }
+
+  // Taking a lock over: `lock/TakeOver.java`
+
+  /** Replaces the present take-over of the lock, if any. */
+  beginTakeOver() {
+    const [lock] = this.locks;
+    const { noticeSeconds = 0, reason } = this.request.takeOver;
+    const revocation = { revokedBy: this.session.userId, reason: reason || undefined };
+    lock.takeOver?.notice?.cancel();
+    const takeOver = (lock.takeOver = { waiter: this, endsAt: this.service.now + noticeSeconds * 1000, revocation });
+    if (!noticeSeconds || !lock.owners.length) return this.completeTakeOver();
+    lock.takeOver.notice = this.service.after(noticeSeconds * 1000, () => {
+      lock.takeOver = { ...takeOver, notice: undefined };
+      this.completeTakeOver();
+    });
+    for (const owner of lock.owners) owner.reportEnd();
+  }
+
+  /** Takes the lock from its owners, if the notice is over and the session is online. */
+  completeTakeOver() {
+    const [lock] = this.locks;
+    if (lock.takeOver?.waiter !== this || lock.takeOver.notice || !this.session.isOnline) return;
+    lock.revoke(lock.owners, this.session.userId, lock.takeOver.revocation);
+    lock.grantToWaiters();
+  }
+
+  /** Remaining owners keep the lock. */
+  endTakeOver() {
+    const [lock] = this.locks;
+    if (lock.takeOver?.waiter !== this) return;
+    lock.takeOver.notice?.cancel();
+    lock.takeOver = undefined;
+    for (const owner of lock.owners) owner.reportEnd();
+  }
+}
