@@ -10,10 +10,10 @@
  * | `send` | one request with the frames; the next one has those that come meanwhile |
  * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
  * | a request fails twice, or the service does not have the connection | closes with 1006 |
+ * | a dialog stops the code of the page | a worker posts pongs, as a browser answers pings; the service decides for how long they count |
  * | `close`, or the page goes | tells the service the code, with the frames that wait |
  */
 import { now, since, startTimer } from "./clock.js";
-import { startPongs } from "./http-pongs.js";
 import { ignore } from "./promises.js";
 
 const CLOSED = 3;
@@ -33,11 +33,39 @@ const POLL_PAUSE_MS = 500;
 const POLLING_MS = 300_000;
 /** From the click on a link until the page goes. */
 const LEAVING_MS_MAX = 30_000;
+/** Heartbeats of silence before each pong. */
+const PONG_HEARTBEATS = 1.25;
 
+/** Each message postpones the pongs: the page itself has sent something. */
+const WORKER = `let timer;
+onmessage = ({ data: [url, body, ms] }) => {
+  clearInterval(timer);
+  timer = setInterval(() => fetch(url, { method: "POST", body }).catch(() => {}), ms);
+};`;
+
+/** @type {string | undefined} */
+let workerUrl;
 /** A proxy has held a response back: remembered for the life of the page. */
 let isBuffered = false;
 
 export const toHttp = (/** @type {string} */ url) => url.replace(/^ws/, "http");
+
+/**
+ * @param {{ url: string, body: string, heartbeatMs: number }} pong
+ * @returns {{ postpone: () => void, stop: () => void } | undefined} nothing outside of a page, and where its policy allows no worker
+ */
+const startPongs = ({ url, body, heartbeatMs }) => {
+  const { document, Worker } = /** @type {any} */ (globalThis);
+  if (!document) return undefined;
+  try {
+    const worker = new Worker((workerUrl ??= URL.createObjectURL(new Blob([WORKER], { type: "text/javascript" }))));
+    const postpone = () => worker.postMessage([url, body, PONG_HEARTBEATS * heartbeatMs]);
+    postpone();
+    return { postpone, stop: () => worker.terminate() };
+  } catch {
+    return undefined;
+  }
+};
 
 /** @param {any} body @param {(line: string) => void} onLine gets each complete line */
 const readLines = async (body, onLine) => {

@@ -72,20 +72,16 @@ export const explore = async (/** @type {string} */ url, needsWebSocket = false)
   return cause;
 };
 
-const createSubstitute = (/** @type {string} */ url) => {
-  const socket = createHttpSocket(url);
-  const retry = async (/** @type {number} */ delayMs) => {
-    if (!socket.onclose || socket.readyState > 1) return;
-    if (socket.canWait?.() && (await doesWebSocketAnswer(url))) socket.onclose({ code: TRY_WEBSOCKET, reason: "a WebSocket gets through" });
-    else startTimer(retry, delayMs, 2 * delayMs);
-  };
-  startTimer(retry, RETRY_MS, 2 * RETRY_MS);
-  return socket;
-};
-
 /** An `HttpSocket` until a WebSocket gets through and its client can do without a connection for a moment. */
 export class SubstituteSocket {
   constructor(/** @type {string} */ url) {
-    return createSubstitute(url);
+    const socket = createHttpSocket(url);
+    const retry = async (/** @type {number} */ delayMs) => {
+      if (!socket.onclose || socket.readyState > 1) return;
+      if (!socket.canWait?.() || !(await doesWebSocketAnswer(url))) startTimer(retry, delayMs, 2 * delayMs);
+      else socket.onclose({ code: TRY_WEBSOCKET, reason: "a WebSocket gets through" });
+    };
+    startTimer(retry, RETRY_MS, 2 * RETRY_MS);
+    return socket;
   }
 }

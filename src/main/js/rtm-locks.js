@@ -17,8 +17,6 @@
  * | connection.js      | one WebSocket at a time                                             |
  * | no-websocket.js    | why none gets through, and what takes its place; loaded when needed |
  * | http-socket.js     | the same frames over HTTP                                           |
- * | http-pongs.js      | signs of life over HTTP while a dialog is open                      |
- * | service-url.js     | where the service is                                                |
  * | requests.js        | requests without a reply                                            |
  * | grants.js          | which locks are valid, and how long                                 |
  * | subscriptions.js   | channels whose events the app wants                                 |
@@ -28,12 +26,31 @@ import { createEvents } from "./events.js";
 import { createKeepLock } from "./keep-lock.js";
 import { createLockApi } from "./lock-api.js";
 import { optionsOf, withAliases, withPositionalForm } from "./positional.js";
-import { defaultUrl, toWebSocketUrl } from "./service-url.js";
 import { createSession } from "./session.js";
 import { createWatchOwners } from "./watch-owners.js";
 import { createWebLocks } from "./web-locks.js";
 
 const DEFAULTS = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspendAfterMs: 120_000 };
+
+/** This SDK's script in the folder where a node has it. Captures what is before that folder. */
+const SERVED_SCRIPT = /(http[^\s()]*)\/sdk\/(dist\/)?rtm-locks(\.min)?\.js/;
+
+/** On the page's own host. There, the node may be under a path: that of the script. */
+const defaultUrl = () => {
+  const { origin } = globalThis.location ?? {};
+  const [, base = ""] = SERVED_SCRIPT.exec(`${new Error().stack}`) ?? [];
+  const isOwnHost = `${base}/`.startsWith(`${origin}/`);
+  return `${isOwnHost ? base : (origin ?? "(no url given)")}/rtm`;
+};
+
+/** As the newest browsers do in `WebSocket`: a URL may begin with `http`, or be relative to the page. */
+const toWebSocketUrl = (/** @type {string} */ url) => {
+  try {
+    return new URL(url, globalThis.location?.href).href.replace(/^http/, "ws");
+  } catch {
+    return url;
+  }
+};
 
 /** @param {any} options @returns {any} */
 const withDefaults = (options) => {
