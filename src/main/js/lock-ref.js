@@ -1,17 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How a lock and a channel are named, whether the name comes from the app, a reply, an event or a grant. */
 
-/**
- * The fields that name a lock and one grant of it. Of several locks in `lockNames`, the first stands for all.
- * @param {any} from
- * @returns {any}
- */
-export const lockRefOf = ({ channelName, channel = channelName, channelType, lockNames, lockName = lockNames?.[0], ...grant }) => ({
-  channel,
-  channelType,
-  lockName,
-  fencingToken: grant.fencingToken,
-});
+/** The fields that name a lock and one grant of it. The first of `lockNames` stands for all. @param {any} from @returns {any} */
+export const lockRefOf = ({ channel, channelType, lockNames, lockName = lockNames?.[0], fencingToken }) =>
+  ({ channel, channelType, lockName, fencingToken });
 
 /**
  * The locks that the app names, each once: one in `lockName`, or several of a channel in `lockNames`.
@@ -27,10 +19,7 @@ export const locksIn = ({ lockName, lockNames = [lockName], ...channel }) => {
 /** @param {any} from */
 export const channelRefOf = ({ channel, channelType }) => ({ channel, channelType });
 
-/**
- * Equal for equal locks; of a reference without a lock, equal for equal channels.
- * @param {any} ref
- */
+/** Equal for equal locks; for references without a lock, equal for equal channels. @param {any} ref */
 export const keyOf = ({ channel, channelType, lockNames, lockName = lockNames?.[0] }) =>
   `${channelType == 2 || channelType === "STREAM"}/${channel}/${lockName}`;
 

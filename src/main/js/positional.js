@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What apps bring from other SDKs: calls that take names one by one, `setLock(channelName, channelType, lockName, options)`, and resolve to
- * the reply under that form's names; further names of some calls; and a constructor that begins with an app id.
+ * The adapter for apps that come from other SDKs; no other module knows their forms and names. Calls take names one by one, as in
+ * `setLock(channelName, channelType, lockName, options)`, and resolve to the reply under the names of that form. Some calls, options and
+ * events have a second name, and the constructor may begin with an app id.
  */
 
 /** The names after those of the channel, where it is not just the lock's. @type {Record<string, string[]>} */
@@ -33,14 +34,25 @@ const inBothForms = (/** @type {string} */ method, /** @type {(fields: any) => P
 export const withPositionalForm = (api) =>
   Object.fromEntries(Object.entries(api).map(([method, run]) => [method, inBothForms(method, run)]));
 
-/** The calls for locks under all their names. @param {any} lock @returns {any} */
-export const withAliases = (lock) => ({
-  ...lock,
-  getLocks: lock.getLock,
-  getLockLock: lock.getLock,
-  revokeLockLock: lock.revokeLock,
-  removeLockLock: lock.removeLock,
-});
+/** The calls for locks in both forms and under all their names. @param {any} api @returns {any} */
+export const withLockAliases = (api) => {
+  // A grant of the positional form has `channelName`.
+  const releaseLock = (/** @type {any} */ lock) => api.releaseLock({ channel: lock.channelName, ...lock });
+  const lock = withPositionalForm({ ...api, releaseLock });
+  return { ...lock, getLocks: lock.getLock, getLockLock: lock.getLock, revokeLockLock: lock.revokeLock, removeLockLock: lock.removeLock };
+};
+
+/** `withMetadata` is `withStorage`. @param {(channel: string, options: any) => Promise<any>} subscribe */
+export const withSubscribeAlias = (subscribe) => (/** @type {string} */ channel, /** @type {any} */ options) =>
+  subscribe(channel, { ...options, withStorage: options?.withStorage ?? options?.withMetadata });
+
+/** @param {(type: string, event: any) => void} emit */
+export const withEventAliases = (emit) => (/** @type {string} */ type, /** @type {any} */ event) => {
+  if (type === "lock" || type === "storage") event.channelName = event.channel;
+  emit(type, event);
+  // Its listeners get the name of the channel whose token ends; the empty name means the token of the login.
+  if (type === "tokenWillExpire") emit("tokenPrivilegeWillExpire", "");
+};
 
 /** The options of a client, from what its constructor was given. @returns {any} */
 export const optionsOf = (/** @type {any} */ first, userId = "", more = {}) => (typeof first === "object" ? first : { ...more, userId });

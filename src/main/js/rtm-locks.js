@@ -25,7 +25,7 @@ import { LockLostError, RtmError } from "./errors.js";
 import { createEvents } from "./events.js";
 import { createKeepLock } from "./keep-lock.js";
 import { createLockApi } from "./lock-api.js";
-import { optionsOf, withAliases, withPositionalForm } from "./positional.js";
+import { optionsOf, withEventAliases, withLockAliases, withPositionalForm, withSubscribeAlias } from "./positional.js";
 import { createSession } from "./session.js";
 import { createWatchOwners } from "./watch-owners.js";
 import { createWebLocks } from "./web-locks.js";
@@ -63,13 +63,13 @@ export default class RTM {
   constructor(first, userId, more) {
     const options = withDefaults(optionsOf(first, userId, more));
     const events = createEvents();
-    const session = createSession({ options, emit: events.emit });
+    const session = createSession({ options, emit: withEventAliases(events.emit) });
     const lockApi = createLockApi(session);
     const locksOf = createWebLocks({ session, lockApi, userId: options.userId });
     const { connection, login, logout, renewToken, subscribe, unsubscribe } = session;
     const keepLock = createKeepLock({ session, lockApi });
     const watchOwners = createWatchOwners({ session, events });
-    const lock = { ...withAliases(withPositionalForm(lockApi.lock)), withLock: lockApi.withLock, keepLock, watchOwners };
+    const lock = { ...withLockAliases(lockApi.lock), withLock: lockApi.withLock, keepLock, watchOwners };
 
     Object.defineProperty(this, "linkState", { get: connection.state });
     Object.assign(this, {
@@ -80,7 +80,7 @@ export default class RTM {
       login,
       logout,
       renewToken,
-      subscribe,
+      subscribe: withSubscribeAlias(subscribe),
       unsubscribe,
       ping: async () => session.start("ping", {}).promise,
       locks: (channel = "", channelOptions = {}) => locksOf({ channel, ...channelOptions }),

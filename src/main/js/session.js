@@ -236,8 +236,7 @@ export function createSession({ options, emit }) {
   };
 
   const onEvent = (/** @type {any} */ message) => {
-    const { event, type, requestId, cause, revokedBy, reason, fencingToken, nodes } = message;
-    if (event !== "session") message.channelName = message.channel;
+    const { type, requestId, cause, revokedBy, reason, fencingToken, nodes } = message;
     if (type === "LOCK_LOST") {
       grants.endedTokens.set(keyOf(message), fencingToken);
       grants.lose(message, cause, revokedBy && { revokedBy, reason });
@@ -246,10 +245,7 @@ export function createSession({ options, emit }) {
     nodes?.forEach((/** @type {any} */ { url }, /** @type {number} */ i) => (urls[ownUrls + i] = url));
     if (type === "WAITING") requests.get(requestId)?.onWaiting?.(message);
     if (type === "LOCK_WANTED") grants.onWanted(message);
-    if (type !== "TOKEN_WILL_EXPIRE") return;
-    // Its listeners get the name of a channel whose token ends; the empty one means the token of the login.
-    emit("tokenPrivilegeWillExpire", "");
-    if (getToken) renewToken(Promise.resolve().then(getToken)).catch(console.error);
+    if (type === "TOKEN_WILL_EXPIRE" && getToken) renewToken(Promise.resolve().then(getToken)).catch(console.error);
   };
 
   /** Answers at once: by that the service and this client know until when the locks are safe. */

@@ -32,7 +32,6 @@ export function createSubscriptions({ requests, start, unsubscribed, isConnected
 
     async subscribe(/** @type {string} */ channel, /** @type {any} */ options) {
       const fields = { channel, ...options };
-      fields.withStorage ??= fields.withMetadata;
       const key = keyOf(fields);
       const reply = await start("subscribe", fields).promise;
       // Unsubscribed meanwhile: that is the later wish.
