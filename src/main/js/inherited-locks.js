@@ -103,6 +103,7 @@ export function createInheritedLocks({ giveBack }) {
     onReply(/** @type {any} */ { id, errorCode, ...reply }) {
       const isCancelled = cancelled.delete(id);
       const isInherited = (isCancelled || forget(id).length) && !errorCode;
+      if (!isInherited && !claimed.size) return;
       for (const each of reply.locks ?? [reply]) {
         const lock = { ...reply, ...each };
         if (!isInherited) onClaimReply(lock);

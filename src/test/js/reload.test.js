@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createInheritedLocks } from "../../main/js/inherited-locks.js";
 import { Page, TabStorage, inWorld } from "./page.js";
 import { LOCK, turn } from "./scripted-server.js";
 
@@ -294,3 +295,9 @@ test("sessionStorageThatThrows_doesNoHarm", inWorld(async (world) => {
   const rtm = await page.loggedIn();
   assert.equal(rtm.linkState, "CONNECTED");
 }));
+
+test("replyWithLocks_withoutAnOpenClaim_isNotWalked", () => {
+  const inherited = createInheritedLocks({ giveBack: assert.fail });
+  const locks = { [Symbol.iterator]: () => assert.fail("the list of a `getLock` may have thousands of locks") };
+  inherited.onReply({ id: 1, errorCode: 0, locks });
+});
