@@ -10,7 +10,8 @@
  * | OWNED | no longer certain, or the page was in the browser's cache | WAITING, before everybody else | gets null and the reason |
  * | OWNED | revoked, removed, at the end of its longest time | WAITING, from `PAUSE_MS` later on | the same |
  * | WAITING | refused for good: no right, a wrong name, a wrong origin | ended | the same |
- * | any | the app ends it or logs out, or a script has replaced the page | ended; released | gets null, if it had the grant |
+ * | any | the app logs out, or a script has replaced the page | ended; released | gets null and the reason, if it had the grant |
+ * | any | the app ends it | ended; released | gets null without a reason, if it had the grant |
  *
  * One with `keepSeconds` is not released at the end, but left to the user.
  */
@@ -21,6 +22,8 @@ import { ignore } from "./promises.js";
 
 /** The service may still have the lock for this client. */
 const KEPT_AFTER = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
+/** Why the signal of a kept lock aborts when the app ends it: that is no loss. */
+const BY_APP = {};
 
 /** Resolves when one of the signals aborts. @param {AbortSignal[]} signals */
 const anyAborted = (signals) =>
@@ -72,7 +75,7 @@ export function createKeepLock({ session, lockApi }) {
         await anyAborted([signal, grant.signal]);
         signal.removeEventListener("abort", release);
         const { reason } = grant.signal;
-        onChange(null, reason);
+        onChange(null, signal.reason === BY_APP && reason?.detail.cause === "RELEASED" ? undefined : reason);
         if (!isOver() && !KEPT_AFTER.includes(reason.detail.cause)) await pause();
       }
     } finally {
@@ -111,6 +114,6 @@ export function createKeepLock({ session, lockApi }) {
       wish.takeOver = how;
       cancelWait(wish).catch(ignore);
     };
-    return Object.assign(end, { takeOver });
+    return Object.assign(() => end(BY_APP), { takeOver });
   };
 }

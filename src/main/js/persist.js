@@ -12,7 +12,7 @@ export const untilEnded = (session) => {
   const ending = new AbortController();
   const { signal } = ending;
   const endings = session.endings();
-  return { signal, end: () => ending.abort(), isOver: () => signal.aborted || session.endings() > endings };
+  return { signal, end: ending.abort.bind(ending), isOver: () => signal.aborted || session.endings() > endings };
 };
 
 /**

@@ -32,7 +32,14 @@ test("keepLock_logsInByItself_andReleasesWhenTheAppEndsIt", inWorld(async (world
   end();
   await turn();
   world.last.expect("releaseLock", HELD);
-  assert.deepEqual(seen, [7, "RELEASED"]);
+  assert.deepEqual(seen, [7, undefined], "the app's own end is no loss");
+}));
+
+test("keepLock_endedBecauseOfALoss_reportsThatLoss", inWorld(async (world) => {
+  const { rtm, seen, end } = await owning(world);
+  rtm.addEventListener("lockLost", end);
+  await world.last.lockLost("REVOKED", 7);
+  assert.deepEqual(seen, [7, "REVOKED"]);
 }));
 
 test("keepLock_endedWhileItWaits_leavesTheQueue", inWorld(async (world) => {
