@@ -89,6 +89,10 @@ export function createConnection(options) {
   /** Why no WebSocket gets through, as far as it is known. */
   let knownCause = "";
   let lastRefusal = "";
+  /** The first refusal of a fresh token since the latest login. @type {any} */
+  let tokenRefusal;
+  /** They get that refusal whenever another fresh token is refused. @type {Set<(error: any) => void>} */
+  const tokenListeners = new Set();
 
   const setTimer = (/** @type {number} */ delayMs, /** @type {() => void} */ run) => {
     clearTimeout(timer);
@@ -221,6 +225,7 @@ export function createConnection(options) {
     listenForSilence();
     isLoggedIn = true;
     failures = 0;
+    tokenRefusal = undefined;
     attemptMs = connectTimeoutMs;
     hooks.onLogin(reply, sentAt);
     become("CONNECTED", "logged in");
@@ -228,12 +233,18 @@ export function createConnection(options) {
 
   const onLoginRefused = (/** @type {any} */ error) => {
     const code = TOKEN_REFUSED.includes(error.code) ? TOKEN_EXPIRED : error.retryable ? COMES_BACK : BAD_FRAMES;
-    // `keepLock` and the hooks go on trying, so no caller may ever see the error.
+    // Another token may be better.
+    if (code === TOKEN_EXPIRED && hooks.canRenewToken()) error.retryable = true;
+    // `watchOwners` and the hooks go on trying, so no caller may ever see the error.
     if (hooks.isTokenFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
     lose(code, error.reason, error);
+    if (code !== TOKEN_EXPIRED || !hooks.isTokenFresh()) return;
+    if (tokenRefusal) tokenListeners.forEach((listener) => listener(tokenRefusal));
+    tokenRefusal ??= error;
   };
 
   return {
+    tokenListeners,
     state: () => state,
     isOff: () => state === "IDLE" || state === "FAILED",
 

@@ -6,6 +6,7 @@
  * | --- | --- | --- | --- |
  * | WAITING | granted | OWNED | gets the grant |
  * | WAITING | the lock is removed, the node is away, a token is refused | WAITING | |
+ * | WAITING | fresh tokens are refused again and again | WAITING | gets null and the refusal, once until the next login |
  * | WAITING | `takeOver` | WAITING at the head of the queue; where it was, if that is refused | gets null and the refusal |
  * | OWNED | no longer certain, or the page was in the browser's cache | WAITING, before everybody else | gets null and the reason |
  * | OWNED | revoked, removed, at the end of its longest time | WAITING, from `PAUSE_MS` later on | the same |
@@ -64,6 +65,12 @@ export function createKeepLock({ session, lockApi }) {
   const keep = async (wish, onChange, isOver) => {
     const { signal } = wish;
     const call = localQueue.enter(wish);
+    /** @type {unknown} */
+    let reported;
+    const onTokensRefused = (/** @type {unknown} */ error) => {
+      if (error !== reported && !isOver() && !session.grants.get(wish)) onChange(null, (reported = error));
+    };
+    session.connection.tokenListeners.add(onTokensRefused);
     try {
       while (!isOver()) {
         const grant = await persist(session, () => acquire(wish, call, onChange), isOver);
@@ -79,6 +86,7 @@ export function createKeepLock({ session, lockApi }) {
         if (!isOver() && !KEPT_AFTER.includes(reason.detail.cause)) await pause();
       }
     } finally {
+      session.connection.tokenListeners.delete(onTokensRefused);
       localQueue.leave(call);
     }
   };

@@ -908,7 +908,8 @@ export interface LockApi {
   /**
    * Keeps a lock for as long as the page is shown: logs in, waits for the lock, and waits again when it was lost. `onChange` gets the grant
    * when the lock is yours, and null with the reason when it is not any more. The lock is made when it is missing.
-   * After the returned function, `onChange` gets null without a reason.
+   * After the returned function, `onChange` gets null without a reason. When the service refuses the tokens of `getToken` again and again,
+   * `onChange` gets null and that refusal once, with `retryable`, and the wait goes on.
    *
    * Ends with the returned function, with `logout`, and when a script such as Turbo puts another page in the place of this one. It also
    * ends when the service refuses the lock for good, because of a name or a right; the reason is that error then, and its `message` is for

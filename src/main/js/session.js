@@ -157,8 +157,7 @@ export function createSession({ options, emit }) {
 
   const onLoginTimeout = (/** @type {boolean} */ isFirst) => {
     const reason = `no login at ${urls} within ${connectTimeoutMs} ms: ${lastFailure.reason ?? lastFailure}`;
-    // Another token may be better.
-    const error = lastFailure.error ? Object.assign(lastFailure, { retryable: true }) : refusal("login", UNAVAILABLE, reason);
+    const error = lastFailure.error ? lastFailure : refusal("login", UNAVAILABLE, reason);
     if (isFirst) connection.close({ state: "FAILED", reason, cause: error });
     else endLoginWait("reject", error);
   };

@@ -123,6 +123,49 @@ test("keepLock_withoutTheRight_endsWithTheError", inWorld(async (world) => {
   world.last.expectNothing();
 }));
 
+/** Refuses the token of each login for so long. */
+async function refuseTokens(world, forMs) {
+  for (let ms = 0; ms < forMs; ms += 500) {
+    if (!world.last.readyState) {
+      await world.last.accept();
+      await world.last.refuse(world.last.expect("login"), -10005, { retryable: false });
+    }
+    await world.time.advance(500);
+  }
+}
+
+async function nextConnection(world) {
+  while (world.last.readyState) await world.time.advance(100);
+  return world.last;
+}
+
+const WITH_TOKENS = { options: { getToken: () => "token" } };
+const codesOf = (seen) => seen.map((each) => each.errorCode ?? each);
+
+test("keepLock_tokensRefusedAgainAndAgain_saysSoOnce_andHasTheLockWithAGoodOne", inWorld(async (world) => {
+  const { seen } = await keeping(world, WITH_TOKENS);
+  await refuseTokens(world, 1);
+  assert.deepEqual(seen, [], "the next token may be good");
+  await refuseTokens(world, 60_000);
+  assert.deepEqual(seen.map(({ errorCode, retryable }) => [errorCode, retryable]), [[-10005, true]]);
+  await (await nextConnection(world)).welcome();
+  await world.last.grant(world.last.expect("acquireLock"), 7);
+  assert.deepEqual(codesOf(seen), [-10005, 7]);
+}));
+
+test("keepLock_tokensOfAnOwnerRefused_saysSoWhenTheLockIsGone_andOutlastsTheSuspension", inWorld(async (world) => {
+  const { seen } = await owning(world, WITH_TOKENS);
+  await world.last.hangUp(4401);
+  await refuseTokens(world, 20_000);
+  assert.deepEqual(seen, [7], "the grant is still valid");
+  await refuseTokens(world, 200_000);
+  assert.deepEqual(codesOf(seen), [7, "UNCERTAIN", -10005]);
+  await (await nextConnection(world)).comeBack();
+  await world.time.advance(1000);
+  await world.last.grant(world.last.expect("acquireLock"), 9);
+  assert.deepEqual(codesOf(seen), [7, "UNCERTAIN", -10005, 9]);
+}));
+
 test("keepLock_afterALogout_isOver_andAnotherOneLogsInAgain", inWorld(async (world) => {
   const { rtm, seen } = await owning(world);
   const out = rtm.logout();

@@ -14,7 +14,7 @@ const INTERNAL = `
   isOff isOver isPatient isReleasing isReplaced isRunning isSamePage isShared isTokenFresh isUnproven isUrgent leavePlace listeners
   localQueue lockApi loginFrame loseAll matching missingIn modules mustArrive needingProof nextId onBack onHidden onLogin onNewSession
   onProof onReleased onReplaced onReply onResume onSentAway onState passOn promise releasedToken releaseUnshared renewAll renumber
-  requests sends sentAt startedAt storedSession takeBack takeUpAgain transmit unshare urls validMs waitMs wish
+  requests sends sentAt startedAt storedSession takeBack takeUpAgain tokenListeners transmit unshare urls validMs waitMs wish
 `.trim().split(/\s+/);
 
 const seen = ["src/main/js/rtm-locks.d.ts", "src/docs/asyncapi.yaml"].map((file) => readFileSync(file, "utf8")).join();
