@@ -53,7 +53,7 @@ export function createKeepLock({ session, lockApi }) {
       try {
         return await acquireInTurn(wish, call);
       } catch (/** @type {any} */ error) {
-        if (takeOver && !error?.retryable) onChange(null, error);
+        if (takeOver && !error?.retryable && !wish.signal.aborted) onChange(null, error);
         else if (takeOver || !wish.takeOver) throw error;
       } finally {
         if (takeOver) wish.takeOver = undefined;

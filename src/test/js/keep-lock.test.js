@@ -253,6 +253,16 @@ test("keepLock_takeOverRefused_saysSo_andWaitsOn", inWorld(async (world) => {
   world.last.expect("acquireLock", { takeOver: undefined });
 }));
 
+test("keepLock_endedWhileItTakesOver_reportsNothing", inWorld(async (world) => {
+  const { seen, end } = await keeping(world, { lock: { takeOver: { noticeSeconds: 5 } } });
+  await world.last.welcome();
+  world.last.expect("acquireLock");
+  end();
+  await turn();
+  world.last.expect("cancelAcquire");
+  assert.deepEqual(seen, []);
+}));
+
 /** A document whose content a script replaces, as Turbo does. */
 function documentOf(...elements) {
   globalThis.document = { body: { children: elements.map(() => ({ isConnected: true })) } };
