@@ -28,18 +28,28 @@ export interface LocksRef extends ChannelRef {
   lockNames: string[];
 }
 
-/** What every answer of the object form has. */
-export interface Reply {
-  /** Always 0: a refusal rejects with an `RtmError`. */
-  errorCode: 0;
-  /** When the service answered, in UTC milliseconds. */
+/** A channel, as replies and events name it. */
+interface InChannel {
+  /** The name of the channel. */
+  channel: string;
+  /** The type of the channel. */
+  channelType: ChannelTypeName;
+}
+
+/** The time of a reply or an event. */
+interface Timestamped {
+  /** When the service sent it, in UTC milliseconds. */
   timestamp: number;
 }
 
+/** What every answer of the object form has. */
+export interface Reply extends Timestamped {
+  /** Always 0: a refusal rejects with an `RtmError`. */
+  errorCode: 0;
+}
+
 /** What every answer of the positional form has. */
-export interface ChannelAnswer {
-  /** When the service said so, in UTC milliseconds. */
-  timestamp: number;
+export interface ChannelAnswer extends Timestamped {
   /** The name of the channel. */
   channelName: string;
   /** The type of the channel. */
@@ -196,11 +206,7 @@ export interface LockListFields {
 }
 
 /** The same, as `getLock` resolves to it. */
-export interface LockListReply extends Reply, LockListFields {
-  /** The name of the channel. */
-  channel: string;
-  /** The type of the channel. */
-  channelType: ChannelTypeName;
+export interface LockListReply extends Reply, InChannel, LockListFields {
   /** All of them. */
   locks: LockDetail[];
 }
@@ -330,30 +336,29 @@ export interface ReleaseOptions {
   to?: string;
 }
 
-/** What every lock event may have; `LockEvent` says which has what. */
-export interface LockEventFields {
-  /** Always the same for this kind of event. */
-  event: "lock";
-  /** The name of the channel. */
-  channel: string;
+/** What every event of a subscribed channel has. */
+interface ChannelEvent extends InChannel, Timestamped {
   /** The same as `channel`. */
   channelName: string;
-  /** The type of the channel. */
-  channelType: ChannelTypeName;
-  /** When the service said so, in UTC milliseconds. */
-  timestamp: number;
+}
+
+/** Who takes a lock from its owner, and why: with the cause `REVOKED`, and during a take-over. */
+interface Revocation {
+  /** A user, or the name that an operator gave. */
+  revokedBy?: string;
+  /** Why, if that was said. It is text of another user: never show it as HTML. */
+  reason?: string;
+}
+
+/** What every lock event may have; `LockEvent` says which has what. */
+export interface LockEventFields
+  extends ChannelEvent, Revocation, Partial<Pick<LockDetail, "lockName" | "owner" | "ttl" | "fencingToken">> {
+  /** Always the same for this kind of event. */
+  event: "lock";
   /** Per channel, one more with every event; a `QUEUE` event has none. */
   seq?: number;
-  /** The name of the lock. */
-  lockName?: string;
-  /** The user who has the lock now; empty when it is free. */
-  owner?: string;
   /** Who had it before. */
   previousOwner?: string;
-  /** Seconds for which the lock waits for an owner that went offline. */
-  ttl?: number;
-  /** Grows with every grant of the lock. */
-  fencingToken?: number;
   /** No page has the lock, and it is kept for its owner for so long. */
   expiresInMs?: number;
   /** What the new owner says. It is text: never show it as HTML. */
@@ -366,10 +371,6 @@ export interface LockEventFields {
   maxHoldSeconds?: number;
   /** The same: how many may share it. */
   maxHolders?: number;
-  /** With the cause `REVOKED`: who took the lock, and why if that was said. */
-  revokedBy?: string;
-  /** Why, if that was said. It is text of another user: never show it as HTML. */
-  reason?: string;
   /** Present when the owners share the lock: `publisher` came, or `previousOwner` left, and so many have it now. */
   mode?: "shared";
   /** How many share the lock. */
@@ -422,25 +423,17 @@ export interface LockQueueEvent extends LockEventFields {
 export type LockEvent = LockSnapshotEvent | LockChangeEvent | LockQueueEvent;
 
 /** The storage of a channel: all of it first, then each change. */
-export interface StorageEvent {
+export interface StorageEvent extends ChannelEvent {
   /** Always the same for this kind of event. */
   event: "storage";
   /** What happened. */
   eventType: "SNAPSHOT" | "UPDATE";
-  /** The name of the channel. */
-  channel: string;
-  /** The same as `channel`. */
-  channelName: string;
-  /** The type of the channel. */
-  channelType: ChannelTypeName;
   /** Counts the writes to the channel's storage. */
   majorRevision: number;
   /** The items by key: all of them, or those that were written. */
   metadata: Record<string, MetadataItem>;
   /** Whose write it was. */
   publisher?: string;
-  /** When the service said so, in UTC milliseconds. */
-  timestamp: number;
 }
 
 /** Where the connection of a client stands. */
@@ -471,14 +464,14 @@ export interface LinkStateEvent {
   timestamp: number;
 }
 
-/** What every event about a lock of this client has. */
-export interface SessionLockEvent {
+/** What every event for this client alone has. */
+interface ForSession {
   /** Always the same for this kind of event. */
   event: "session";
-  /** The name of the channel. */
-  channel: string;
-  /** The type of the channel. */
-  channelType: ChannelTypeName;
+}
+
+/** What every event about a lock of this client has. */
+export interface SessionLockEvent extends ForSession, InChannel {
   /** The name of the lock. */
   lockName: string;
   /** Tells this grant of the lock from others. */
@@ -486,15 +479,11 @@ export interface SessionLockEvent {
 }
 
 /** This client lost a lock: revoked, removed, expired while away, or (`SESSION_LOST`) left behind in a session that is over. */
-export interface LockLostEvent extends SessionLockEvent {
+export interface LockLostEvent extends SessionLockEvent, Revocation {
   /** Which event this is. */
   type: "LOCK_LOST";
   /** How the lock ended. */
   cause: LockLostCause;
-  /** With the cause `REVOKED`: a user, or the name that an operator gave. */
-  revokedBy?: string;
-  /** The same: why, if that was said. It is text of another user: never show it as HTML. */
-  reason?: string;
 }
 
 /** Who waits for a lock that this client has; for grants with `withWaiters` or `onWanted`. At most four times a second. */
@@ -513,33 +502,21 @@ export interface LockWantedEvent extends SessionLockEvent {
  * This client and `owner` wait for each other's locks, directly or by way of others: neither wait ends by itself. Release a lock that is
  * held, or end the wait by `cancelAcquire`.
  */
-export interface DeadlockEvent {
-  /** Always the same for this kind of event. */
-  event: "session";
+export interface DeadlockEvent extends ForSession, InChannel, Timestamped {
   /** Which event this is. */
   type: "DEADLOCK";
-  /** The name of the channel. */
-  channel: string;
-  /** The type of the channel. */
-  channelType: ChannelTypeName;
   /** The lock that this client waits for. */
   lockName: string;
   /** The user who has that lock, and waits as well. */
   owner: string;
-  /** When the service said so, in UTC milliseconds. */
-  timestamp: number;
 }
 
 /** The longest time to hold a lock ends soon, or another user takes it over: finish, and release it. */
-export interface LockEndingEvent extends SessionLockEvent {
+export interface LockEndingEvent extends SessionLockEvent, Revocation {
   /** Which event this is. */
   type: "LOCK_ENDING";
   /** How long this client still has it. */
   endsInMs: number;
-  /** The user who takes the lock over, if one does. */
-  revokedBy?: string;
-  /** Why, if that was said. It is text of another user: never show it as HTML. */
-  reason?: string;
 }
 
 /** Nobody takes the lock over any more, after a `LOCK_ENDING` that said so: it stays with this client. Comes as a `session` event. */
@@ -552,24 +529,18 @@ export interface LockKeptEvent extends SessionLockEvent {
  * The token ends soon. With `getToken` the client renews it by itself; else call `renewToken`, or the connection ends then, the
  * state is FAILED until `login` with another token, and locks are kept for their ttl.
  */
-export interface TokenWillExpireEvent {
-  /** Always the same for this kind of event. */
-  event: "session";
+export interface TokenWillExpireEvent extends ForSession, Timestamped {
   /** Which event this is. */
   type: "TOKEN_WILL_EXPIRE";
-  /** In UTC milliseconds by the service's clock, as is `timestamp`, when it said so. */
+  /** In UTC milliseconds by the service's clock, as is `timestamp`. */
   expiresAt: number;
-  /** When the service said so, in UTC milliseconds. */
-  timestamp: number;
 }
 
 /**
  * Whatever the service tells this session alone: `LOCK_LOST`, `LOCK_ENDING`, `LOCK_KEPT`, `LOCK_WANTED`, `WAITING`, `SUBSCRIPTION_ENDED`,
  * `TOKEN_WILL_EXPIRE`, `NODES`.
  */
-export interface SessionEvent {
-  /** Always the same for this kind of event. */
-  event: "session";
+export interface SessionEvent extends ForSession {
   /** Which event this is. */
   type: string;
   [field: string]: unknown;
@@ -662,12 +633,7 @@ export interface MetadataFields {
 }
 
 /** What every answer about storage has. */
-export interface MetadataReply extends Reply, MetadataFields {
-  /** The name of the channel. */
-  channel: string;
-  /** The type of the channel. */
-  channelType: ChannelTypeName;
-}
+export interface MetadataReply extends Reply, InChannel, MetadataFields {}
 /** The same, as the positional form has it. */
 export interface MetadataAnswer extends ChannelAnswer, MetadataFields {}
 
@@ -1014,7 +980,7 @@ export type WebLockOptions = WebLockFields &
   );
 
 /** The options of `request` that go with all others. */
-export interface WebLockFields extends Pick<AcquireOptions, "onWaiting" | "onWanted" | "withWaiters"> {
+export interface WebLockFields extends Pick<AcquireOptions, "onWaiting" | "onWanted" | "withWaiters" | "ttl"> {
   /** `"shared"`: together with other requests in this mode, also of this client, until somebody waits who needs the lock alone. */
   mode?: LockMode;
   /** Do not wait: the callback gets `null` when the lock is held. */
@@ -1026,8 +992,6 @@ export interface WebLockFields extends Pick<AcquireOptions, "onWaiting" | "onWan
   steal?: boolean;
   /** Leaves the queue and rejects with the signal's reason; once the lock is granted it has no effect. */
   signal?: AbortSignal;
-  /** The ttl in seconds of a lock that is created. */
-  ttl?: number;
 }
 
 /**
