@@ -10,7 +10,7 @@
 /** Browsers round both clocks, some to 100 ms. A smaller difference is no jump. */
 const JUMP_MS_MIN = 200;
 
-/** Whoever waits for the end of something looks at the clock more often. */
+/** A longer gap between two readings in a visible page is a dialog: a client with a lock reads the clock more often. */
 const DIALOG_MS_MIN = 1000;
 
 /** A browser's timer with a longer delay fires at once. */

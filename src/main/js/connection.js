@@ -40,18 +40,18 @@ const RETRY_MS = 500;
 const RETRY_MS_MAX = 10_000;
 /** The same while locks or callers wait for this client: the service keeps its locks no longer than their ttl. */
 const URGENT_RETRY_MS_MAX = 2000;
-/** Without an answer to the first login, after which the client looks whether a WebSocket gets through at all. */
+/** After so long without a reply to the first login, the client checks whether a WebSocket gets through at all. */
 const SILENT_MS = 1500;
-/** For which the next page may look for a WebSocket before it goes on over HTTP: Firefox waits before it tries one again that failed. */
+/** The next page may try a WebSocket for so long before it falls back to HTTP: Firefox delays a retry of one that failed. */
 const SEARCH_MS_MAX = 3000;
-/** Of so many failed attempts one looks for the cause. */
+/** One in so many failed attempts looks for the cause. */
 const ATTEMPTS_PER_CAUSE = 4;
-/** Enough to read what has arrived. */
+/** Time to read the frames that arrived while the page stood still. */
 const BACKLOG_MS = 1000;
 /** An overloaded node gets the delay of as many failures. */
 const FAILURES_OF_OVERLOAD = 4;
 
-/** What connects in place of a WebSocket where none gets through, for all clients of the page. @type {any} */
+/** The fallback where no WebSocket gets through, for all clients of the page. @type {any} */
 let SubstituteSocket;
 
 /**
@@ -71,7 +71,7 @@ let SubstituteSocket;
  */
 export function createConnection(options) {
   const { urls, onFrame, connectTimeoutMs, suspendAfterMs, hooks } = options;
-  /** The app has chosen what connects. */
+  /** The app has passed its own `WebSocket`. */
   const isChosen = "WebSocket" in options;
   /** @type {State} */
   let state = "IDLE";
@@ -214,7 +214,7 @@ export function createConnection(options) {
 
   const loseSilent = () => lose(COMES_BACK, "silent");
 
-  /** What came while the page's code stood still is read after the timers that are due. */
+  /** After the code of a page stood still, the browser runs due timers before it delivers the frames that arrived. */
   const onSilence = () => (now() - latestJump().at < BACKLOG_MS ? setTimer(BACKLOG_MS, loseSilent) : loseSilent());
 
   const listenForSilence = () => setTimer(offlineAfterMs, onSilence);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Error codes (PROTOCOL.md §4) and what the SDK rejects with. */
+/** Error codes (PROTOCOL.md §4) and the errors of the SDK. */
 
 export const TOKEN_REFUSED = [-10005, -10009];
 export const NOT_LOGGED_IN = -10002;
@@ -32,7 +32,7 @@ export class RtmError extends Error {
   }
 }
 
-/** A lock ended before its holder released it: `detail` says how, `result` is what the holder's function returned all the same. */
+/** A lock ended before its owner released it: `detail` says how, `result` is what the owner's function returned all the same. */
 export class LockLostError extends RtmError {
   /** @param {{ cause: string, revokedBy?: string, reason?: string }} detail @param {any} [more] */
   constructor(detail, more) {

@@ -8,7 +8,7 @@ const TYPES = [
   "deadlock", "lockKept", "lockLost", "lockEnding", "lockWanted", "tokenWillExpire", "tokenPrivilegeWillExpire",
 ];
 
-/** Listeners by event type, each called in the zone that it was added in. One that throws disturbs nobody. */
+/** Listeners by event type, each called in the zone that it was added in. An error of a listener goes to the console. */
 export const createEvents = () => {
   /** @type {Map<string, Map<unknown, (event: any) => void>>} */
   const listeners = new Map();

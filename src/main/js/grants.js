@@ -22,7 +22,7 @@
  * | any | the validity is over | ended: `UNCERTAIN` |
  * | any | lost, released, replaced, logged out, page hidden | ended: that cause |
  *
- * Whoever looks at a signal makes it ask the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
+ * Reading `aborted` of a signal checks the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
  */
 import { latestJump, now, since, startTimer } from "./clock.js";
 import { LockLostError } from "./errors.js";
@@ -35,11 +35,11 @@ const VALID_MS_PER_TTL_SECOND = 1000 * VALID_PART;
 /** A grant is handed out, and needs no question to the shard, when this much of its validity is left. */
 const ENOUGH_OF_TTL = 0.75;
 const ENOUGH_HEARTBEATS = 1.5;
-/** So often the clocks are compared while a lock is held: who passes the signal to `fetch` never looks at it. */
+/** So often the clocks are compared while a lock is held: an app that passes the signal to `fetch` never reads it. */
 const CHECK_MS = 500;
 const ANSWER_MS = 2000;
 
-/** The signal of a grant: an ordinary one, that asks the clocks when somebody looks. */
+/** The signal of a grant: an ordinary one whose `aborted` checks the clocks. */
 export const askingSignal = (/** @type {AbortController} */ { signal }, /** @type {() => boolean} */ isOver) => {
   Object.defineProperty(signal, "aborted", { get: isOver, configurable: true });
   signal.throwIfAborted = () => {
@@ -65,7 +65,7 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
 export function createGrants({ heartbeatMs, askShard, isLeaving }) {
   /** @type {Map<string, Grant>} */
   const held = new Map();
-  /** The highest fencing token known to have ended, by lock: the news may come before the grant itself. */
+  /** The highest fencing token known to have ended, by lock: the loss may arrive before the grant. */
   const endedTokens = new Map();
   /** The latest event that says who waits, by lock. After a reload it comes before the app asks for its grant. */
   const wanted = new Map();
@@ -95,7 +95,7 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
   /** Whether nothing but a jump of the clock or a dialog has ended the validity, just now. */
   const isSuspect = (/** @type {number} */ ms) => ms + latestJump().ms > 0 && since(latestJump().at) < ANSWER_MS;
 
-  /** Ends what is not valid any more. Runs before anything else that the SDK does. */
+  /** Ends the grants that are not valid any more. Runs before anything else that the SDK does. */
   const check = () => {
     clearTimeout(timer);
     const left = [...held.values()].filter(({ isUnproven }) => !isUnproven).map(validForMs);
@@ -178,7 +178,7 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
       confirm(locksOf((grant) => !grant.isDoubted), sentAt);
     },
 
-    /** The service sends this client away, and keeps until then what its latest proof is about. */
+    /** The node stops. The service keeps the locks that the latest proof covers until then. */
     onSentAway(/** @type {number} */ until) {
       for (const grant of held.values()) if (grant.base >= latestProof) grant.awayUntil = until;
     },

@@ -25,7 +25,7 @@ const NO_NODE = "the response is not from a node";
 
 /** Characters of the frames in one request; a longer frame travels alone. */
 const REQUEST_LENGTH = 16_384;
-/** In which a response begins; on a slow line in up to twice the time. */
+/** A response begins within this time; on a slow line within up to twice as long. */
 const BEGINS_WITHIN_MS = 1500;
 /** A socket that polls waits so long for frames, and then leaves the connection to other tabs. */
 const POLL_TIMEOUT_MS = 100;

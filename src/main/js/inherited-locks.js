@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the page before this one held and waited for, in the session that this page took up.
+ * The locks and waits of the previous page, in the session that this page has resumed.
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
  * | UNCLAIMED | the app acquires the lock | claimed: the same grant, the same place in the queue |
  * | claimed | the service refuses, because the session has the lock in the other mode | UNCLAIMED |
- * | UNCLAIMED | after a reload, the app reads `held` or `waiting` of the login reply | claimed: the app answers for all of them |
+ * | UNCLAIMED | after a reload, the app reads `held` or `waiting` of the login reply | claimed: the app is responsible for all of them |
  * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | given back: released, or out of the queue |
  *
  * So a lock does not travel along unseen when a link leads from one page of a site to the next.

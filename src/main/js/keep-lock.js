@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `keepLock`: a lock for as long as a page is shown. It logs in by itself, and tries again what fails for a while.
+ * `keepLock`: a lock for as long as a page is shown. It logs in by itself, and retries after temporary failures.
  *
  * | state of a lock that is kept | what happens | next state | the app |
  * | --- | --- | --- | --- |
@@ -46,7 +46,7 @@ export function createKeepLock({ session, lockApi }) {
   /** The locks that the page keeps. @type {Set<{ key: string, page: ReturnType<typeof watchPage>, end: () => void }>} */
   const kept = new Set();
 
-  /** Ends the wait for a lock that is to be taken over, and takes it over. A refusal is told, and the wait begins anew. */
+  /** Ends the wait for a lock that is to be taken over, and takes it over. The app gets a refusal, and the wait begins anew. */
   const acquire = async (/** @type {any} */ wish, /** @type {any} */ call, /** @type {(grant: null, reason: any) => void} */ onChange) => {
     for (;;) {
       const { takeOver } = wish;
@@ -74,7 +74,7 @@ export function createKeepLock({ session, lockApi }) {
     try {
       while (!isOver()) {
         const grant = await persist(session, () => acquire(wish, call, onChange), isOver);
-        // At once: what the app asks for next comes after it.
+        // Synchronous, so that the app's next request follows the release.
         const release = () => releaseUnshared({ ...grant, keep: grant.keptMs > 0 }, call);
         signal.addEventListener("abort", release);
         if (signal.aborted) release();
@@ -93,7 +93,7 @@ export function createKeepLock({ session, lockApi }) {
 
   const cancelWait = async (/** @type {any} */ lock) => session.start("cancelAcquire", lockRefOf(lock)).promise;
 
-  /** While a lock is kept: a page that a script has replaced tells nobody. */
+  /** Polls while a lock is kept, because no event says that a script has replaced the page. */
   const endLeft = () => {
     for (const { page, end } of kept) if (page.isLeft()) end();
     if (kept.size) startTimer(endLeft, PAUSE_MS);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client's life in its page: who owns the session, when the page is gone, and what it still holds.
+ * A client's life in its page: which page owns the session, when the page is gone, and which locks stay.
  *
  * | state | what happens | next | stored session | connection | locks |
  * | --- | --- | --- | --- | --- | --- |

@@ -89,14 +89,14 @@ export function createLocalQueue() {
       return !!waiting.length;
     },
 
-    /** The calls that wait here for this lock have something to say to its owner. @returns {boolean} whether there are any */
+    /** Gives the calls that wait here for this lock a message for its owner. @returns {boolean} whether there are any */
     ask(/** @type {any} */ lock) {
       const waiting = waitingFor(lock);
       for (const call of waiting) call.wish.message = lock.message;
       return !!waiting.length;
     },
 
-    /** What the calls wish for that wait here, not at the service. */
+    /** The arguments of all calls that wait here, not at the service. */
     waiting: () => [...new Set([...queues.values()].flat())].filter(({ isRunning }) => !isRunning).map(({ wish }) => wish),
   };
 }

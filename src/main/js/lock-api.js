@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The calls for locks and for the storage of channels. Each takes one object, with the lock in `lockName` or several of a channel in
- * `lockNames`, and resolves to the service's reply. Whoever acquires a lock releases it; `withLock` does both.
+ * `lockNames`, and resolves to the service's reply. The caller of `acquireLock` releases the lock; `withLock` does both.
  */
 import { TIMER_MS_MAX, inItsZone } from "./clock.js";
 import { BUSY, LockLostError, NO_SUCH_LOCK, refusal, requireFunction } from "./errors.js";
@@ -134,7 +134,7 @@ export function createLockApi(session) {
     return session.start("releaseLock", { ...lock, to, keep }, { onReply }).promise;
   };
 
-  /** Calls that wait here for their turn say it as soon as they wait at the service. */
+  /** Calls in the local queue send the message as soon as they wait at the service. */
   const askForLock = async (/** @type {any} */ fields) => {
     const isOnlyHere = localQueue.ask(fields) && !requests.matching("acquireLock", fields).length;
     return isOnlyHere ? {} : session.start("askForLock", fields).promise;
@@ -219,7 +219,7 @@ export function createLockApi(session) {
     return hold({ retry: true, ...lock, ...options }, run);
   };
 
-  // The two objects
+  // `rtm.lock` and `rtm.storage`
 
   /** Calls that are the request of the same name. @returns {Record<string, (fields: any) => Promise<any>>} */
   const requestsFor = (/** @type {string[]} */ ...ops) =>

@@ -6,7 +6,7 @@
  * mounts twice, goes on with it.
  */
 
-/** Events do not say whether an owner is offline, so who waits for it asks. */
+/** Events do not say whether an owner is offline, so a waiter polls. */
 const OWNER_CHECK_MS = 5000;
 
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Why no WebSocket gets through: a browser does not say. Loaded when a connection fails, together with what takes its place. */
+/** Why no WebSocket gets through: a browser does not say. Loaded when a connection fails, together with the fallback to HTTP. */
 import { now, since, startTimer } from "./clock.js";
 import { createHttpSocket, toHttp } from "./http-socket.js";
 import { ignore } from "./promises.js";
@@ -10,7 +10,7 @@ const LOCAL_NETWORK = ["local-network-access", "local-network", "loopback-networ
 /** The status for a request without the line that names a connection. */
 const BAD_REQUEST = 400;
 
-/** In which a WebSocket answers that gets through; on a slow line in as many round trips as TCP, TLS, the upgrade and a frame may take. */
+/** A WebSocket that gets through answers within this time; on a slow line within the round trips of TCP, TLS, the upgrade and a frame. */
 const ANSWERS_WITHIN_MS = 1000;
 const ROUND_TRIPS = 5;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a page wants for as long as it is shown is tried again until it succeeds. */
+/** Retries for `keepLock` and `watchOwners`, which last as long as their page. */
 import { startTimer } from "./clock.js";
 import { NOT_LOGGED_IN, WAITS_ALREADY } from "./errors.js";
 
@@ -16,7 +16,7 @@ export const untilEnded = (session) => {
 };
 
 /**
- * Runs logged in until it succeeds. Rejects with what another try does not change, and after `isOver`.
+ * Runs logged in until it succeeds. Rejects with an error that is not retryable, and after `isOver`.
  * @param {import("./session.js").Session} session @param {() => any} run @param {() => boolean} isOver
  */
 export const persist = async (session, run, isOver) => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Small things about promises. */
+/** Promises that other code settles. */
 import { startTimer } from "./clock.js";
 
 export const ignore = () => {};

@@ -4,7 +4,7 @@
 import { useMemo, useSyncExternalStore } from "react";
 import { channelStore, lockStore, onlineStore, viewersStore } from "./lock-stores.js";
 
-/** What is written anew for each render, but says the same, is the same store. @param {any} rtm @param {any} storeFor @param {any} [of] */
+/** Arguments with equal content give the same store, also in a new object. @param {any} rtm @param {any} storeFor @param {any} [of] */
 const useStore = (rtm, storeFor, of = "") => {
   const key = JSON.stringify(of);
   const { get, subscribe, initial } = useMemo(() => storeFor(rtm, JSON.parse(key)), [rtm, storeFor, key]);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Requests that have no reply yet, in the order made. Each promise settles, and each request takes effect at most once: it is sent
- * again with its `id`, by which the service recognises it (PROTOCOL.md §4, rule 6).
+ * again with its `id`, by which the service deduplicates it (PROTOCOL.md §4, rule 6).
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
@@ -10,7 +10,7 @@
  * | SENT | no shard has decided yet | BACKOFF, or settled if it may not repeat |
  * | BACKOFF | the delay is over | SENT again |
  * | SENT | any other reply | settled, forgotten |
- * | any | deadline, abort, long outage | settled; ABANDONED if the service must still hear of it, else forgotten |
+ * | any | deadline, abort, long outage | settled; ABANDONED if the service must still get it, else forgotten |
  * | ABANDONED | the reply | forgotten; a grant is given back by `onReply` |
  * | any | a new session | PENDING if it only reads, waits or was never sent, else settled |
  */
@@ -20,7 +20,7 @@ import { keyOf, lockRefOf } from "./lock-ref.js";
 import { deferred, ignore } from "./promises.js";
 
 const IS_HARMLESS = /^(ask|get|sub|unsub|ping|renew)/;
-/** Goes on until the service has it, whatever its caller was told: else a lock that nobody wants stays held. */
+/** Retried until the service has it, also after its promise has rejected: otherwise a lock that nobody wants stays held. */
 const MUST_ARRIVE = /^(release|cancel)/;
 /** Waits for its turn when the service throttles. */
 const IS_THROTTLED = /Lock$/;
@@ -37,11 +37,11 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {string} text the frame
  * @property {number} startedAt
  * @property {number} waitMs for how long it may wait at the service; `Infinity`: there is no deadline
- * @property {number} sends how often it went out and was not surely without effect
- * @property {number} [sentAt] when first: the reply that a frozen page finds may be one to the first sending
- * @property {boolean} [isAbandoned] its caller is answered, the service's reply is still to come
+ * @property {number} sends the attempts that may have had an effect
+ * @property {number} [sentAt] of the first attempt: the reply that a frozen page finds may belong to that one
+ * @property {boolean} [isAbandoned] its promise has rejected; the service's reply is still to come
  * @property {boolean} mustArrive
- * @property {boolean} [isPatient] repeats whatever no shard has decided
+ * @property {boolean} [isPatient] is retried whenever no shard has decided
  * @property {number} [releasedToken] a release that was answered meanwhile gave back every grant up to this fencing token
  * @property {any} [deadline]
  * @property {any} [backoff]
@@ -73,7 +73,7 @@ export function createRequests({ timeoutMs, nextId, send }) {
     clearTimeout(backoff);
   };
 
-  /** A field of the app does not replace what makes the request. */
+  /** `id` and `op` come first, and no field of the app replaces them. */
   const textOf = (/** @type {number} */ id, /** @type {string} */ op, /** @type {any} */ fields) =>
     JSON.stringify({ ...{ id, op }, ...fields, ...{ id, op } });
 
@@ -110,7 +110,7 @@ export function createRequests({ timeoutMs, nextId, send }) {
 
   const backOff = (/** @type {Request} */ request, /** @type {number} */ errorCode) => {
     const { sends } = request;
-    // A refusal that surely had no effect takes the sending back.
+    // The request had no effect, so this attempt does not count.
     if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
     const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * all().filter(({ backoff }) => backoff).length : 0;
     request.backoff = startTimer(transmit, sends * backoffMs() + queueMs, request);
@@ -140,8 +140,7 @@ export function createRequests({ timeoutMs, nextId, send }) {
   };
 
   /**
-   * Answers the caller before the service does. An `acquireLock` that was sent is cancelled; what it brings all the same, its
-   * `onReply` gives back.
+   * Rejects the promise before the service replies. Cancels an `acquireLock` that was sent; its `onReply` releases a late grant.
    * @param {Request} request
    * @param {unknown} reason an error, or a text for one
    * @param {boolean} [isSessionOver]
@@ -159,7 +158,7 @@ export function createRequests({ timeoutMs, nextId, send }) {
     request.reject(typeof reason === "string" ? refusal(op, errorCode, reason) : reason);
   };
 
-  /** Its reply can only be one to the next sending. */
+  /** With the new id, a reply can only belong to the next attempt. */
   const renumber = (/** @type {Request} */ request, /** @type {number} */ id) => {
     pending.delete(request.id);
     Object.assign(request, { id, text: textOf(id, request.op, request.fields), sentAt: undefined });
@@ -179,7 +178,7 @@ export function createRequests({ timeoutMs, nextId, send }) {
     abandon,
 
     /**
-     * What may have had its effect in the session that is over is not repeated in the next one.
+     * A request that may have had its effect in the former session is not repeated in the next one.
      * @param {(request: Request) => number} [idOf] the ids for a session that has seen the present ones
      */
     onNewSession(idOf = ({ id }) => id) {

@@ -42,13 +42,13 @@ interface Timestamped {
   timestamp: number;
 }
 
-/** What every answer of the object form has. */
+/** What every reply of the object form has. */
 export interface Reply extends Timestamped {
   /** Always 0: a refusal rejects with an `RtmError`. */
   errorCode: 0;
 }
 
-/** What every answer of the positional form has. */
+/** What every reply of the positional form has. */
 export interface ChannelAnswer extends Timestamped {
   /** The name of the channel. */
   channelName: string;
@@ -56,13 +56,13 @@ export interface ChannelAnswer extends Timestamped {
   channelType: ChannelTypeName;
 }
 
-/** What every answer of the positional form about a lock has. */
+/** What every reply of the positional form about a lock has. */
 export interface LockAnswer extends ChannelAnswer {
   /** The name of the lock. */
   lockName: string;
 }
 
-/** What every answer about a lock has. */
+/** What every reply about a lock has. */
 export interface LockReply extends Reply, LockRef {
   /** The type of the channel. */
   channelType: ChannelTypeName;
@@ -89,29 +89,28 @@ export interface LoginReply extends Reply {
    */
   held?: (LockRef & { fencingToken: number })[];
   /**
-   * Queues the session stands in; with `resumed` only. Calling `acquireLock` with `retry` for one goes on from its place, and `withLocks`
-   * for the locks of one `requestId` in this order.
+   * Queues the session stands in; with `resumed` only. Calling `acquireLock` with `retry` for one goes on from its place. For several
+   * locks of one `requestId`, name them in this order in `lockNames`.
    */
   waiting?: (LockRef & { requestId: number; position: number })[];
 }
 
 /**
- * What a held lock is to the code that holds it. It can be handed to `releaseLock` as it is.
+ * A held lock, for the code that holds it. `releaseLock` takes it as it is.
  *
  * The lock cannot be anybody else's while `signal` is not aborted and `validForMs()` is above 0: the client counts, on its
- * own clocks, from something the service has proved to have heard. A page that was frozen finds the signal aborted as soon as
- * it looks. What no client can promise is that a page frozen between a look and a write has not written late: hand the
- * `fencingToken` to whatever you write to, as this service's storage does.
+ * own clocks, from a frame that the service has acknowledged. A page that was frozen finds the signal aborted as soon as
+ * it reads it. Not promised: that a page frozen between that check and a write does not write late. So pass the `fencingToken`
+ * with each write, and let the store check it, as this service's storage does.
  *
- * The other side of an aborted signal: the service may still keep the lock for this client, when it is `UNCERTAIN` and the session
- * comes back, and keeps it as long as the client is online. `withLock` and `locks().request` give it back then. Who called
- * `acquireLock` decides: `releaseLock` gives it back, `acquireLock` again is answered with a grant that can be trusted. Do one of both,
- * or nobody else gets the lock.
+ * After an abort with `UNCERTAIN`, the service may still have the lock for this client when the session comes back, and keeps it as
+ * long as the client is online. `withLock` and `locks().request` release it then. After `acquireLock`, either call `releaseLock`, or call
+ * `acquireLock` again for a valid grant. Otherwise nobody else gets the lock.
  */
 export interface GrantSignal {
   /**
    * Aborts before the lock can be anybody else's: it was lost (`reason.detail.cause` says how: `REVOKED`, `REMOVED`, …), released, or is no
-   * longer certain (`UNCERTAIN`: nothing was heard from the service for about the lock's ttl).
+   * longer certain (`UNCERTAIN`: the service was silent for about the lock's ttl).
    *
    * After the machine slept, its clock was set or a dialog stopped the page, the client first asks the service. Until it knows, for two
    * seconds at most, `aborted` is true and `validForMs()` is 0; then the signal aborts, or the grant goes on.
@@ -249,7 +248,7 @@ export interface QueueEntry {
   /** What this user says to the owner, by `askForLock`. It is text: never show it as HTML. */
   message?: string;
   /**
-   * In the answer to `getLock`: this wait cannot end by itself, because owners wait for each other's locks. Acquire locks always in the
+   * In the reply to `getLock`: this wait cannot end by itself, because owners wait for each other's locks. Acquire locks always in the
    * same order, or with `timeoutMs`.
    */
   deadlock?: true;
@@ -624,7 +623,7 @@ export interface MetadataGuard {
   ticket?: string;
 }
 
-/** What every answer about storage says of the channel. */
+/** What every reply about storage says of the channel. */
 export interface MetadataFields {
   /** How many items the channel has. */
   totalCount: number;
@@ -632,7 +631,7 @@ export interface MetadataFields {
   majorRevision: number;
 }
 
-/** What every answer about storage has. */
+/** What every reply about storage has. */
 export interface MetadataReply extends Reply, InChannel, MetadataFields {}
 /** The same, as the positional form has it. */
 export interface MetadataAnswer extends ChannelAnswer, MetadataFields {}
@@ -659,7 +658,7 @@ export interface RTMOptions {
    * each attempt to come back. 10,000.
    */
   connectTimeoutMs?: number;
-  /** How long a request may stay without an answer, beyond what it asked to wait for; 30,000. */
+  /** How long a request may stay without a reply, beyond what it asked to wait for; 30,000. */
   requestTimeoutMs?: number;
   /** How long the connection may be away before the state is SUSPENDED and requests are given up; 120,000. */
   suspendAfterMs?: number;
@@ -683,7 +682,7 @@ export class RtmError extends Error {
   name: "RtmError" | "AbortError";
   /** Always true. */
   error: true;
-  /** Why, as a number: see `src/docs/ERRORS.md`. */
+  /** Why, as a number: see the errors in `src/docs/PROTOCOL.md`. */
   errorCode: number;
   /** The same as `errorCode`. */
   code: number;
@@ -697,7 +696,7 @@ export class RtmError extends Error {
   retryable: boolean;
 }
 
-/** How a lock ended before its holder released it. */
+/** How a lock ended before its owner released it. */
 export type LockLostCause =
   /** `revokeLock`, by a user or an operator. */
   | "REVOKED"
@@ -717,7 +716,7 @@ export type LockLostCause =
   | "TAKEN_OVER"
   /** The page was left and sleeps in the back/forward cache. */
   | "PAGE_HIDDEN"
-  /** Nothing was heard from the service for about the lock's ttl. */
+  /** The service was silent for about the lock's ttl. */
   | "UNCERTAIN"
   /** The client has a later grant of the same lock. */
   | "REPLACED"
@@ -742,8 +741,8 @@ export class LockLostError extends RtmError {
 }
 
 /**
- * The lock calls. What is refused for its rate (-10021) is asked again, later, for as long as the call may take. Each takes an object and
- * answers as the wire does, or takes names one by one and answers in their words.
+ * The lock calls. The client retries a throttled call (-10021) for as long as the call may take. Each call takes an object and resolves to
+ * the reply on the wire, or takes names one by one and resolves to the reply under the names of that form.
  */
 export interface LockApi {
   /**
@@ -757,7 +756,7 @@ export interface LockApi {
 
   /**
    * Takes a lock, or a place in its queue. The owner asking again is answered at once with the same grant, also while a `withLock` of this
-   * client runs: the lock ends with the first release. Whoever acquires releases, also after `grant.signal` has aborted: see `GrantSignal`.
+   * client runs: the lock ends with the first release. The caller releases it, also after `grant.signal` has aborted: see `GrantSignal`.
    * @example
    * const grant = await rtm.lock.acquireLock({ channel: "shop", lockName: "cart", create: true, retry: true });
    * await fetch("/save", { method: "POST", headers: { "Fencing-Token": `${grant.fencingToken}` }, signal: grant.signal });
@@ -832,7 +831,7 @@ export interface LockApi {
   getLockLock: LockApi["getLock"];
 
   /**
-   * Removes a lock, held or not, or with `onlyIfFree` only when nobody holds it; who waits is refused with -14008.
+   * Removes a lock, held or not, or with `onlyIfFree` only when nobody holds it; its waiters are refused with -14008.
    * @example await rtm.lock.removeLock({ channel: "shop", lockName: "cart" });
    * @example await rtm.lock.removeLock("shop", "MESSAGE", "cart");
    */
@@ -986,7 +985,7 @@ export interface WebLockFields extends Pick<AcquireOptions, "onWaiting" | "onWan
   /** Do not wait: the callback gets `null` when the lock is held. */
   ifAvailable?: boolean;
   /**
-   * Run next, whoever holds the lock or waits for it. The holder's promise rejects with AbortError. Needs the right to revoke the lock, or
+   * Run next, whoever holds the lock or waits for it. The owner's promise rejects with AbortError. Needs the right to revoke the lock, or
    * to remove it: then requests that wait by `acquireLock` without `create` are refused with -14008.
    */
   steal?: boolean;
@@ -1034,18 +1033,18 @@ export interface WebLockInfo {
  * A client of the lock service: one session of one user, over as many connections as it takes.
  *
  * Every promise settles. After a lost connection the client comes back by itself, to its session, its subscriptions and its places in
- * queues; what had no answer is sent again with its id and has its effect once. When the session could not be kept, what only reads and
- * what waits is sent anew, and what may have happened rejects with -14002.
+ * queues; a request without a reply is sent again with its id and has its effect once. When the session could not be kept, reads and
+ * waits are sent anew, and other requests that may have had an effect reject with -14002.
  *
- * A reload comes back to the session too, through `sessionStorage`: the locks are still this client's (see `held` of the login's answer),
+ * A reload comes back to the session too, through `sessionStorage`: the locks are still this client's (see `held` of the login's reply),
  * and an `acquireLock` with `retry` goes on from its old place. A copied tab gets a session of its own.
  *
  * A page that is left by a link holds its locks no longer than a closed tab, also when the browser keeps it for "back". When the user
  * returns, `lockLost` names the locks that it had; acquire them again, and those that the service has kept meanwhile are yours at once. A
  * tab that the browser freezes in the background is offline.
  *
- * With Vite, a client that a hot reload makes again takes over the session of the one before. With another bundler, log the old client out
- * when its module is disposed of, as in `module.hot.dispose(() => rtm.logout())`.
+ * With Vite, Next and webpack, a client that a hot reload makes again takes over the session of the one before. With another bundler, log
+ * the old client out when its module is disposed of, as in `module.hot.dispose(() => rtm.logout())`.
  */
 export default class RTM {
   constructor(options: RTMOptions);
@@ -1072,8 +1071,8 @@ export default class RTM {
   login(options?: { token?: string }): Promise<LoginReply>;
 
   /**
-   * Leaves on purpose: locks are released and waits end at once. Always resolves, after two seconds without an answer.
-   * What is called from then on is refused with -10002, until `login` or `keepLock`.
+   * Leaves on purpose: locks are released and waits end at once. Always resolves, at the latest after two seconds.
+   * Later calls are refused with -10002, until `login` or `keepLock`.
    * @example await rtm.logout();
    */
   logout(): Promise<Reply>;
@@ -1100,7 +1099,7 @@ export default class RTM {
   unsubscribe(channelName: string, options?: { channelType?: ChannelType }): Promise<Reply>;
 
   /**
-   * Is answered at once: good for measuring.
+   * The node replies at once: use it to measure a round trip.
    * @example await rtm.ping();
    */
   ping(): Promise<Reply>;
@@ -1112,7 +1111,7 @@ export default class RTM {
   locks(channelName: string, options?: { channelType?: ChannelType }): WebLocks;
 
   /**
-   * A listener that throws is reported to the console and disturbs nobody. A type that does not exist is named there, too.
+   * An error of a listener goes to the console, and so does a type that does not exist.
    * @example rtm.addEventListener("lockLost", ({ lockName, cause, revokedBy }) => warn(`${lockName}: ${cause} ${revokedBy}`));
    * @example rtm.addEventListener("lockWanted", ({ lockName, waiters, next }) => badge(lockName, `${waiters} wait, ${next} is next`));
    * @example rtm.addEventListener("deadlock", ({ lockName, owner }) => warn(`${owner} has ${lockName} and waits for you`));
@@ -1120,9 +1119,7 @@ export default class RTM {
    */
   addEventListener<K extends keyof EventMap>(type: K, listener: (event: EventMap[K]) => void): void;
 
-  /**
-   * @example rtm.removeEventListener("lock", render);
-   */
+  /** Removes a listener. @example rtm.removeEventListener("lock", render); */
   removeEventListener<K extends keyof EventMap>(type: K, listener: (event: EventMap[K]) => void): void;
 
   /** For demonstrations and tests. */
@@ -1130,7 +1127,7 @@ export default class RTM {
     /**
      * Breaks the connection as a network would, neither logging out nor releasing; the client comes back as it always does, with
      * several URLs at the next one.
-     * To play silence, or to keep it away, hand in a `WebSocket` of your own.
+     * To simulate a silent connection, or one that stays away, pass your own `WebSocket`.
      * @example rtm.debug.dropConnection();
      */
     dropConnection(): void;

@@ -5,17 +5,17 @@
  * | module             | what it is                                                          |
  * |--------------------|---------------------------------------------------------------------|
  * | lock-api.js        | the calls for locks and storage                                     |
- * | positional.js      | the same with names one by one, as other SDKs have them             |
+ * | positional.js      | the adapter for the call forms and names of other SDKs              |
  * | keep-lock.js       | a lock for as long as a page is shown                               |
- * | watch-owners.js    | who has the locks of a channel                                      |
- * | web-locks.js       | the same in the shape of `navigator.locks`                          |
+ * | watch-owners.js    | the owners of the locks of a channel                                |
+ * | web-locks.js       | locks in the shape of `navigator.locks`                             |
  * | local-queue.js     | turns of this client's calls                                        |
  * | session.js         | one session over many connections: joins the modules below          |
- * | lifecycle.js       | who owns the session when pages come and go                         |
+ * | lifecycle.js       | which page owns the session when pages come and go                  |
  * | stored-session.js  | the session in `sessionStorage`                                     |
- * | inherited-locks.js | what the page before held                                           |
+ * | inherited-locks.js | the locks and waits of the previous page                            |
  * | connection.js      | one WebSocket at a time                                             |
- * | no-websocket.js    | why none gets through, and what takes its place; loaded when needed |
+ * | no-websocket.js    | why none gets through, and the fallback to HTTP; loaded when needed |
  * | http-socket.js     | the same frames over HTTP                                           |
  * | requests.js        | requests without a reply                                            |
  * | grants.js          | which locks are valid, and how long                                 |
@@ -35,7 +35,7 @@ const DEFAULTS = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspendAf
 /** This SDK's script in the folder where a node has it. Captures what is before that folder. */
 const SERVED_SCRIPT = /(http[^\s()]*)\/sdk\/(dist\/)?rtm-locks(\.min)?\.js/;
 
-/** On the page's own host. There, the node may be under a path: that of the script. */
+/** The node on the page's own host, under the path of this script if it comes from there. */
 const defaultUrl = () => {
   const { origin } = globalThis.location ?? {};
   const [, base = ""] = SERVED_SCRIPT.exec(`${new Error().stack}`) ?? [];

@@ -2,8 +2,8 @@
 /**
  * One session with the service, over as many connections as it takes: joins connection, requests, grants and subscriptions.
  *
- * After each login, in this order: what is not valid any more ends, subscriptions are renewed, requests without a reply are sent again.
- * When the service could not resume the session, its locks are reported as lost, and what may have had its effect rejects with -14002.
+ * After each login, in this order: expired grants end, subscriptions are renewed, and requests without a reply are sent again.
+ * When the service could not resume the session, its locks are reported as lost, and requests that may have had an effect get -14002.
  * connection.js has the states of the connection, lifecycle.js those of the client in its page.
  */
 import { isVisible, now, startTimer } from "./clock.js";
@@ -35,17 +35,17 @@ export function createSession({ options, emit }) {
   let isTokenFresh = false;
   /** The reply to the latest login; none before the first and after a logout. @type {any} */
   let loginReply;
-  /** What callers of `login` wait for. @type {any} */
+  /** The deferred promise of `login`. @type {any} */
   let loginWait;
   /** @type {Promise<any> | undefined} */
   let logoutWait;
   /** How often this client has ended: by a logout, by a hot reload that made it again, or because another page has its session. */
   let endings = 0;
-  /** From then on only `login` connects. */
+  /** After an ending, only `login` connects. */
   let isEnded = false;
   /** Why there is no connection: a text, or the refusal of a login. @type {any} */
   let lastFailure = "no answer";
-  /** Locks that ended when the page was hidden: the app hears of them when it is back. @type {any[]} */
+  /** Locks that ended when the page was hidden: the app gets their `lockLost` when the page is back. @type {any[]} */
   let lostWhileHidden = [];
   /** The page has been in the browser's cache since the latest login: another page may have had the session. */
   let isBack = false;
@@ -132,10 +132,10 @@ export function createSession({ options, emit }) {
     for (const lock of lostWhileHidden.splice(0)) tell({ event: "session", type: "LOCK_LOST", cause: "PAGE_HIDDEN", ...lock });
   };
 
-  /** What the app has asked for before the login was answered goes on from the place of the page before. */
+  /** An acquire that began before the reply to the login keeps the queue position of the previous page. */
   const takePlace = (/** @type {import("./requests.js").Request} */ request) => {
     const id = request.op === "acquireLock" && inherited.claim(request.fields);
-    // The answer may be older than this page.
+    // The reply may be older than this page.
     if (id) requests.renumber(request, id).sentAt = 0;
   };
 
@@ -187,13 +187,13 @@ export function createSession({ options, emit }) {
     emit("linkState", { currentState, previousState, reason, timestamp: Date.now() });
   }
 
-  /** Sent again, it would end each connection. */
+  /** Sent again, the longest request would end each connection. */
   const refuseLongest = (/** @type {string} */ reason) => {
     const [longest] = requests.all().sort((a, b) => b.text.length - a.text.length);
     if (longest) requests.abandon(longest, refusal(longest.op, FAILED, reason), true);
   };
 
-  /** The session is over, or somebody else's. */
+  /** The session is over, or another page has it. */
   function forget() {
     storedSession.remove();
     storedSession.forget();
@@ -247,7 +247,7 @@ export function createSession({ options, emit }) {
     if (type === "TOKEN_WILL_EXPIRE" && getToken) renewToken(Promise.resolve().then(getToken)).catch(console.error);
   };
 
-  /** Answers at once: by that the service and this client know until when the locks are safe. */
+  /** Answers at once: the acknowledgement in a later heartbeat extends the validity of the grants. */
   const onHeartbeat = ({ n = 0, acked = 0, quorum = false, returnMs = 0 }) => {
     const answeredAt = now();
     const visible = isVisible() || undefined;
@@ -287,13 +287,13 @@ export function createSession({ options, emit }) {
     return start("getTicket", lock, { onReply }).promise;
   };
 
-  /** Whether the grant is being released: to a waiting user, which the service may refuse, or just so. */
+  /** Whether a release of the grant is under way: a hand-over, which the service may refuse, or a plain one. */
   function isReleasing(/** @type {any} */ lock, /** @type {boolean} */ isHandOver) {
     return requests.matching("releaseLock", lock)
       .some(({ fields }) => !(fields.fencingToken < lock.fencingToken) && !!fields.to === isHandOver);
   }
 
-  /** Unless the app has asked for the lock meanwhile: to its owner the service gives it again. */
+  /** Gives up an inherited lock or wait, unless the app acquires the lock meanwhile. */
   function giveBack(/** @type {any} */ lock) {
     if (requests.firstSent("acquireLock", lock)) return;
     // A lock that outlives its page stays with the user.
@@ -303,7 +303,7 @@ export function createSession({ options, emit }) {
 
   // Calls
 
-  /** Connects if need be. Throws after a logout: what follows it would be asked of the session that ends, or bring the user back. */
+  /** Connects if need be. Throws after a logout: the request would go to the session that ends, or log the user in again. */
   function start(/** @type {string} */ op, /** @type {any} */ fields, more = {}) {
     const isReleaseForLater = connection.state() === "FAILED" && loginReply && op === "releaseLock";
     if (isEnded) throw refusal(op, NOT_LOGGED_IN, "logged out: call login()");

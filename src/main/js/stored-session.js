@@ -17,7 +17,7 @@ const REDEEMED_MAX = 100;
 /** Request ids count from the time of the page's load, in microseconds: above those of every page before. */
 const IDS_PER_MS = 1000;
 
-/** So often a page looks whether the one after it has left, and for so long. It may run in another process, and hear late that it goes. */
+/** So often a page looks whether the one after it has left, and for so long. It may run in another process, and get its `pagehide` late. */
 const LEAVING_MS = 50;
 const LEAVING_MS_MAX = 1000;
 

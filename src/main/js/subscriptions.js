@@ -34,7 +34,7 @@ export function createSubscriptions({ requests, start, unsubscribed, isConnected
       const fields = { channel, ...options };
       const key = keyOf(fields);
       const reply = await start("subscribe", fields).promise;
-      // Unsubscribed meanwhile: that is the later wish.
+      // A later unsubscribe wins.
       if ((unsubscribed.get(key) ?? 0) > reply.id) return reply;
       wanted.set(key, fields);
       unsubscribed.delete(key);

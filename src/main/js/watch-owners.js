@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `watchOwners`: who has the locks of a channel, for as long as somebody wants to know.
+ * `watchOwners`: the owners of the locks of a channel, until the app ends the watch.
  *
  * A lock that goes from one owner to the next is free between two events. So it is shown as free only when nobody has it for `FREE_MS`.
  */
