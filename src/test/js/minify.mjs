@@ -5,16 +5,17 @@ import { createRequire } from "node:module";
 import { basename, join, resolve } from "node:path";
 
 /**
- * Names of properties that only the SDK's own modules see: no app, browser or service does. To shorten them takes 3 % off the compressed
- * bundle, which it needs to keep its limit. A name that is missing here costs a few bytes and breaks nothing.
+ * Names of properties that only the SDK's own modules see: no app, browser or service does. The compressed bundle keeps its limit only
+ * with short ones. A name that is missing here costs a few bytes and breaks nothing.
  */
 const INTERNAL = `
-  abandon acquireInTurn askShard awayUntil backoff beLoggedIn canRenewToken checkGrants connection controller deadline deadlineMs
-  endedTokens endings fields firstSent giveBack grants hooks inherit inherited isAbandoned isBusy isDoubted isHolding isLeaving isLeft
-  isOff isOver isPatient isReleasing isReplaced isRunning isSamePage isShared isTokenFresh isUnproven isUrgent leavePlace listeners
-  localQueue lockApi loginFrame loseAll matching missingIn modules mustArrive needingProof nextId onBack onHidden onLogin onNewSession
-  onProof onReleased onReplaced onReply onResume onSentAway onState passOn promise releasedToken releaseUnshared renewAll renumber
-  requests sends sentAt startedAt storedSession takeBack takeUpAgain tokenListeners transmit unshare urls validMs waitMs wish
+  abandon acquireInTurn askShard awayUntil backoff base beLoggedIn canRenewToken check checkGrants claim confirm connection controller
+  deadline deadlineMs drop emit endedTokens endings enter fields firstSent forget giveBack grants hold hooks inherit inherited isAbandoned
+  isBusy isDoubted isHolding isLeaving isLeft isOff isOver isPatient isReleasing isReplaced isRunning isSamePage isShared isTokenFresh
+  isUnproven isUrgent leave leavePlace listeners localQueue lockApi loginFrame lose loseAll matching missingIn modules mustArrive
+  needingProof nextId onBack onHidden onLogin onMessage onNewSession onProof onReleased onReplaced onReply onResume onSentAway onState
+  passOn pause promise releasedToken releaseUnshared renewAll renumber requests sends sentAt start startedAt storedSession takeBack
+  takeUpAgain timer tokenListeners transmit turn unshare urls validMs waitMs wish
 `.trim().split(/\s+/);
 
 const seen = ["src/main/js/rtm-locks.d.ts", "src/docs/asyncapi.yaml"].map((file) => readFileSync(file, "utf8")).join();
@@ -28,7 +29,8 @@ const options = {
   ecma: 2022,
   // The SDK changes no built-in object, which is all that `unsafe` asks for.
   compress: { ecma: 2022, passes: 3, hoist_funs: true, unsafe: true, unsafe_arrows: true },
-  mangle: { properties: { regex: new RegExp(`^(${INTERNAL.join("|")})$`) } },
+  // Without `builtins`, Terser leaves the names that some object of a browser has as well, such as `promise`.
+  mangle: { properties: { builtins: true, regex: new RegExp(`^(${INTERNAL.join("|")})$`) } },
   sourceMap: { content: readFileSync(`${input}.map`, "utf8"), url: `${basename(output)}.map` },
 };
 const { code, map } = await minify(readFileSync(input, "utf8"), options);
