@@ -13,7 +13,7 @@ export class Lock {
   owners = [];
   /** @type {Waiter[]} */
   waiters = [];
-  /** @type {{ waiter: Waiter, endsAt: number, revocation: object, notice?: import("./service.js").Timer } | undefined} */
+  /** @type {{ waiter: Waiter, endsAt: number, revocation: object } | undefined} */
   takeOver = undefined;
 
   /** Not in its channel yet. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */

@@ -110,8 +110,7 @@ export class Waiter {
 
   dequeue() {
     for (const lock of this.locks) lock.waiters = lock.waiters.filter((waiter) => waiter !== this);
-    this.timeout?.cancel();
-    this.expiry?.cancel();
+    for (const timer of [this.timeout, this.expiry, this.notice]) timer?.cancel();
     this.endTakeOver();
   }
 
@@ -144,11 +143,10 @@ export class Waiter {
     const [lock] = this.locks;
     const { noticeSeconds = 0, reason } = this.request.takeOver;
     const revocation = { revokedBy: this.session.userId, reason: reason || undefined };
-    lock.takeOver?.notice?.cancel();
-    const takeOver = (lock.takeOver = { waiter: this, endsAt: this.service.now + noticeSeconds * 1000, revocation });
+    lock.takeOver = { waiter: this, endsAt: this.service.now + noticeSeconds * 1000, revocation };
     if (!noticeSeconds || !lock.owners.length) return this.completeTakeOver();
-    lock.takeOver.notice = this.service.after(noticeSeconds * 1000, () => {
-      lock.takeOver = { ...takeOver, notice: undefined };
+    this.notice = this.service.after(noticeSeconds * 1000, () => {
+      this.notice = undefined;
       this.completeTakeOver();
     });
     for (const owner of lock.owners) owner.reportEnd();
@@ -157,7 +155,7 @@ export class Waiter {
   /** Takes the lock from its owners, if the notice is over and the session is online. */
   completeTakeOver() {
     const [lock] = this.locks;
-    if (lock.takeOver?.waiter !== this || lock.takeOver.notice || !this.session.isOnline) return;
+    if (lock.takeOver?.waiter !== this || this.notice || !this.session.isOnline) return;
     lock.revoke(lock.owners, this.session.userId, lock.takeOver.revocation);
     lock.grantToWaiters();
   }
@@ -166,7 +164,6 @@ export class Waiter {
   endTakeOver() {
     const [lock] = this.locks;
     if (lock.takeOver?.waiter !== this) return;
-    lock.takeOver.notice?.cancel();
     lock.takeOver = undefined;
     for (const owner of lock.owners) owner.reportEnd();
   }
