@@ -40,18 +40,18 @@ const RETRY_MS = 500;
 const RETRY_MS_MAX = 10_000;
 /** The same while locks or callers wait for this client: the service keeps its locks no longer than their ttl. */
 const URGENT_RETRY_MS_MAX = 2000;
-/** Without an answer to the first login, after which the client looks whether a WebSocket gets through at all. */
+/** After so long without a reply to the first login, the client checks whether a WebSocket gets through at all. */
 const SILENT_MS = 1500;
-/** For which the next page may look for a WebSocket before it goes on over HTTP: Firefox waits before it tries one again that failed. */
+/** The next page may try a WebSocket for so long before it falls back to HTTP: Firefox delays a retry of one that failed. */
 const SEARCH_MS_MAX = 3000;
-/** Of so many failed attempts one looks for the cause. */
+/** One in so many failed attempts looks for the cause. */
 const ATTEMPTS_PER_CAUSE = 4;
-/** Enough to read what has arrived. */
+/** Time to read the frames that arrived while the page stood still. */
 const BACKLOG_MS = 1000;
 /** An overloaded node gets the delay of as many failures. */
 const FAILURES_OF_OVERLOAD = 4;
 
-/** What connects in place of a WebSocket where none gets through, for all clients of the page. @type {any} */
+/** The fallback where no WebSocket gets through, for all clients of the page. @type {any} */
 let SubstituteSocket;
 
 /**
@@ -71,7 +71,7 @@ let SubstituteSocket;
  */
 export function createConnection(options) {
   const { urls, onFrame, connectTimeoutMs, suspendAfterMs, hooks } = options;
-  /** The app has chosen what connects. */
+  /** The app has passed its own `WebSocket`. */
   const isChosen = "WebSocket" in options;
   /** @type {State} */
   let state = "IDLE";
@@ -89,6 +89,10 @@ export function createConnection(options) {
   /** Why no WebSocket gets through, as far as it is known. */
   let knownCause = "";
   let lastRefusal = "";
+  /** The first refusal of a fresh token since the latest login. @type {any} */
+  let tokenRefusal;
+  /** They get that refusal whenever another fresh token is refused. @type {Set<(error: any) => void>} */
+  const tokenListeners = new Set();
 
   const setTimer = (/** @type {number} */ delayMs, /** @type {() => void} */ run) => {
     clearTimeout(timer);
@@ -210,7 +214,7 @@ export function createConnection(options) {
 
   const loseSilent = () => lose(COMES_BACK, "silent");
 
-  /** What came while the page's code stood still is read after the timers that are due. */
+  /** After the code of a page stood still, the browser runs due timers before it delivers the frames that arrived. */
   const onSilence = () => (now() - latestJump().at < BACKLOG_MS ? setTimer(BACKLOG_MS, loseSilent) : loseSilent());
 
   const listenForSilence = () => setTimer(offlineAfterMs, onSilence);
@@ -221,6 +225,7 @@ export function createConnection(options) {
     listenForSilence();
     isLoggedIn = true;
     failures = 0;
+    tokenRefusal = undefined;
     attemptMs = connectTimeoutMs;
     hooks.onLogin(reply, sentAt);
     become("CONNECTED", "logged in");
@@ -228,12 +233,18 @@ export function createConnection(options) {
 
   const onLoginRefused = (/** @type {any} */ error) => {
     const code = TOKEN_REFUSED.includes(error.code) ? TOKEN_EXPIRED : error.retryable ? COMES_BACK : BAD_FRAMES;
-    // `keepLock` and the hooks go on trying, so no caller may ever see the error.
+    // Another token may be better.
+    if (code === TOKEN_EXPIRED && hooks.canRenewToken()) error.retryable = true;
+    // `watchOwners` and the hooks go on trying, so no caller may ever see the error.
     if (hooks.isTokenFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
     lose(code, error.reason, error);
+    if (code !== TOKEN_EXPIRED || !hooks.isTokenFresh()) return;
+    if (tokenRefusal) tokenListeners.forEach((listener) => listener(tokenRefusal));
+    tokenRefusal ??= error;
   };
 
   return {
+    tokenListeners,
     state: () => state,
     isOff: () => state === "IDLE" || state === "FAILED",
 

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `keepLock`: a lock for as long as a page is shown. It logs in by itself, and tries again what fails for a while.
+ * `keepLock`: a lock for as long as a page is shown. It logs in by itself, and retries after temporary failures.
  *
  * | state of a lock that is kept | what happens | next state | the app |
  * | --- | --- | --- | --- |
  * | WAITING | granted | OWNED | gets the grant |
  * | WAITING | the lock is removed, the node is away, a token is refused | WAITING | |
+ * | WAITING | fresh tokens are refused again and again | WAITING | gets null and the refusal, once until the next login |
  * | WAITING | `takeOver` | WAITING at the head of the queue; where it was, if that is refused | gets null and the refusal |
  * | OWNED | no longer certain, or the page was in the browser's cache | WAITING, before everybody else | gets null and the reason |
  * | OWNED | revoked, removed, at the end of its longest time | WAITING, from `PAUSE_MS` later on | the same |
  * | WAITING | refused for good: no right, a wrong name, a wrong origin | ended | the same |
- * | any | the app ends it or logs out, or a script has replaced the page | ended; released | gets null, if it had the grant |
+ * | any | the app logs out, or a script has replaced the page | ended; released | gets null and the reason, if it had the grant |
+ * | any | the app ends it | ended; released | gets null without a reason, if it had the grant |
  *
  * One with `keepSeconds` is not released at the end, but left to the user.
  */
@@ -21,6 +23,8 @@ import { ignore } from "./promises.js";
 
 /** The service may still have the lock for this client. */
 const KEPT_AFTER = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
+/** Why the signal of a kept lock aborts when the app ends it: that is no loss. */
+const BY_APP = {};
 
 /** Resolves when one of the signals aborts. @param {AbortSignal[]} signals */
 const anyAborted = (signals) =>
@@ -42,14 +46,14 @@ export function createKeepLock({ session, lockApi }) {
   /** The locks that the page keeps. @type {Set<{ key: string, page: ReturnType<typeof watchPage>, end: () => void }>} */
   const kept = new Set();
 
-  /** Ends the wait for a lock that is to be taken over, and takes it over. A refusal is told, and the wait begins anew. */
+  /** Ends the wait for a lock that is to be taken over, and takes it over. The app gets a refusal, and the wait begins anew. */
   const acquire = async (/** @type {any} */ wish, /** @type {any} */ call, /** @type {(grant: null, reason: any) => void} */ onChange) => {
     for (;;) {
       const { takeOver } = wish;
       try {
         return await acquireInTurn(wish, call);
       } catch (/** @type {any} */ error) {
-        if (takeOver && !error?.retryable) onChange(null, error);
+        if (takeOver && !error?.retryable && !wish.signal.aborted) onChange(null, error);
         else if (takeOver || !wish.takeOver) throw error;
       } finally {
         if (takeOver) wish.takeOver = undefined;
@@ -61,10 +65,16 @@ export function createKeepLock({ session, lockApi }) {
   const keep = async (wish, onChange, isOver) => {
     const { signal } = wish;
     const call = localQueue.enter(wish);
+    /** @type {unknown} */
+    let reported;
+    const onTokensRefused = (/** @type {unknown} */ error) => {
+      if (error !== reported && !isOver() && !session.grants.get(wish)) onChange(null, (reported = error));
+    };
+    session.connection.tokenListeners.add(onTokensRefused);
     try {
       while (!isOver()) {
         const grant = await persist(session, () => acquire(wish, call, onChange), isOver);
-        // At once: what the app asks for next comes after it.
+        // Synchronous, so that the app's next request follows the release.
         const release = () => releaseUnshared({ ...grant, keep: grant.keptMs > 0 }, call);
         signal.addEventListener("abort", release);
         if (signal.aborted) release();
@@ -72,17 +82,18 @@ export function createKeepLock({ session, lockApi }) {
         await anyAborted([signal, grant.signal]);
         signal.removeEventListener("abort", release);
         const { reason } = grant.signal;
-        onChange(null, reason);
+        onChange(null, signal.reason === BY_APP && reason?.detail.cause === "RELEASED" ? undefined : reason);
         if (!isOver() && !KEPT_AFTER.includes(reason.detail.cause)) await pause();
       }
     } finally {
+      session.connection.tokenListeners.delete(onTokensRefused);
       localQueue.leave(call);
     }
   };
 
   const cancelWait = async (/** @type {any} */ lock) => session.start("cancelAcquire", lockRefOf(lock)).promise;
 
-  /** While a lock is kept: a page that a script has replaced tells nobody. */
+  /** Polls while a lock is kept, because no event says that a script has replaced the page. */
   const endLeft = () => {
     for (const { page, end } of kept) if (page.isLeft()) end();
     if (kept.size) startTimer(endLeft, PAUSE_MS);
@@ -111,6 +122,6 @@ export function createKeepLock({ session, lockApi }) {
       wish.takeOver = how;
       cancelWait(wish).catch(ignore);
     };
-    return Object.assign(end, { takeOver });
+    return Object.assign(() => end(BY_APP), { takeOver });
   };
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Why no WebSocket gets through: a browser does not say. Loaded when a connection fails, together with what takes its place. */
+/** Why no WebSocket gets through: a browser does not say. Loaded when a connection fails, together with the fallback to HTTP. */
 import { now, since, startTimer } from "./clock.js";
 import { createHttpSocket, toHttp } from "./http-socket.js";
 import { ignore } from "./promises.js";
@@ -10,7 +10,7 @@ const LOCAL_NETWORK = ["local-network-access", "local-network", "loopback-networ
 /** The status for a request without the line that names a connection. */
 const BAD_REQUEST = 400;
 
-/** In which a WebSocket answers that gets through; on a slow line in as many round trips as TCP, TLS, the upgrade and a frame may take. */
+/** A WebSocket that gets through answers within this time; on a slow line within the round trips of TCP, TLS, the upgrade and a frame. */
 const ANSWERS_WITHIN_MS = 1000;
 const ROUND_TRIPS = 5;
 
@@ -72,20 +72,16 @@ export const explore = async (/** @type {string} */ url, needsWebSocket = false)
   return cause;
 };
 
-const createSubstitute = (/** @type {string} */ url) => {
-  const socket = createHttpSocket(url);
-  const retry = async (/** @type {number} */ delayMs) => {
-    if (!socket.onclose || socket.readyState > 1) return;
-    if (socket.canWait?.() && (await doesWebSocketAnswer(url))) socket.onclose({ code: TRY_WEBSOCKET, reason: "a WebSocket gets through" });
-    else startTimer(retry, delayMs, 2 * delayMs);
-  };
-  startTimer(retry, RETRY_MS, 2 * RETRY_MS);
-  return socket;
-};
-
 /** An `HttpSocket` until a WebSocket gets through and its client can do without a connection for a moment. */
 export class SubstituteSocket {
   constructor(/** @type {string} */ url) {
-    return createSubstitute(url);
+    const socket = createHttpSocket(url);
+    const retry = async (/** @type {number} */ delayMs) => {
+      if (!socket.onclose || socket.readyState > 1) return;
+      if (!socket.canWait?.() || !(await doesWebSocketAnswer(url))) startTimer(retry, delayMs, 2 * delayMs);
+      else socket.onclose({ code: TRY_WEBSOCKET, reason: "a WebSocket gets through" });
+    };
+    startTimer(retry, RETRY_MS, 2 * RETRY_MS);
+    return socket;
   }
 }

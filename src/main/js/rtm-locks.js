@@ -5,20 +5,18 @@
  * | module             | what it is                                                          |
  * |--------------------|---------------------------------------------------------------------|
  * | lock-api.js        | the calls for locks and storage                                     |
- * | positional.js      | the same with names one by one, as other SDKs have them             |
+ * | positional.js      | the adapter for the call forms and names of other SDKs              |
  * | keep-lock.js       | a lock for as long as a page is shown                               |
- * | watch-owners.js    | who has the locks of a channel                                      |
- * | web-locks.js       | the same in the shape of `navigator.locks`                          |
+ * | watch-owners.js    | the owners of the locks of a channel                                |
+ * | web-locks.js       | locks in the shape of `navigator.locks`                             |
  * | local-queue.js     | turns of this client's calls                                        |
  * | session.js         | one session over many connections: joins the modules below          |
- * | lifecycle.js       | who owns the session when pages come and go                         |
+ * | lifecycle.js       | which page owns the session when pages come and go                  |
  * | stored-session.js  | the session in `sessionStorage`                                     |
- * | inherited-locks.js | what the page before held                                           |
+ * | inherited-locks.js | the locks and waits of the previous page                            |
  * | connection.js      | one WebSocket at a time                                             |
- * | no-websocket.js    | why none gets through, and what takes its place; loaded when needed |
+ * | no-websocket.js    | why none gets through, and the fallback to HTTP; loaded when needed |
  * | http-socket.js     | the same frames over HTTP                                           |
- * | http-pongs.js      | signs of life over HTTP while a dialog is open                      |
- * | service-url.js     | where the service is                                                |
  * | requests.js        | requests without a reply                                            |
  * | grants.js          | which locks are valid, and how long                                 |
  * | subscriptions.js   | channels whose events the app wants                                 |
@@ -27,13 +25,32 @@ import { LockLostError, RtmError } from "./errors.js";
 import { createEvents } from "./events.js";
 import { createKeepLock } from "./keep-lock.js";
 import { createLockApi } from "./lock-api.js";
-import { optionsOf, withAliases, withPositionalForm } from "./positional.js";
-import { defaultUrl, toWebSocketUrl } from "./service-url.js";
+import { optionsOf, withEventAliases, withLockAliases, withPositionalForm, withSubscribeAlias } from "./positional.js";
 import { createSession } from "./session.js";
 import { createWatchOwners } from "./watch-owners.js";
 import { createWebLocks } from "./web-locks.js";
 
 const DEFAULTS = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspendAfterMs: 120_000 };
+
+/** This SDK's script in the folder where a node has it. Captures what is before that folder. */
+const SERVED_SCRIPT = /(http[^\s()]*)\/sdk\/(dist\/)?rtm-locks(\.min)?\.js/;
+
+/** The node on the page's own host, under the path of this script if it comes from there. */
+const defaultUrl = () => {
+  const { origin } = globalThis.location ?? {};
+  const [, base = ""] = SERVED_SCRIPT.exec(`${new Error().stack}`) ?? [];
+  const isOwnHost = `${base}/`.startsWith(`${origin}/`);
+  return `${isOwnHost ? base : (origin ?? "(no url given)")}/rtm`;
+};
+
+/** As the newest browsers do in `WebSocket`: a URL may begin with `http`, or be relative to the page. */
+const toWebSocketUrl = (/** @type {string} */ url) => {
+  try {
+    return new URL(url, globalThis.location?.href).href.replace(/^http/, "ws");
+  } catch {
+    return url;
+  }
+};
 
 /** @param {any} options @returns {any} */
 const withDefaults = (options) => {
@@ -46,13 +63,13 @@ export default class RTM {
   constructor(first, userId, more) {
     const options = withDefaults(optionsOf(first, userId, more));
     const events = createEvents();
-    const session = createSession({ options, emit: events.emit });
+    const session = createSession({ options, emit: withEventAliases(events.emit) });
     const lockApi = createLockApi(session);
     const locksOf = createWebLocks({ session, lockApi, userId: options.userId });
     const { connection, login, logout, renewToken, subscribe, unsubscribe } = session;
     const keepLock = createKeepLock({ session, lockApi });
     const watchOwners = createWatchOwners({ session, events });
-    const lock = { ...withAliases(withPositionalForm(lockApi.lock)), withLock: lockApi.withLock, keepLock, watchOwners };
+    const lock = { ...withLockAliases(lockApi.lock), withLock: lockApi.withLock, keepLock, watchOwners };
 
     Object.defineProperty(this, "linkState", { get: connection.state });
     Object.assign(this, {
@@ -63,7 +80,7 @@ export default class RTM {
       login,
       logout,
       renewToken,
-      subscribe,
+      subscribe: withSubscribeAlias(subscribe),
       unsubscribe,
       ping: async () => session.start("ping", {}).promise,
       locks: (channel = "", channelOptions = {}) => locksOf({ channel, ...channelOptions }),

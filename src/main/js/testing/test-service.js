@@ -3,64 +3,24 @@
 import { FakeTimers, settle } from "./fake-timers.js";
 import { createSocketClass } from "./memory-socket.js";
 import { GatewayRefusal } from "./requests.js";
-import { SETTINGS, Service } from "./service.js";
+import { SETTINGS, Service, TAKEN_OVER } from "./service.js";
 
-/** Nobody connects to it. Each client has one of its own: by the URL the SDK finds the session of a page before. */
+/** Never connected to. Each client has a URL of its own, because the SDK finds a stored session by its URL. */
 const URL = "ws://rtm-locks.test/rtm?client=";
 let clientCount = 0;
 
-/** Who revokes locks when no client does, as in events of the service. */
+/** The publisher of an operator's changes. */
 const OPERATOR = "_admin";
-const TAKEN_OVER = 4409;
-/** A longer one would fire at once. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
-/** The timers of the service, on whatever clock is the global one when they start. */
-const createTime = () => {
-  /** @type {Set<() => void>} */
-  const cancels = new Set();
-  const after = (/** @type {number} */ ms, /** @type {() => void} */ run) => {
-    /** @type {any} */
-    let timer;
-    const cancel = () => {
-      clearTimeout(timer);
-      cancels.delete(cancel);
-    };
-    const fire = () => {
-      cancels.delete(cancel);
-      run();
-    };
-    cancels.add(cancel);
-    if (ms <= TIMER_MS_MAX) timer = setTimeout(fire, ms);
-    return { cancel };
-  };
-  return { now: () => Date.now(), after, stop: () => cancels.forEach((cancel) => cancel()) };
-};
-
-/** The networks of users, each open, cut, or frozen with all that would have passed. */
-const createNetworks = () => {
-  const cut = new Set();
-  /** @type {Map<string | undefined, (() => void)[]>} */
-  const frozen = new Map();
-  return {
-    cut,
-    frozen,
-    /** @type {(userId: string | undefined) => import("./memory-socket.js").Link} */
-    linkOf: (userId) => (cut.has(userId) ? "cut" : frozen.has(userId) ? "frozen" : "open"),
-    /** @type {(userId: string | undefined, task: () => void) => void} */
-    hold: (userId, task) => void frozen.get(userId)?.push(task),
-  };
-};
 
 /** @param {any} RTM the class of clients @param {{ fakeTimers?: boolean, settings?: object }} [options] @returns {any} */
 export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {}) => {
   for (const name of Object.keys(settings))
     if (!(name in SETTINGS)) throw new Error(`no such setting: ${name}, but ${Object.keys(SETTINGS).join(", ")}`);
   const clock = fakeTimers ? new FakeTimers().install() : undefined;
-  const time = createTime();
-  const networks = createNetworks();
-  const service = new Service(time, settings);
-  const WebSocket = createSocketClass({ service, ...networks });
+  const service = new Service(settings);
+  const cut = new Set();
+  const frozen = new Map();
+  const WebSocket = createSocketClass(service, cut, frozen);
   /** @type {Map<string, any[]>} */
   const clients = new Map();
 
@@ -70,11 +30,11 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     return rtm;
   };
 
-  /** A lock that somebody owns. @param {any} ref @returns {any} */
+  /** @param {any} ref */
   const ownedLock = ({ channel, channelType, lockName }) => {
     const type = channelType === 2 || channelType === "STREAM" ? "STREAM" : "MESSAGE";
     const lock = service.channel({ channel, channelType: type }).locks.get(lockName);
-    if (!lock?.holders.length) throw new Error(`nobody owns the lock '${lockName}' of the channel '${channel}'`);
+    if (!lock?.owners.length) throw new Error(`nobody owns the lock '${lockName}' of the channel '${channel}'`);
     return lock;
   };
 
@@ -90,28 +50,28 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
 
     async revoke(/** @type {any} */ { revokedBy = OPERATOR, reason, ...ref }) {
       const lock = ownedLock(ref);
-      service.revoke(lock, lock.holders, OPERATOR, { revokedBy, reason });
+      lock.revoke(lock.owners, OPERATOR, { revokedBy, reason });
       await settle();
     },
 
     async expire(/** @type {any} */ ref) {
-      const lock = ownedLock(ref);
-      for (const holder of [...lock.holders]) service.expire(lock, holder, "OFFLINE");
+      for (const owner of [...ownedLock(ref).owners]) owner.expire("OFFLINE");
       await settle();
     },
 
     refuseNext(/** @type {string} */ op, /** @type {number} */ errorCode, /** @type {string | undefined} */ cause) {
-      service.refuseNext(op, new GatewayRefusal(errorCode, `refused by the test: ${errorCode}`, cause ? { cause } : undefined));
+      const refusal = new GatewayRefusal(errorCode, `refused by the test: ${errorCode}`, cause ? { cause } : undefined);
+      service.refusals.set(op, [...(service.refusals.get(op) ?? []), refusal]);
     },
 
     async disconnect(/** @type {string} */ userId) {
-      networks.cut.add(userId);
+      cut.add(userId);
       for (const connection of service.connections) if (connection.userId === userId) connection.break();
       await settle();
     },
 
     async reconnect(/** @type {string} */ userId) {
-      networks.cut.delete(userId);
+      cut.delete(userId);
       const isAway = (/** @type {any} */ { linkState }) => linkState === "DISCONNECTED" || linkState === "SUSPENDED";
       await Promise.all((clients.get(userId) ?? []).filter(isAway).map((rtm) => rtm.login()));
       await settle();
@@ -119,12 +79,12 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
 
     async freeze(/** @type {string} */ userId) {
       await settle();
-      if (!networks.frozen.has(userId)) networks.frozen.set(userId, []);
+      if (!frozen.has(userId)) frozen.set(userId, []);
     },
 
     async thaw(/** @type {string} */ userId) {
-      const tasks = networks.frozen.get(userId) ?? [];
-      networks.frozen.delete(userId);
+      const tasks = frozen.get(userId) ?? [];
+      frozen.delete(userId);
       for (const task of tasks) task();
       await settle();
     },
@@ -137,7 +97,7 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     async stop() {
       for (const connection of [...service.connections]) service.close(connection, TAKEN_OVER);
       await settle();
-      time.stop();
+      for (const timer of service.timers) timer.cancel();
       clock?.restore();
     },
   };
