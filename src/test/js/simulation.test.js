@@ -24,7 +24,7 @@ const FAULTS = {
   aCopiedTabTakesTheSessionToo: ["if (redeemed.includes(ticket)) return false;", "", "aSessionHasOnePage", 7],
   attemptsDoNotWait: ["RETRY_MS * 2 ** failures++", "0", "nothingSpins"],
   subscriptionsAreNotRenewed: ["subscriptions.renewAll();", "", "everySubscriberIsUpToDate"],
-  aProofNeedsNoMajority: ["if (quorum && acknowledgedAt", "if (acknowledgedAt", "everyTrustedGrantIsOurs", 137],
+  aProofNeedsNoMajority: ["if (quorum && acknowledgedAt", "if (acknowledgedAt", "everyTrustedGrantIsOurs", 182],
 };
 
 /** So many run in every build, and find each of the faults. */

@@ -88,9 +88,10 @@ public final class Browsers {
         return executable(List.of(program)).orElseGet(() -> skipOrFail("no " + program + " on the PATH"));
     }
 
-    /** The arguments of a whole Chromium without a window. */
+    /** The arguments of a whole Chromium without a window. It prepares no menus and no spare processes, which no test uses. */
     public static List<String> headlessArguments() {
-        return Stream.concat(Stream.of("--headless=new"), LAUNCH_ARGUMENTS.stream())
+        String unused = "WebUIOmniboxPopup,WebUIOmniboxAimPopup,PreloadTopChromeWebUI,InitialWebUI,WebUIReloadButton,SpareRendererForSitePerProcess";
+        return Stream.concat(Stream.of("--headless=new", "--window-size=500,400", "--disable-features=" + unused), LAUNCH_ARGUMENTS.stream())
                 .toList();
     }
 

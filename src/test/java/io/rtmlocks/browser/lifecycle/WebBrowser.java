@@ -21,14 +21,14 @@ public enum WebBrowser {
             "chromedriver",
             Map.of("browserName", "chrome", "goog:chromeOptions", Map.of("args", Browsers.headlessArguments()))),
 
-    /** It asks no name server. */
+    /** It asks no name server, and starts no spare processes. */
     FIREFOX(
             "geckodriver",
             Map.of(
                     "browserName",
                     "firefox",
                     "moz:firefoxOptions",
-                    Map.of("args", List.of("-headless"), "prefs", Map.of("network.dns.forceResolve", "127.0.0.1")))),
+                    Map.of("args", List.of("-headless", "-width=500", "-height=400"), "prefs", Map.of("network.dns.forceResolve", "127.0.0.1", "dom.ipc.processPrelaunch.enabled", false, "ui.prefersReducedMotion", 1)))),
 
     /** The browser that comes with WebKitGTK. */
     WEBKIT("WebKitWebDriver", Map.of("browserName", "MiniBrowser"));
@@ -52,6 +52,8 @@ public enum WebBrowser {
                 .redirectOutput(Path.of("target", driverName + ".log").toFile());
         if (this == WEBKIT) {
             builder.environment().put("DISPLAY", VirtualDisplay.start());
+            // Without a graphics card, compositing takes most of its processor time.
+            builder.environment().put("WEBKIT_DISABLE_COMPOSITING_MODE", "1");
         }
         Process process = builder.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
