@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** WebSockets of an {@link HttpClient} of the user, without an {@code Origin} header: that identifies a client that is not a page. */
+record HttpClientTransport(HttpClient http) implements Transport {
+    @Override
+    public void open(URI url, Listener listener) {
+        var unused = http.newWebSocketBuilder()
+                .subprotocols("rtm-locks.v1")
+                .buildAsync(url, new HttpSocket(listener))
+                .whenComplete((socket, failure) -> {
+                    if (failure != null) {
+                        listener.onClose(
+                                Connection.ABNORMAL_CLOSURE, "cannot connect to " + url + ": " + reasonOf(failure));
+                    }
+                });
+    }
+
+    private static String reasonOf(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof WebSocketHandshakeException refusal) {
+            return "the server answers with HTTP status "
+                    + refusal.getResponse().statusCode();
+        }
+        String message = cause == null ? null : cause.getMessage();
+        return message == null ? "nobody listens there, or the host name does not resolve" : message;
+    }
+
+    /** Both ends of one connection: sends one text after the other, as the JDK demands, and joins the parts of what comes. */
+    private static final class HttpSocket implements Transport.Socket, WebSocket.Listener {
+        /** The time for a close frame to leave, and for the node to close the connection. */
+        private static final long CLOSE_TIMEOUT_SECONDS = 2;
+
+        private final Transport.Listener listener;
+        private final CompletableFuture<WebSocket> opened = new CompletableFuture<>();
+        private final StringBuilder message = new StringBuilder();
+        private CompletableFuture<WebSocket> lastSend = opened;
+
+        HttpSocket(Transport.Listener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public synchronized void send(String text) {
+            lastSend = lastSend.thenCompose(socket -> socket.sendText(text, true));
+            lastSend.exceptionally(failure -> {
+                listener.onClose(Connection.ABNORMAL_CLOSURE, "the connection is broken");
+                return null;
+            });
+        }
+
+        @Override
+        public synchronized void close(int code) {
+            lastSend = lastSend.thenCompose(socket -> socket.sendClose(code, ""));
+            var unused = opened.thenAcceptAsync(
+                    WebSocket::abort,
+                    CompletableFuture.delayedExecutor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run));
+        }
+
+        @Override
+        public void onOpen(WebSocket socket) {
+            opened.complete(socket);
+            listener.onOpen(this);
+            socket.request(1);
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean isLast) {
+            message.append(data);
+            if (isLast) {
+                listener.onText(message.toString());
+                message.setLength(0);
+            }
+            socket.request(1);
+            return null;
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
+            listener.onClose(code, reason);
+            return null;
+        }
+
+        @Override
+        public void onError(WebSocket socket, Throwable error) {
+            listener.onClose(Connection.ABNORMAL_CLOSURE, String.valueOf(error.getMessage()));
+        }
+    }
+}
