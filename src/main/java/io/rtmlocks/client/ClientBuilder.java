@@ -11,33 +11,37 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a {@link LocksClient}. */
 public final class ClientBuilder {
+    /** The settings of one client. Later calls of the builder do not change them. */
+    record Settings(
+            List<URI> urls,
+            String userId,
+            String channelType,
+            @Nullable String token,
+            @Nullable Supplier<String> tokenSupplier,
+            Duration connectTimeout,
+            Duration requestTimeout,
+            BiConsumer<LinkState, String> linkListener,
+            Consumer<Frame> sessionListener) {}
+
     private static final int PORT_MAX = 65_535;
 
-    final List<URI> urls = new ArrayList<>();
-    final String userId;
-    String channelType = "MESSAGE";
-
-    @Nullable
-    String token;
-
-    @Nullable
-    Supplier<String> tokenSupplier;
-
-    Duration connectTimeout = Duration.ofSeconds(10);
-    Duration requestTimeout = Duration.ofSeconds(30);
-    BiConsumer<LinkState, String> linkListener = (state, reason) -> {};
-    Consumer<Frame> sessionListener = event -> {};
-
-    @Nullable
-    HttpClient http;
-
-    @Nullable
-    SSLContext tls;
+    private final List<URI> urls = new ArrayList<>();
+    private final String userId;
+    private String channelType = "MESSAGE";
+    private @Nullable String token;
+    private @Nullable Supplier<String> tokenSupplier;
+    private Duration connectTimeout = Duration.ofSeconds(10);
+    private Duration requestTimeout = Duration.ofSeconds(30);
+    private BiConsumer<LinkState, String> linkListener = (state, reason) -> {};
+    private Consumer<Frame> sessionListener = event -> {};
+    private @Nullable HttpClient http;
+    private @Nullable SSLContext tls;
 
     ClientBuilder(String userId) {
         this.userId = Objects.requireNonNull(userId, "userId");
@@ -131,11 +135,22 @@ public final class ClientBuilder {
 
     /** Returns at once. The client connects in the background, for as long as it takes, and requests wait for it. */
     public LocksClient open() {
-        return open(new ClientThread(), http == null ? new SocketTransport(tls) : new HttpClientTransport(http));
+        Transport transport = http == null ? new SocketTransport(tls) : new HttpClientTransport(http);
+        return open(new ClientThread(), transport, new Random());
     }
 
-    private LocksClient open(EventLoop loop, Transport transport) {
-        return new LocksClient(new SessionProtocol(this, loop, transport, new Random()));
+    LocksClient open(EventLoop loop, Transport transport, RandomGenerator random) {
+        Settings settings = new Settings(
+                List.copyOf(urls),
+                userId,
+                channelType,
+                token,
+                tokenSupplier,
+                connectTimeout,
+                requestTimeout,
+                linkListener,
+                sessionListener);
+        return new LocksClient(new SessionProtocol(settings, loop, transport, random));
     }
 
     /**
@@ -149,7 +164,7 @@ public final class ClientBuilder {
 
     /** As {@link #connect()}, with a clock and a network of a test: {@code io.rtmlocks.testing} has both. */
     public LocksClient connect(EventLoop loop, Transport transport) {
-        return logIn(open(loop, transport));
+        return logIn(open(loop, transport, new Random()));
     }
 
     private static LocksClient logIn(LocksClient client) {

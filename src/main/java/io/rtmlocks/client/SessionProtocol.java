@@ -27,7 +27,7 @@ final class SessionProtocol {
     /** The service acknowledges the latest ones. */
     private static final int HEARTBEATS_MAX = 64;
 
-    private final ClientBuilder settings;
+    private final ClientBuilder.Settings settings;
     private final EventLoop loop;
     private final Connection connection;
     private final Requests requests;
@@ -45,15 +45,21 @@ final class SessionProtocol {
     private Runnable cancelLogoutTimer = () -> {};
     private String lastReason = "no connection yet";
 
-    SessionProtocol(ClientBuilder settings, EventLoop loop, Transport transport, RandomGenerator random) {
+    SessionProtocol(ClientBuilder.Settings settings, EventLoop loop, Transport transport, RandomGenerator random) {
         this.settings = settings;
         this.loop = loop;
-        this.token = new LoginToken(loop, random, settings.token, settings.tokenSupplier);
+        this.token = new LoginToken(loop, random, settings.token(), settings.tokenSupplier());
         this.connection = new Connection(
-                loop, transport, random, List.copyOf(settings.urls), settings.connectTimeout.toMillis(), this);
-        this.requests = new Requests(loop, random, connection, settings.requestTimeout.toMillis());
+                loop,
+                transport,
+                random,
+                settings.urls(),
+                settings.connectTimeout().toMillis(),
+                this);
+        this.requests =
+                new Requests(loop, random, connection, settings.requestTimeout().toMillis());
         this.calls = new UserCalls(loop);
-        this.locks = new SessionLocks(loop, calls, requests, settings.requestTimeout);
+        this.locks = new SessionLocks(loop, calls, requests, settings.requestTimeout());
         this.listeners = new ChannelListeners(requests, locks::isAnyIn);
         loop.execute(connection::open);
     }
@@ -75,12 +81,12 @@ final class SessionProtocol {
     }
 
     String channelType() {
-        return settings.channelType;
+        return settings.channelType();
     }
 
     /** Completes at the first login. Fails when the service refuses it, or does not reply in time. */
     CompletableFuture<Void> awaitLogin() {
-        long limitMillis = settings.connectTimeout.toMillis();
+        long limitMillis = settings.connectTimeout().toMillis();
         loop.execute(() -> loop.schedule(limitMillis, () -> {
             String reason = "no login within " + limitMillis + " ms: " + lastReason;
             loggedIn.completeExceptionally(new LocksException("login", LocksException.UNAVAILABLE, reason, ""));
@@ -94,7 +100,7 @@ final class SessionProtocol {
         Map<String, Object> frame = new LinkedHashMap<>();
         frame.put("id", requests.nextId());
         frame.put("op", "login");
-        frame.put("userId", settings.userId);
+        frame.put("userId", settings.userId());
         if (resumeToken != null) {
             frame.put("resumeToken", resumeToken);
         }
@@ -149,7 +155,7 @@ final class SessionProtocol {
             requests.end(failure);
         }
         lastReason = reason;
-        calls.tell(() -> settings.linkListener.accept(state, reason));
+        calls.tell(() -> settings.linkListener().accept(state, reason));
     }
 
     // Messages
@@ -204,7 +210,7 @@ final class SessionProtocol {
                         requests.start("renewToken", Map.of("token", next)).reply());
             default -> {}
         }
-        calls.tell(() -> settings.sessionListener.accept(event));
+        calls.tell(() -> settings.sessionListener().accept(event));
     }
 
     /** Without those that Java does not take, such as one with an underscore in its host name. */

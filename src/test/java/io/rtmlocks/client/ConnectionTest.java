@@ -51,6 +51,19 @@ class ConnectionTest {
                         LinkState.CONNECTED);
     }
 
+    @Test
+    void builderChangesAfterOpen_clientKeepsItsSettings() {
+        ClientBuilder builder = settings();
+        LocksClient client = node.open(builder);
+        builder.stream().onLinkChange((state, reason) -> {});
+
+        node.welcome(false);
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+
+        assertThat(node.expect("acquireLock").getString("channelType")).isEqualTo("MESSAGE");
+        assertThat(states).contains(LinkState.CONNECTED);
+    }
+
     private void nameNodes(String... urls) {
         JsonArray nodes = new JsonArray();
         List.of(urls).forEach(url -> nodes.add(new JsonObject().put("node", "n").put("url", url)));

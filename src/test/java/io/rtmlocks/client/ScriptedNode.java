@@ -84,7 +84,7 @@ final class ScriptedNode implements Transport {
                 return bound / 2;
             }
         };
-        LocksClient client = new LocksClient(new SessionProtocol(settings, loop, this, half));
+        LocksClient client = settings.open(loop, this, half);
         loop.run();
         return client;
     }
