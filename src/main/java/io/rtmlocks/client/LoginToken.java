@@ -71,7 +71,7 @@ final class LoginToken {
                     .whenCompleteAsync(
                             (token, failure) -> {
                                 asked = reply == asked ? null : asked;
-                                UserCalls.pass(token, failure, reply);
+                                Scheduler.pass(token, failure, reply);
                             },
                             loop::execute);
             asked = reply;

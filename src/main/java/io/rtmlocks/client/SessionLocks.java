@@ -30,7 +30,7 @@ final class SessionLocks {
     private static final double ENOUGH_OF_LEASE = 0.75;
 
     private final EventLoop loop;
-    private final UserCalls calls;
+    private final Scheduler calls;
     private final Requests requests;
     private final Duration requestTimeout;
     private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
@@ -43,7 +43,7 @@ final class SessionLocks {
 
     private Runnable cancelCheck = () -> {};
 
-    SessionLocks(EventLoop loop, UserCalls calls, Requests requests, Duration requestTimeout) {
+    SessionLocks(EventLoop loop, Scheduler calls, Requests requests, Duration requestTimeout) {
         this.loop = loop;
         this.calls = calls;
         this.requests = requests;
@@ -54,7 +54,7 @@ final class SessionLocks {
         return loop;
     }
 
-    UserCalls calls() {
+    Scheduler calls() {
         return calls;
     }
 

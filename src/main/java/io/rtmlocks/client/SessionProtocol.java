@@ -33,7 +33,7 @@ final class SessionProtocol {
     private final Requests requests;
     private final ChannelListeners listeners;
     private final SessionLocks locks;
-    private final UserCalls calls;
+    private final Scheduler calls;
     private final Map<Long, Long> heartbeats = new LinkedHashMap<>();
     private final CompletableFuture<Void> loggedIn = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -58,7 +58,7 @@ final class SessionProtocol {
                 this);
         this.requests =
                 new Requests(loop, random, connection, settings.requestTimeout().toMillis());
-        this.calls = new UserCalls(loop);
+        this.calls = new Scheduler(loop);
         this.locks = new SessionLocks(loop, calls, requests, settings.requestTimeout());
         this.listeners = new ChannelListeners(requests, locks::isAnyIn);
         loop.execute(connection::open);
@@ -68,7 +68,7 @@ final class SessionProtocol {
         return loop;
     }
 
-    UserCalls calls() {
+    Scheduler calls() {
         return calls;
     }
 

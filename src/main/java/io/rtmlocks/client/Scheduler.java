@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Carries calls of the user to the event loop, and results and events back: code of the user may block. Thread-safe. */
-final class UserCalls {
+final class Scheduler {
     private final EventLoop loop;
     private CompletableFuture<Void> lastTold = CompletableFuture.completedFuture(null);
 
-    UserCalls(EventLoop loop) {
+    Scheduler(EventLoop loop) {
         this.loop = loop;
     }
 
