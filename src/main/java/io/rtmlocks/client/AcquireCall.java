@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +40,12 @@ final class AcquireCall {
         DONE
     }
 
-    /** For the service to reply when the time of the call is over, and so to show that it is there. */
+    /** After the timeout of a call, the service has this long to reply to the cancellation. */
     private static final long REPLY_MILLIS = 1_000;
 
     private final SessionLocks locks;
+    private final Scheduler scheduler;
+    private final Requests requests;
     private final List<LockRef> wanted;
     private final boolean isList;
     private final AcquireOptions options;
@@ -59,6 +62,8 @@ final class AcquireCall {
      */
     AcquireCall(SessionLocks locks, List<LockRef> wanted, boolean isList, AcquireOptions options, boolean isWaiting) {
         this.locks = locks;
+        this.scheduler = locks.scheduler();
+        this.requests = locks.requests();
         this.wanted = wanted;
         this.isList = isList;
         this.options = options;
@@ -69,12 +74,25 @@ final class AcquireCall {
         return isWaiting;
     }
 
-    /** Returns one grant for each lock. */
-    CompletableFuture<GrantList> start() {
-        Duration timeout = isWaiting ? options.timeout() : locks.requestTimeout();
+    /**
+     * Starts the call from any thread. Cancelling the future gives the locks back, whenever they come.
+     *
+     * @param result makes the user's result of the grants
+     */
+    <T> CompletableFuture<T> submit(Function<GrantList, T> result) {
+        CompletableFuture<T> submitted = scheduler.submit(() -> start().thenApply(result));
+        var unused = submitted.whenComplete((granted, failure) -> {
+            if (submitted.isCancelled()) {
+                scheduler.loop().execute(this::cancel);
+            }
+        });
+        return submitted;
+    }
+
+    private CompletableFuture<GrantList> start() {
+        Duration timeout = isWaiting ? options.timeout() : Duration.ofMillis(requests.timeoutMillis());
         if (timeout != null) {
-            Runnable cancel = locks.loop().schedule(timeout.toMillis(), () -> onTimeout(timeout.toMillis()));
-            var unused = grants.whenComplete((granted, failure) -> cancel.run());
+            scheduler.onTimeout(grants, timeout.toMillis(), () -> onTimeout(timeout.toMillis()));
         }
         onTurn();
         return grants;
@@ -94,15 +112,15 @@ final class AcquireCall {
     private void acquire() {
         state = State.ACQUIRING;
         LockRef first = wanted.get(0);
-        Map<String, Object> fields = new LinkedHashMap<>(isList ? first.channelFields() : first.fields());
+        Map<String, Object> fields = isList ? first.channelFields() : first.fields();
         fields.putAll(options.fields());
         fields.put("retry", isWaiting);
         if (isList) {
             fields.put("lockNames", wanted.stream().map(LockRef::lockName).toList());
         }
-        Requests.Request sent = locks.requests().startWithoutTimeout("acquireLock", fields);
+        Requests.Request sent = requests.startWithoutTimeout("acquireLock", fields);
         request = sent;
-        var unused = sent.reply().whenComplete((reply, failure) -> {
+        var unused = sent.whenComplete((reply, failure) -> {
             if (failure == null) {
                 onGranted(reply, sent.sentMillis());
             } else if (state == State.ACQUIRING && isEndOfPlace(failure)) {
@@ -123,7 +141,8 @@ final class AcquireCall {
         reply.objects("locks").forEach(lock -> granted.put(lock.text("lockName"), lock));
         boolean isProven = true;
         for (LockTurns lock : turns) {
-            isProven &= lock.onGranted(granted.getOrDefault(lock.lock().lockName(), reply), sentMillis);
+            Lease lease = locks.newLease(granted.getOrDefault(lock.lock().lockName(), reply), sentMillis);
+            isProven &= lock.onGranted(lease, options);
         }
         if (state == State.CANCELLING) {
             release();
@@ -133,7 +152,7 @@ final class AcquireCall {
         if (isProven) {
             handOut();
         } else {
-            var unused = locks.askShard(wanted.get(0), sentMillis).whenComplete((proof, failure) -> handOut());
+            var unused = locks.confirm(wanted.get(0), sentMillis).whenComplete((proof, failure) -> handOut());
         }
     }
 
@@ -141,16 +160,13 @@ final class AcquireCall {
     void handOut() {
         if (state == State.PROVING) {
             state = State.DONE;
-            grants.complete(new GrantList(
-                    turns.stream().map(lock -> lock.handOut(options)).toList()));
+            grants.complete(new GrantList(turns.stream().map(LockTurns::handOut).toList()));
         }
     }
 
     private void release() {
         state = State.DONE;
-        for (LockTurns lock : turns) {
-            var unused = lock.release(lock.fencingToken());
-        }
+        turns.forEach(lock -> lock.release(false));
     }
 
     /** Ends the call without a lock. */
@@ -171,8 +187,8 @@ final class AcquireCall {
             release();
         } else if (state == State.ACQUIRING && sent != null && sent.wasSent()) {
             state = State.CANCELLING;
-            sent.followEachSendBy(() -> locks.requests()
-                    .startWithoutTimeout("cancelAcquire", wanted.get(0).fields()));
+            sent.followEachSendBy(() ->
+                    requests.startWithoutTimeout("cancelAcquire", wanted.get(0).fields()));
         } else if (state != State.CANCELLING) {
             forget();
         }
@@ -180,7 +196,7 @@ final class AcquireCall {
 
     private void forget() {
         if (request != null) {
-            locks.requests().forget(request);
+            requests.forget(request);
         }
         leaveTurns();
     }
@@ -192,7 +208,7 @@ final class AcquireCall {
         }
     }
 
-    void cancel() {
+    private void cancel() {
         if (grants.isDone()) {
             var unused = grants.thenCompose(GrantList::releaseAsync);
         } else {
@@ -205,44 +221,35 @@ final class AcquireCall {
     /** The place of the call in the queue of the service. */
     void onWaiting(Frame event) {
         if (state == State.ACQUIRING && request != null && request.id() == event.number("requestId")) {
-            locks.calls().tell(() -> options.tellPlace(QueuePlace.of(event)));
+            scheduler.callListener(() -> options.listeners().onWaiting().accept(QueuePlace.of(event)));
         }
     }
 
-    // The end of its time
-
-    /** Says why the call has no locks: somebody else has them, or there is no service, which would reply to the cancellation. */
+    /** Fails the call as busy if the service replies to the cancellation, else as unavailable. */
     private void onTimeout(long millis) {
         String notAcquired = "not acquired within " + millis + " ms";
         LocksException busy = new LocksException("acquireLock", LocksException.NOT_ACQUIRED, notAcquired, "TIMEOUT");
         Requests.Request sent = request;
         boolean isHeldHere = turns.stream().anyMatch(LockTurns::isHeld);
-        LocksException outage = isHeldHere ? null : locks.requests().outageOf(sent);
+        LocksException outage = isHeldHere ? null : requests.outageOf(sent);
         boolean isGranted = state == State.PROVING;
         giveUp();
         if (outage != null || isGranted) {
-            grants.completeExceptionally(down(notAcquired, outage));
+            failAsUnavailable(notAcquired, outage);
         } else if (sent == null) {
             grants.completeExceptionally(busy);
         } else {
-            Runnable cancelTimer = locks.loop()
-                    .schedule(
-                            REPLY_MILLIS,
-                            () -> grants.completeExceptionally(
-                                    down(notAcquired, locks.requests().outageOf(sent))));
-            var unused = sent.reply().whenComplete((reply, failure) -> {
-                cancelTimer.run();
-                grants.completeExceptionally(busy);
-            });
+            scheduler.onTimeout(grants, REPLY_MILLIS, () -> failAsUnavailable(notAcquired, requests.outageOf(sent)));
+            var unused = sent.whenComplete((reply, failure) -> grants.completeExceptionally(busy));
         }
     }
 
     /** @param outage null if the service is silent */
-    private static LocksException down(String notAcquired, @Nullable LocksException outage) {
-        return outage == null
-                ? new LocksException(
-                        "acquireLock", LocksException.UNAVAILABLE, notAcquired + ": the service does not answer", "")
-                : new LocksException(
-                        "acquireLock", outage.code(), notAcquired + ": " + outage.getMessage(), outage.detail());
+    private void failAsUnavailable(String notAcquired, @Nullable LocksException outage) {
+        LocksException cause = outage != null
+                ? outage
+                : new LocksException("acquireLock", LocksException.UNAVAILABLE, "the service does not answer", "");
+        grants.completeExceptionally(new LocksException(
+                "acquireLock", cause.code(), notAcquired + ": " + cause.getMessage(), cause.detail()));
     }
 }

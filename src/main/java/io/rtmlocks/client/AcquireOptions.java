@@ -17,19 +17,27 @@ public final class AcquireOptions {
     /** As {@link #EXISTING}, and a missing lock is created. It is removed some minutes after its last use. */
     public static final AcquireOptions CREATE = EXISTING.with("create", true);
 
-    /** Nodes of an earlier release do not know it. The caller then holds the lock itself. */
+    /** Nodes of an earlier release do not know this field. The caller then holds the lock itself. */
     static final String MIN_HOLD = "minHoldSeconds";
 
-    /** What an owner can have anew, while nobody waits. */
+    /** The times that a renewal starts anew, while nobody waits. */
     private static final List<String> TIMES = List.of("maxHoldSeconds", "keepSeconds", MIN_HOLD);
 
     private final Map<String, Object> fields;
     private final @Nullable Duration timeout;
     private final Listeners listeners;
 
-    private record Listeners(
-            Consumer<QueuePlace> onWaiting, Consumer<LockWanted> onWanted, Consumer<LockEnding> onEnding) {
+    /** The listeners of one call. */
+    record Listeners(Consumer<QueuePlace> onWaiting, Consumer<LockWanted> onWanted, Consumer<LockEnding> onEnding) {
         private static final Listeners NONE = new Listeners(place -> {}, wanted -> {}, ending -> {});
+
+        void onOwnerEvent(Grant grant, Frame event) {
+            if (event.text("type").equals("LOCK_WANTED")) {
+                onWanted.accept(LockWanted.of(grant, event));
+            } else {
+                onEnding.accept(LockEnding.of(grant, event));
+            }
+        }
     }
 
     private AcquireOptions(Map<String, Object> fields, @Nullable Duration timeout, Listeners listeners) {
@@ -94,7 +102,7 @@ public final class AcquireOptions {
         return with(MIN_HOLD, seconds(time));
     }
 
-    /** What all who see the lock are told, at most 200 characters. {@link Grant#renew} changes it. */
+    /** A text for everybody who sees the lock, at most 200 characters. {@link Grant#renew} changes it. */
     public AcquireOptions note(String text) {
         return with("note", text);
     }
@@ -115,8 +123,8 @@ public final class AcquireOptions {
     }
 
     /**
-     * While this client has the lock, the listener hears that it loses the lock soon: because the longest time to hold ends, or because
-     * somebody {@linkplain #takeOver takes it over}.
+     * While this client has the lock, the listener learns when it will lose the lock: because the longest time to hold ends, or
+     * because somebody {@linkplain #takeOver takes it over}.
      */
     public AcquireOptions onEnding(Consumer<LockEnding> listener) {
         return with(new Listeners(listeners.onWaiting, listeners.onWanted, listener));
@@ -127,7 +135,7 @@ public final class AcquireOptions {
      * for the lock comes first: cancel it.
      *
      * @param notice how long the owner keeps the lock to finish its work; zero to take it at once. Whole seconds, at most a minute
-     * @param reason what the owner is told, at most 200 characters; may be empty
+     * @param reason a text for the owner, at most 200 characters; may be empty
      */
     public AcquireOptions takeOver(Duration notice, String reason) {
         if (notice.isNegative()) {
@@ -157,16 +165,11 @@ public final class AcquireOptions {
         return TIMES.stream().anyMatch(fields::containsKey);
     }
 
-    /** What an owner asks for when it acquires the lock again. */
+    /** The fields with which an owner acquires the lock again. */
     Map<String, Object> renewalFields() {
         Map<String, Object> renewal = new LinkedHashMap<>(fields);
         renewal.keySet().removeIf(name -> !TIMES.contains(name) && !name.equals("note"));
         return renewal;
-    }
-
-    /** The same options in the mode of a grant. */
-    AcquireOptions inMode(boolean isShared) {
-        return with("mode", isShared ? "shared" : "exclusive");
     }
 
     boolean isShared() {
@@ -178,15 +181,7 @@ public final class AcquireOptions {
         return timeout;
     }
 
-    void tellPlace(QueuePlace place) {
-        listeners.onWaiting.accept(place);
-    }
-
-    void tellWanted(LockWanted wanted) {
-        listeners.onWanted.accept(wanted);
-    }
-
-    void tellEnding(LockEnding ending) {
-        listeners.onEnding.accept(ending);
+    Listeners listeners() {
+        return listeners;
     }
 }

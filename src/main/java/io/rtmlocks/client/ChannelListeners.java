@@ -9,30 +9,36 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The channels whose events this client wants. The service has one subscription for each, which ends with the connection, so each login
- * renews it. Confined to the event loop.
+ * renews it. Confined to the event loop, except {@link #subscribe}.
  */
 final class ChannelListeners {
     /** A listener of one channel. */
-    record Listener(Set<EventKind> kinds, Consumer<Frame> events) {}
+    private record Listener(Set<EventKind> kinds, Consumer<Frame> events) {}
 
+    private final SessionLocks locks;
     private final Requests requests;
-    private final Predicate<LockRef> usesLocksOf;
     private final Map<LockRef, List<Listener>> channels = new LinkedHashMap<>();
 
-    /** @param usesLocksOf whether this client has a lock of the channel, or waits for one */
-    ChannelListeners(Requests requests, Predicate<LockRef> usesLocksOf) {
-        this.requests = requests;
-        this.usesLocksOf = usesLocksOf;
+    ChannelListeners(SessionLocks locks) {
+        this.locks = locks;
+        this.requests = locks.requests();
     }
 
-    /** @param channel a reference without the name of a lock */
-    CompletableFuture<?> add(LockRef channel, Listener listener) {
+    /** Adds a listener of the user, from any thread. Completes when the service has replied. */
+    CompletableFuture<Subscription> subscribe(LockRef channel, Set<EventKind> kinds, Consumer<Frame> events) {
+        Scheduler scheduler = locks.scheduler();
+        Listener listener =
+                new Listener(EnumSet.copyOf(kinds), event -> scheduler.callListener(() -> events.accept(event)));
+        Subscription subscription = () -> scheduler.loop().execute(() -> remove(channel, listener));
+        return scheduler.submit(() -> add(channel, listener).thenApply(reply -> subscription));
+    }
+
+    private CompletableFuture<?> add(LockRef channel, Listener listener) {
         channels.computeIfAbsent(channel, key -> new ArrayList<>()).add(listener);
-        return requests.start("subscribe", options(channel)).reply().whenComplete((reply, failure) -> {
+        return requests.start("subscribe", options(channel)).whenComplete((reply, failure) -> {
             if (failure != null) {
                 removeListener(channel, listener);
             }
@@ -48,18 +54,19 @@ final class ChannelListeners {
         return isRemoved;
     }
 
-    void remove(LockRef channel, Listener listener) {
+    private void remove(LockRef channel, Listener listener) {
         if (!removeListener(channel, listener)) {
             return;
         }
         // After an unsubscribe the locks of the channel would expire.
-        boolean isNeeded = channels.containsKey(channel) || usesLocksOf.test(channel);
+        boolean isNeeded =
+                channels.containsKey(channel) || !locks.locksIn(channel).isEmpty();
         requests.start(isNeeded ? "subscribe" : "unsubscribe", options(channel));
     }
 
     void renewAll() {
         for (LockRef channel : channels.keySet()) {
-            requests.startWithoutTimeout("subscribe", options(channel)).reply().exceptionally(failure -> {
+            requests.startWithoutTimeout("subscribe", options(channel)).exceptionally(failure -> {
                 Map<String, Object> ended = channel.channelFields();
                 ended.putAll(Map.of("event", "session", "type", "SUBSCRIPTION_ENDED", "reason", failure.getMessage()));
                 onEvent(new Frame(ended));

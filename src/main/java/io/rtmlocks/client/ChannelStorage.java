@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +54,11 @@ public final class ChannelStorage {
         Map<String, Object> fields = channel.channelFields();
         fields.put("data", data);
         if (guard != null) {
-            fields.putAll(guard.guardFields());
+            fields.putAll(Map.of("lockName", guard.lockName(), "fencingToken", guard.token()));
+            if (guard.isShared()) {
+                fields.put("mode", "shared");
+            }
         }
-        CompletableFuture<Frame> reply = locks.request(operation, fields);
-        LocksClient.await(reply);
+        LocksClient.await(locks.request(operation, fields));
     }
 }

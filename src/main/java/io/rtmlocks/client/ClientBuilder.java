@@ -21,7 +21,6 @@ public final class ClientBuilder {
     record Settings(
             List<URI> urls,
             String userId,
-            String channelType,
             @Nullable String token,
             @Nullable Supplier<String> tokenSupplier,
             Duration connectTimeout,
@@ -79,8 +78,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Is asked for a token at the first login, and before a token expires. It may block, and it may fail: when it throws, or the service
-     * refuses the token, the client asks again with growing pauses.
+     * The client calls the supplier at the first login, and before a token expires. The supplier may block or fail: when it throws, or the
+     * service refuses the token, the client calls it again with backoff.
      */
     public ClientBuilder tokenSupplier(Supplier<String> supplier) {
         tokenSupplier = supplier;
@@ -112,8 +111,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Makes the connections in the place of the client's own code, such as for a proxy that asks for a password. The JDK finishes them on
-     * the common pool: a program that keeps that busy delays them. Without this option the client uses threads of its own, and the proxy
+     * Connects with this {@code HttpClient}, such as for a proxy that asks for a password. The JDK finishes its handshakes on the common
+     * pool, so a program that keeps the pool busy delays them. Without this option the client uses threads of its own, and the proxy
      * that the system properties name.
      */
     public ClientBuilder httpClient(HttpClient client) {
@@ -143,14 +142,13 @@ public final class ClientBuilder {
         Settings settings = new Settings(
                 List.copyOf(urls),
                 userId,
-                channelType,
                 token,
                 tokenSupplier,
                 connectTimeout,
                 requestTimeout,
                 linkListener,
                 sessionListener);
-        return new LocksClient(new SessionProtocol(settings, loop, transport, random));
+        return new LocksClient(new SessionProtocol(settings, new Scheduler(loop, random), transport), channelType);
     }
 
     /**

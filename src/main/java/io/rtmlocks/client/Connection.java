@@ -4,12 +4,11 @@ package io.rtmlocks.client;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WebSocket at a time, kept up.
+ * The WebSocket of a client. Opens another one whenever it ends.
  *
  * <pre>
  * state                 | input                                       | next state
@@ -25,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Confined to the event loop.
  */
 final class Connection {
-    static final int DONE = 1000;
+    private static final int DONE = 1000;
 
     /** Keeps the session. 1000 and 1001 would end it and release its locks. */
-    static final int COMES_BACK = 4000;
+    private static final int COMES_BACK = 4000;
 
     /** The node stops or restarts. */
     private static final int DRAINING = 1001;
@@ -48,58 +47,46 @@ final class Connection {
     private static final Set<Integer> OVERLOAD_CODES = Set.of(OVERLOADED, RATE_LIMIT_IGNORED);
     private static final int FAILURES_OF_OVERLOAD = 4;
 
-    /** After a connection that worked, and before the second attempt of a new client: a random time up to this. */
-    static final long FIRST_PAUSE_MILLIS_MAX = 500;
+    /** After a connection that worked, and before the second attempt of a new client: a random pause up to this. */
+    private static final long FIRST_PAUSE_MILLIS_MAX = 500;
 
-    /** The mean pause of a client that has a lock or waits for one. The pauses differ by up to a half. */
-    static final long OWNER_PAUSE_MILLIS = 1_000;
+    /** The mean pause of a client that has a lock or waits for one: it returns within the shortest ttl. */
+    private static final long OWNER_PAUSE_MILLIS = 1_000;
 
     /** The longest pause of any other client, which doubles its pauses. */
-    static final long PAUSE_MILLIS_MAX = 5_000;
+    private static final long PAUSE_MILLIS_MAX = 5_000;
 
     /** How long the first attempt of a client that has a lock may take. The time doubles with each attempt. */
-    static final long OWNER_ATTEMPT_MILLIS = 4_000;
-
-    /** After so many heartbeats in a row with {@code quorum:false}, the client tries the next node. */
-    static final int HEARTBEATS_WITHOUT_QUORUM_MAX = 2;
-
-    /** After so many replies -14009 in a row to a request, the client tries the next node. */
-    static final int UNAVAILABLE_REPLIES_MAX = 3;
+    private static final long OWNER_ATTEMPT_MILLIS = 4_000;
 
     private static final int DOUBLINGS_MAX = 8;
 
-    private final EventLoop loop;
+    private final ClientBuilder.Settings settings;
+    private final Scheduler scheduler;
     private final Transport transport;
-    private final RandomGenerator random;
-    private final List<URI> givenUrls;
-    private final long connectTimeoutMillis;
     private final SessionProtocol session;
 
-    /** Those that were given, then those that the service has named. */
+    /** The URLs of the settings, then those that the service has named. */
     private List<URI> urls;
 
     private LinkState state = LinkState.DISCONNECTED;
     private @Nullable Attempt current;
     private Runnable cancelTimer = () -> {};
-    private boolean isLoggedIn;
+
     private long offlineAfterMillis;
     private int attempts;
     private int failures;
 
-    Connection(
-            EventLoop loop,
-            Transport transport,
-            RandomGenerator random,
-            List<URI> urls,
-            long connectTimeoutMillis,
-            SessionProtocol session) {
-        this.loop = loop;
+    Connection(ClientBuilder.Settings settings, Scheduler scheduler, Transport transport, SessionProtocol session) {
+        this.settings = settings;
+        this.scheduler = scheduler;
         this.transport = transport;
-        this.random = random;
-        this.givenUrls = urls;
-        this.urls = urls;
-        this.connectTimeoutMillis = connectTimeoutMillis;
         this.session = session;
+        this.urls = settings.urls();
+    }
+
+    private boolean isLoggedIn() {
+        return state == LinkState.CONNECTED;
     }
 
     boolean isOver() {
@@ -108,7 +95,7 @@ final class Connection {
 
     /** Sends the frame if the service has accepted the login. Returns whether it did. */
     boolean send(String text) {
-        if (isLoggedIn && current != null && current.socket != null) {
+        if (isLoggedIn() && current != null && current.socket != null) {
             current.socket.send(text);
             return true;
         }
@@ -119,11 +106,10 @@ final class Connection {
         if (current != null || isOver()) {
             return;
         }
-        Attempt attempt = new Attempt(loop.nowMillis());
+        Attempt attempt = new Attempt();
         current = attempt;
         URI url = urls.get(attempts % urls.size());
-        long limitMillis = attemptMillis(failures, session.needsConnection(), connectTimeoutMillis);
-        setTimer(limitMillis, () -> lose(COMES_BACK, url + " does not answer"));
+        setTimer(attemptMillis(), () -> lose(COMES_BACK, url + " does not answer"));
         become(LinkState.CONNECTING, "connecting", 0);
         transport.open(url, attempt);
     }
@@ -133,9 +119,9 @@ final class Connection {
      * meant for TLS goes to no node without it.
      */
     void setNamedUrls(List<URI> named) {
-        boolean isTlsOnly = givenUrls.stream().allMatch(Connection::hasTls);
+        boolean isTlsOnly = settings.urls().stream().allMatch(Connection::hasTls);
         URI latest = urls.get(attempts % urls.size());
-        urls = Stream.concat(givenUrls.stream(), named.stream().filter(url -> !isTlsOnly || hasTls(url)))
+        urls = Stream.concat(settings.urls().stream(), named.stream().filter(url -> !isTlsOnly || hasTls(url)))
                 .distinct()
                 .toList();
         attempts = Math.max(0, urls.indexOf(latest));
@@ -152,7 +138,7 @@ final class Connection {
 
     private void setTimer(long delayMillis, Runnable task) {
         cancelTimer.run();
-        cancelTimer = loop.schedule(delayMillis, task);
+        cancelTimer = scheduler.loop().schedule(delayMillis, task);
     }
 
     private void become(LinkState next, String reason, int closeCode) {
@@ -164,7 +150,7 @@ final class Connection {
         Attempt previous = current;
         cancelTimer.run();
         current = null;
-        isLoggedIn = false;
+
         if (previous != null && previous.socket != null) {
             previous.socket.close(sentCode);
         }
@@ -173,7 +159,7 @@ final class Connection {
 
     /** Goes to the next node of the list, if there is one: this one does not decide. */
     void leaveNode(String reason) {
-        if (isLoggedIn && urls.size() > 1) {
+        if (isLoggedIn() && urls.size() > 1) {
             lose(COMES_BACK, reason);
         }
     }
@@ -181,13 +167,13 @@ final class Connection {
     private void lose(int code, String reason) {
         LoginToken.Refusal refusal = code == TOKEN_REFUSED ? session.onTokenRefused() : LoginToken.Refusal.TRY_LATER;
         boolean isFinal = FINAL_CODES.contains(code) || refusal == LoginToken.Refusal.IS_FINAL;
-        boolean isAtOnce = refusal == LoginToken.Refusal.TRY_AT_ONCE || (code == DRAINING && isLoggedIn);
+        boolean isAtOnce = refusal == LoginToken.Refusal.TRY_AT_ONCE || (code == DRAINING && isLoggedIn());
         boolean isOwner = session.needsConnection() && code != TOKEN_REFUSED;
         failures += OVERLOAD_CODES.contains(code) ? FAILURES_OF_OVERLOAD : 0;
         attempts++;
         stop(isFinal ? LinkState.FAILED : LinkState.DISCONNECTED, reason, code, COMES_BACK);
         if (!isOver()) {
-            setTimer(isAtOnce ? 0 : pauseMillis(failures++, isOwner, random), this::open);
+            setTimer(isAtOnce ? 0 : pauseMillis(failures++, isOwner), this::open);
         }
     }
 
@@ -199,14 +185,15 @@ final class Connection {
             lose(COMES_BACK, "the service sent " + e.getMessage());
             return;
         }
-        if (isLoggedIn) {
-            listenForSilence();
+        if (isLoggedIn()) {
+            restartIdleTimer();
             session.onFrame(frame);
         } else if (frame.number("errorCode") == 0) {
             offlineAfterMillis = frame.number("offlineAfterMs");
             failures = 0;
-            isLoggedIn = true;
-            listenForSilence();
+            // The session sends its pending requests before the listeners learn of the new state.
+            state = LinkState.CONNECTED;
+            restartIdleTimer();
             session.onLogin(frame, sentMillis);
             become(LinkState.CONNECTED, "logged in", 0);
         } else {
@@ -222,51 +209,44 @@ final class Connection {
                 String.valueOf(refusal.getMessage()));
     }
 
-    private void listenForSilence() {
+    private void restartIdleTimer() {
         setTimer(
                 offlineAfterMillis,
                 () -> lose(COMES_BACK, "the service sent nothing for " + offlineAfterMillis + " ms"));
     }
 
-    // Times. All clients of the service have these. One with a lock, or waiting for one, comes back before the shortest
-    // ttl is over.
+    // Backoff, as in all clients of the service
 
-    /** @param failures how many attempts have failed since the last login */
-    static long pauseMillis(int failures, boolean isOwner, RandomGenerator random) {
-        if (failures == 0) {
-            return random.nextLong(FIRST_PAUSE_MILLIS_MAX);
+    /** @param earlierFailures how many attempts have failed since the last login */
+    private long pauseMillis(int earlierFailures, boolean isOwner) {
+        if (earlierFailures == 0) {
+            return scheduler.jitterMillis(FIRST_PAUSE_MILLIS_MAX);
         }
-        return isOwner ? around(OWNER_PAUSE_MILLIS, random) : growingPauseMillis(failures, random);
+        return backoffMillis(isOwner ? 1 : earlierFailures, scheduler);
     }
 
-    /** For what fails without a need to hurry. */
-    static long growingPauseMillis(int failures, RandomGenerator random) {
-        return Math.min(PAUSE_MILLIS_MAX, around(doubled(OWNER_PAUSE_MILLIS, failures - 1), random));
+    /** The pause after so many failures. Its mean doubles with each, and it differs from the mean by up to a half. */
+    static long backoffMillis(int failures, Scheduler scheduler) {
+        long meanMillis = doubled(OWNER_PAUSE_MILLIS, failures - 1);
+        return Math.min(PAUSE_MILLIS_MAX, meanMillis / 2 + scheduler.jitterMillis(meanMillis));
     }
 
-    static long attemptMillis(int failures, boolean isOwner, long limitMillis) {
-        return isOwner ? Math.min(limitMillis, doubled(OWNER_ATTEMPT_MILLIS, failures)) : limitMillis;
+    private long attemptMillis() {
+        long limitMillis = settings.connectTimeout().toMillis();
+        return session.needsConnection() ? Math.min(limitMillis, doubled(OWNER_ATTEMPT_MILLIS, failures)) : limitMillis;
     }
 
     private static long doubled(long millis, int times) {
-        return millis << Math.min(Math.max(0, times), DOUBLINGS_MAX);
+        return millis << Math.min(times, DOUBLINGS_MAX);
     }
 
-    private static long around(long meanMillis, RandomGenerator random) {
-        return meanMillis / 2 + random.nextLong(meanMillis);
-    }
-
-    /** One socket. What it reports after its end is ignored. */
+    /** One socket. Its reports are ignored after its end. */
     private final class Attempt implements Transport.Listener {
-        private final long startedMillis;
+        private final long startedMillis = scheduler.loop().nowMillis();
         private Transport.@Nullable Socket socket;
 
-        Attempt(long startedMillis) {
-            this.startedMillis = startedMillis;
-        }
-
         private void ifCurrent(Runnable task) {
-            loop.execute(() -> {
+            scheduler.loop().execute(() -> {
                 if (current == this) {
                     task.run();
                 }
@@ -275,7 +255,7 @@ final class Connection {
 
         @Override
         public void onOpen(Transport.Socket opened) {
-            loop.execute(() -> {
+            scheduler.loop().execute(() -> {
                 if (current != this) {
                     opened.close(COMES_BACK);
                     return;

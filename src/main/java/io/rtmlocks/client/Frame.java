@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,46 +57,27 @@ public record Frame(Map<String, Object> fields) {
         throw new IllegalArgumentException("not a JSON object");
     }
 
-    /** Writes a frame: texts, numbers, booleans, collections and maps. */
-    static String write(Map<String, ?> fields) {
-        StringBuilder out = new StringBuilder();
-        append(out, fields);
-        return out.toString();
-    }
-
-    private static void append(StringBuilder out, Object value) {
+    /** Writes a frame or a value of one as JSON: texts, numbers, booleans, collections and maps. */
+    static String write(Object value) {
         if (value instanceof Map<?, ?> object) {
-            char separator = '{';
-            for (Map.Entry<?, ?> field : object.entrySet()) {
-                appendString(out.append(separator), String.valueOf(field.getKey()));
-                append(out.append(':'), field.getValue());
-                separator = ',';
-            }
-            out.append(object.isEmpty() ? "{}" : "}");
-        } else if (value instanceof Collection<?> items) {
-            char separator = '[';
-            for (Object item : items) {
-                append(out.append(separator), item);
-                separator = ',';
-            }
-            out.append(items.isEmpty() ? "[]" : "]");
-        } else {
-            appendScalar(out, value);
+            return object.entrySet().stream()
+                    .map(field -> quoted(String.valueOf(field.getKey())) + ':' + write(field.getValue()))
+                    .collect(Collectors.joining(",", "{", "}"));
         }
+        if (value instanceof Collection<?> items) {
+            return items.stream().map(Frame::write).collect(Collectors.joining(",", "[", "]"));
+        }
+        return scalar(value);
     }
 
-    private static void appendScalar(StringBuilder out, Object value) {
-        if (value instanceof Number || value instanceof Boolean) {
-            out.append(value);
-        } else {
-            appendString(out, value.toString());
-        }
+    private static String scalar(Object value) {
+        return value instanceof Number || value instanceof Boolean ? value.toString() : quoted(value.toString());
     }
 
-    private static void appendString(StringBuilder out, String value) {
-        out.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
+    private static String quoted(String text) {
+        StringBuilder out = new StringBuilder("\"");
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
             if (c == '"' || c == '\\') {
                 out.append('\\').append(c);
             } else if (c < ' ' || Character.isSurrogate(c)) {
@@ -105,7 +87,7 @@ public record Frame(Map<String, Object> fields) {
                 out.append(c);
             }
         }
-        out.append('"');
+        return out.append('"').toString();
     }
 
     /** Reads JSON (RFC 8259), as far as the protocol needs it: a field that is {@code null} counts as missing. */
@@ -188,22 +170,7 @@ public record Frame(Map<String, Object> fields) {
 
         private String string() {
             expect('"');
-            int end = position;
-            while (end < text.length() && text.charAt(end) != '"') {
-                if (text.charAt(end) == '\\') {
-                    return escapedString(end);
-                }
-                end++;
-            }
-            String value = text.substring(position, end);
-            position = end;
-            expect('"');
-            return value;
-        }
-
-        private String escapedString(int firstEscape) {
-            StringBuilder value = new StringBuilder(text.substring(position, firstEscape));
-            position = firstEscape;
+            StringBuilder value = new StringBuilder();
             while (peek() != '"') {
                 char c = text.charAt(position++);
                 value.append(c == '\\' ? escape() : c);

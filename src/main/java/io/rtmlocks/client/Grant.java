@@ -2,8 +2,8 @@
 package io.rtmlocks.client;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,42 +21,29 @@ public final class Grant implements AutoCloseable {
     private static final long RELEASE_SECONDS_MAX = 5;
 
     private final SessionLocks locks;
-    private final LockTurns lock;
-    private final boolean isShared;
-    private final long fencingToken;
+    private final LockTurns turns;
     private final Lease lease;
+    private final AcquireOptions options;
     private volatile boolean isHandedOver;
 
-    Grant(SessionLocks locks, LockTurns lock, boolean isShared, long fencingToken, Lease lease) {
+    Grant(SessionLocks locks, LockTurns turns, Lease lease, AcquireOptions options) {
         this.locks = locks;
-        this.lock = lock;
-        this.isShared = isShared;
-        this.fencingToken = fencingToken;
+        this.turns = turns;
         this.lease = lease;
+        this.options = options;
     }
 
     public String channel() {
-        return lock.lock().channel();
+        return turns.lock().channel();
     }
 
     public String lockName() {
-        return lock.lock().lockName();
-    }
-
-    /** The fields by which a write to the storage names its guard. */
-    Map<String, Object> guardFields() {
-        Map<String, Object> guard = Map.of("lockName", lockName(), "fencingToken", fencingToken);
-        if (!isShared) {
-            return guard;
-        }
-        Map<String, Object> shared = new LinkedHashMap<>(guard);
-        shared.put("mode", "shared");
-        return shared;
+        return turns.lock().lockName();
     }
 
     /** The fencing token: higher than that of every earlier grant of the lock. */
     public long token() {
-        return fencingToken;
+        return lease.fencingToken();
     }
 
     /** How long the lock waits for this client when it is offline. */
@@ -65,7 +52,7 @@ public final class Grant implements AutoCloseable {
     }
 
     /**
-     * For how long from now nobody else can have the lock. It grows with each sign of life of the service. Once it is zero it stays zero;
+     * For how long from now nobody else can have the lock. It grows with each heartbeat of the service. Once it is zero it stays zero;
      * close the grant then, and acquire the lock again.
      */
     public Duration validFor() {
@@ -78,13 +65,14 @@ public final class Grant implements AutoCloseable {
      * {@link AcquireOptions#minHold}. Zero for a lock that ends with its client.
      */
     public Duration keptFor() {
-        return Duration.ofMillis(lease.outlivesMillis());
+        return Duration.ofMillis(lease.keptMillis());
     }
 
     /** Asks the service whether the lock still belongs to this client. If it does, {@link #validFor} then counts from this moment. */
     public void confirm() {
-        CompletableFuture<?> unused = locks.calls()
-                .call(() -> locks.askShard(lock.lock(), locks.loop().nowMillis()));
+        Scheduler scheduler = locks.scheduler();
+        var unused = scheduler.submit(
+                () -> locks.confirm(turns.lock(), scheduler.loop().nowMillis()));
     }
 
     /**
@@ -102,8 +90,8 @@ public final class Grant implements AutoCloseable {
 
     /** As {@link #renew}, without blocking. */
     public CompletableFuture<Boolean> renewAsync(AcquireOptions terms) {
-        AcquireOptions wanted = terms.inMode(isShared);
-        return locks.calls().call(() -> lock.renew(fencingToken, wanted));
+        Objects.requireNonNull(terms, "terms");
+        return locks.scheduler().submit(() -> turns.renew(this, terms));
     }
 
     /**
@@ -112,12 +100,12 @@ public final class Grant implements AutoCloseable {
      * about the ttl of the lock. After {@link #close} the listener is not called. No other listener can hold this one up.
      */
     public void onLost(Consumer<String> listener) {
-        lease.onLost(cause -> locks.calls().tellAtOnce(() -> listener.accept(cause)));
+        lease.onLost(cause -> locks.scheduler().callListenerAtOnce(() -> listener.accept(cause)));
     }
 
     /** Who revoked the lock, and why; nothing unless {@link #onLost} has got {@code REVOKED}. */
     public Optional<Revocation> revocation() {
-        return Optional.ofNullable(lease.revocation());
+        return lease.revocation();
     }
 
     /**
@@ -133,8 +121,8 @@ public final class Grant implements AutoCloseable {
     /** As {@link #handOver}, without blocking. */
     public CompletableFuture<Void> handOverAsync(String userId) {
         isHandedOver = true;
-        return locks.calls()
-                .call(() -> lock.handOver(fencingToken, userId))
+        return locks.scheduler()
+                .submit(() -> turns.handOver(this, userId))
                 .whenComplete((reply, refusal) -> isHandedOver = refusal == null);
     }
 
@@ -150,8 +138,7 @@ public final class Grant implements AutoCloseable {
 
     /** As {@link #ticket}, without blocking. */
     public CompletableFuture<String> ticketAsync() {
-        return locks.request("getTicket", lock.lock().grantFields(fencingToken))
-                .thenApply(reply -> reply.text("ticket"));
+        return locks.request("getTicket", fields()).thenApply(reply -> reply.text("ticket"));
     }
 
     /** Releases the lock, and waits a few seconds for the reply. Without a connection, the lock is released when there is one. */
@@ -172,11 +159,33 @@ public final class Grant implements AutoCloseable {
 
     /** Releases the lock. Completes when the service has replied. */
     public CompletableFuture<Void> releaseAsync() {
-        return locks.calls().call(() -> lock.release(fencingToken));
+        return locks.scheduler().submit(() -> turns.release(this));
     }
 
     @Override
     public String toString() {
-        return "Grant[" + lock.lock() + ", token " + fencingToken + ']';
+        return "Grant[" + turns.lock() + ", token " + token() + ']';
+    }
+
+    Lease lease() {
+        return lease;
+    }
+
+    boolean isShared() {
+        return options.isShared();
+    }
+
+    /** A new map with the fields that name this grant in a request. */
+    Map<String, Object> fields() {
+        return turns.lock().grantFields(token());
+    }
+
+    /** Passes an event for the owner to its listener. Returns false if the event is about another grant. */
+    boolean deliver(Frame event) {
+        boolean isForThisGrant = event.number("fencingToken") == token();
+        if (isForThisGrant) {
+            locks.scheduler().callListener(() -> options.listeners().onOwnerEvent(this, event));
+        }
+        return isForThisGrant;
     }
 }

@@ -3,13 +3,16 @@ package io.rtmlocks.client;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lock in this client. To the service a client is one owner, so its calls for the lock take turns here.
+ * One lock in this client. The service sees a client as one owner, so the calls of the client for the lock take turns here.
  *
  * <pre>
  * state     | input                                  | next state | effect
@@ -27,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * ----------+----------------------------------------+------------+-----------------------------------
  * </pre>
  *
- * {@link AcquireCall} has what happens in between. A lease that ends because the service is silent leaves the lock HELD: the service may
- * still keep it for this client until it is released. Confined to the event loop.
+ * {@link AcquireCall} has the transitions while the lock is RESERVED. A lease that ends because the service is silent leaves the lock
+ * HELD: the service may still keep it for this client until it is released. Confined to the event loop.
  */
 final class LockTurns {
     private enum State {
@@ -41,62 +44,53 @@ final class LockTurns {
 
     private final LockRef lock;
     private final SessionLocks locks;
+    private final Requests requests;
     private final Deque<AcquireCall> waiting = new ArrayDeque<>();
     private State state = State.FREE;
 
     /** The call that has its turn, until it has its grant. */
     private @Nullable AcquireCall current;
 
-    private @Nullable Lease lease;
-    private long fencingToken;
+    /** While the lock is GRANTED or HELD. */
+    private @Nullable Grant grant;
 
-    /** The news that a grant has ended may come before the grant. */
-    private long endedToken;
+    /** The highest fencing token that was lost. {@code LOCK_LOST} may arrive before the grant. */
+    private long lostToken;
 
-    private Lease.Loss latestLoss = new Lease.Loss("");
+    private Lease.Loss latestLoss = Lease.Loss.UNCERTAIN;
 
-    private final OwnerEvents events;
+    /** The latest event of each type for the owner. It may arrive before the grant as well, and waits here. */
+    private final Map<String, Frame> ownerEvents = new LinkedHashMap<>();
 
-    /** After a resumed session: its shard has not said that this client has the lock, so heartbeats prove nothing. */
-    private boolean isDoubted;
-
-    /** Questions to the service for new terms. The next call has its turn after their replies. */
+    /** Renewals without a reply. The next call has its turn after them. */
     private int renewals;
 
     LockTurns(LockRef lock, SessionLocks locks) {
         this.lock = lock;
         this.locks = locks;
-        this.events = new OwnerEvents(locks.calls()::tell);
+        this.requests = locks.requests();
     }
 
     LockRef lock() {
         return lock;
     }
 
-    /** The lease of the lock, if this client has it. */
-    @Nullable
-    Lease lease() {
-        return state == State.HELD ? lease : null;
+    /** The lease, while the lock is GRANTED or HELD. */
+    Optional<Lease> lease() {
+        return Optional.ofNullable(grant).map(Grant::lease);
     }
 
-    long fencingToken() {
-        return fencingToken;
-    }
-
-    boolean isDoubted() {
-        return isDoubted;
-    }
-
-    void setDoubted() {
-        isDoubted = true;
+    /** The lease, while the lock is HELD. */
+    Optional<Lease> heldLease() {
+        return state == State.HELD ? lease() : Optional.empty();
     }
 
     /** Whether this client surely has the lock. */
     boolean isHeld() {
-        return state == State.HELD && lease != null && lease.leftMillis() > 0;
+        return heldLease().filter(lease -> lease.leftMillis() > 0).isPresent();
     }
 
-    /** Whether the client has the lock, or a call waits for it, so that it needs a connection soon. */
+    /** Whether the client has the lock or a call waits for it, so that the client needs a connection soon. */
     boolean needsConnection() {
         return isHeld() || !waiting.isEmpty() || (state != State.HELD && state != State.FREE);
     }
@@ -104,35 +98,12 @@ final class LockTurns {
     // Turns
 
     void add(AcquireCall call) {
-        if (!call.isWaiting() && (state != State.FREE || renewals > 0)) {
+        if (call.isWaiting() || isFree()) {
+            waiting.add(call);
+            advance();
+        } else {
             String reason = "another call of this client has the lock";
             call.fail(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "BUSY"));
-        } else {
-            waiting.add(call);
-            next();
-        }
-    }
-
-    private void next() {
-        AcquireCall call = state == State.FREE && renewals == 0 ? waiting.poll() : null;
-        if (call != null) {
-            state = State.RESERVED;
-            current = call;
-            call.onTurn();
-        }
-    }
-
-    private void free() {
-        state = State.FREE;
-        current = null;
-        lease = null;
-        advance();
-    }
-
-    private void advance() {
-        next();
-        if (state == State.FREE && renewals == 0) {
-            locks.onUnused(lock);
         }
     }
 
@@ -143,171 +114,212 @@ final class LockTurns {
         }
     }
 
-    // The grant
+    private boolean isFree() {
+        return state == State.FREE && renewals == 0;
+    }
+
+    private void free() {
+        state = State.FREE;
+        current = null;
+        grant = null;
+        advance();
+    }
+
+    private void advance() {
+        if (isFree() && waiting.isEmpty()) {
+            locks.onUnused(lock);
+        } else if (isFree()) {
+            state = State.RESERVED;
+            current = waiting.remove();
+            current.onTurn();
+        }
+    }
+
+    // Replies and events
 
     /** The service has granted the lock to the call that has its turn. Returns whether the call can have it without a proof. */
-    boolean onGranted(Frame grant, long sentMillis) {
+    boolean onGranted(Lease lease, AcquireOptions options) {
         state = State.GRANTED;
-        fencingToken = grant.number("fencingToken");
-        isDoubted = false;
-        Lease granted = locks.newLease(grant.number("ttl"), sentMillis);
-        granted.setOutliving(grant.number("keptMs"));
-        lease = granted;
-        if (fencingToken <= endedToken) {
-            granted.end(latestLoss);
+        grant = new Grant(locks, this, lease, options);
+        if (lease.fencingToken() <= lostToken) {
+            lease.end(latestLoss);
             return true;
         }
-        return locks.isLongEnough(granted);
+        return locks.isLongEnough(lease);
     }
 
     /** The call gets its grant, which may be lost already. */
-    Grant handOut(AcquireOptions options) {
-        Lease granted = Objects.requireNonNull(lease);
-        Grant grant = new Grant(locks, this, options.isShared(), fencingToken, granted);
+    Grant handOut() {
+        Grant granted = Objects.requireNonNull(grant);
         state = State.HELD;
         current = null;
-        if (fencingToken <= endedToken) {
+        ownerEvents.values().removeIf(granted::deliver);
+        if (granted.token() <= lostToken) {
             free();
         } else {
             locks.scheduleCheck();
         }
-        events.tellTo(grant, options);
-        return grant;
+        return granted;
     }
 
-    /** Somebody wants the lock, or the service takes it soon. */
-    void onOwnerEvent(Frame event) {
-        events.onEvent(event, lease() != null);
-    }
-
-    /** The place of the waiting call in the queue of the service. */
-    void onWaiting(Frame event) {
-        if (current != null) {
-            current.onWaiting(event);
+    /** Takes an event of the session about this lock. */
+    void onEvent(Frame event) {
+        switch (event.text("type")) {
+            case "LOCK_LOST" ->
+                lose(event.number("fencingToken"), new Lease.Loss(event.text("cause"), Revocation.of(event)));
+            case "WAITING" -> Optional.ofNullable(current).ifPresent(call -> call.onWaiting(event));
+            case "LOCK_WANTED" -> onOwnerEvent("LOCK_WANTED", event);
+            // LOCK_KEPT takes LOCK_ENDING back.
+            case "LOCK_ENDING", "LOCK_KEPT" -> onOwnerEvent("LOCK_ENDING", event);
+            default -> {}
         }
     }
 
-    /** The shard says that this client has the lock with this token, asked at this time. */
-    void confirm(long token, long sentMillis) {
-        if (lease != null && token == fencingToken) {
-            isDoubted = false;
-            lease.confirm(sentMillis);
+    private void onOwnerEvent(String type, Frame event) {
+        ownerEvents.put(type, event);
+        if (state == State.HELD && grant != null) {
+            ownerEvents.values().removeIf(grant::deliver);
         }
     }
 
-    /** The service took this grant of the lock, or a later one. */
+    /** The service took the grant with this token, and so all earlier ones. */
     void lose(long token, Lease.Loss loss) {
-        if (token >= endedToken) {
-            endedToken = token;
+        if (token >= lostToken) {
+            lostToken = token;
             latestLoss = loss;
         }
-        if (lease == null || fencingToken > token) {
+        if (grant == null || grant.token() > token) {
             return;
         }
-        lease.end(loss);
+        grant.lease().end(loss);
         if (current != null) {
             current.handOut();
-        } else if (state == State.HELD) {
+        } else {
             free();
         }
     }
 
-    /** The session is over, and this one begins without locks and waits. Runs before requests are sent again. */
+    /** A new session begins without locks and waits. Runs before requests are sent again. */
     void onNewSession() {
-        if (lease != null) {
-            lose(fencingToken, new Lease.Loss("SESSION_LOST"));
+        if (grant != null) {
+            lose(grant.token(), Lease.Loss.SESSION_LOST);
         } else if (current != null) {
             current.onNewSession();
         }
     }
 
-    /** The client ends. */
-    void end(String cause) {
-        if (lease != null) {
-            lease.end(new Lease.Loss(cause));
+    // Calls of the owner
+
+    /** Releases the lock if this is still its grant. Completes when the service has replied. */
+    CompletableFuture<Void> release(Grant released) {
+        return released.equals(grant) ? release(released, released.fields()) : CompletableFuture.completedFuture(null);
+    }
+
+    /** Releases the lock, whichever grant it has. The service keeps a kept lock for the next client of the user if this one closes. */
+    void release(boolean isClosing) {
+        if (grant != null) {
+            Map<String, Object> fields = grant.fields();
+            if (isClosing && !grant.keptFor().isZero()) {
+                fields.put("keep", true);
+            }
+            var unused = release(grant, fields);
         }
     }
 
-    // What the owner does with its grant
-
-    /** Releases this grant, if the client still has it. Completes when the service has replied. */
-    CompletableFuture<Void> release(long token) {
-        return release(token, lock.grantFields(token));
-    }
-
-    /** Leaves the lock to the next client of the user, if it outlives this one; else releases it. */
-    void leaveToUser() {
-        Map<String, Object> fields = lock.grantFields(fencingToken);
-        if (lease != null && lease.outlivesMillis() > 0) {
-            fields.put("keep", true);
-        }
-        var unused = release(fencingToken, fields);
-    }
-
-    private CompletableFuture<Void> release(long token, Map<String, Object> fields) {
-        if (token != fencingToken || lease == null) {
-            return CompletableFuture.completedFuture(null);
-        }
-        lease.end(new Lease.Loss(Lease.RELEASED));
-        lease = null;
+    private CompletableFuture<Void> release(Grant released, Map<String, Object> fields) {
+        released.lease().end(Lease.Loss.RELEASED);
+        grant = null;
         state = State.RELEASING;
-        return locks.requests()
-                .startWithoutTimeout("releaseLock", fields)
-                .reply()
-                .handle((reply, failure) -> {
-                    free();
-                    return null;
-                });
+        return requests.startWithoutTimeout("releaseLock", fields).handle((reply, failure) -> {
+            free();
+            return null;
+        });
     }
 
-    /** Releases this grant for a user who waits. Fails when the user does not; then the client keeps the lock. */
-    CompletableFuture<Void> handOver(long token, String userId) {
-        if (lease() == null || token != fencingToken) {
+    /** Releases the grant to a user who waits. Fails if the user does not wait; the client then keeps the lock. */
+    CompletableFuture<Void> handOver(Grant given, String userId) {
+        if (!given.equals(grant)) {
             String reason = "the lock does not belong to this client any more";
             return CompletableFuture.failedFuture(
                     new LocksException("releaseLock", LocksException.NOT_OWNER, reason, ""));
         }
-        Map<String, Object> fields = lock.grantFields(token);
+        Map<String, Object> fields = given.fields();
         fields.put("to", userId);
-        return locks.requests()
-                .start("releaseLock", fields)
-                .reply()
+        return requests.start("releaseLock", fields)
                 .whenComplete((reply, failure) -> {
-                    if (failure instanceof LocksException refusal && refusal.code() == LocksException.OUTCOME_UNKNOWN) {
-                        var unused = release(token);
-                    } else if (failure == null && lease != null && token == fencingToken) {
-                        lease.end(new Lease.Loss(Lease.RELEASED));
+                    if (LocksException.hasCode(failure, LocksException.OUTCOME_UNKNOWN)) {
+                        var unused = release(given);
+                    } else if (failure == null && given.equals(grant)) {
+                        given.lease().end(Lease.Loss.RELEASED);
                         free();
                     }
                 })
                 .thenApply(reply -> null);
     }
 
-    /**
-     * Asks for new terms of this grant. Completes with whether they are in force.
-     *
-     * @param terms in the mode of the grant
-     */
-    CompletableFuture<Boolean> renew(long token, AcquireOptions terms) {
-        Lease renewed = lease();
-        if (renewed == null || token != fencingToken || renewed.leftMillis() == 0) {
+    // Renewal
+
+    /** Asks the service for new terms of the grant. Completes with whether they are in force. */
+    CompletableFuture<Boolean> renew(Grant renewed, AcquireOptions terms) {
+        if (!renewed.equals(grant) || !isHeld()) {
             return CompletableFuture.completedFuture(false);
         }
         renewals++;
-        // It goes on after the timeout, because its reply may be a grant to release.
-        CompletableFuture<Boolean> result = new Lease.Renewal(locks.requests(), this, renewed, terms)
-                .start()
+        // The timeout ends only the copy, because a late reply may be a grant to release.
+        CompletableFuture<Boolean> result = extendTtl(renewed.lease(), terms.ttlSeconds())
+                .thenCompose(nothing -> acquireAgain(renewed, terms))
                 .whenComplete((isRenewed, failure) -> {
                     renewals--;
-                    if (state == State.FREE) {
-                        advance();
-                    }
+                    advance();
                 })
                 .copy();
         LocksException timeout =
                 new LocksException("acquireLock", LocksException.UNAVAILABLE, "no answer in time", "TIMEOUT");
-        Runnable cancelTimeout =
-                locks.loop().schedule(locks.requestTimeout().toMillis(), () -> result.completeExceptionally(timeout));
-        return result.whenComplete((isRenewed, failure) -> cancelTimeout.run());
+        locks.scheduler().onTimeout(result, requests.timeoutMillis(), () -> result.completeExceptionally(timeout));
+        return result;
+    }
+
+    private CompletableFuture<Void> extendTtl(Lease lease, long seconds) {
+        if (seconds <= lease.ttlSeconds()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Map<String, Object> fields = lock.fields();
+        fields.putAll(Map.of("ttl", seconds, "ifExists", "update"));
+        return requests.start("setLock", fields).thenAccept(reply -> lease.extendTtl(reply.number("ttl")));
+    }
+
+    /** The times of a grant start anew when its owner acquires the lock again, unless others wait for it. */
+    private CompletableFuture<Boolean> acquireAgain(Grant renewed, AcquireOptions terms) {
+        Map<String, Object> fields = lock.fields();
+        fields.putAll(terms.renewalFields());
+        fields.put("mode", renewed.isShared() ? "shared" : "exclusive");
+        Requests.Request request = requests.startWithoutTimeout("acquireLock", fields);
+        return request.handle((reply, failure) -> failure == null
+                        ? onRenewed(renewed.lease(), terms, reply, request.sentMillis())
+                        : onRenewalRefused(renewed, failure))
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<Boolean> onRenewed(Lease lease, AcquireOptions terms, Frame reply, long sentMillis) {
+        long token = reply.number("fencingToken");
+        if (token != lease.fencingToken()) {
+            // The lock was lost and granted again. Its owner does not know the new token.
+            lose(lease.fencingToken(), Lease.Loss.UNCERTAIN);
+            return requests.startWithoutTimeout("releaseLock", lock.grantFields(token))
+                    .handle((released, failure) -> false);
+        }
+        lease.confirm(sentMillis);
+        lease.setKeptMillis(reply.number("keptMs"));
+        boolean areTimesRenewed = !terms.haveTimes() || !reply.flag("wanted");
+        return CompletableFuture.completedFuture(areTimesRenewed && lease.leftMillis() > 0);
+    }
+
+    private CompletableFuture<Boolean> onRenewalRefused(Grant renewed, Throwable failure) {
+        if (LocksException.hasCode(failure, LocksException.NOT_ACQUIRED)
+                || LocksException.hasCode(failure, LocksException.NO_SUCH_LOCK)) {
+            lose(renewed.token(), Lease.Loss.UNCERTAIN);
+            return CompletableFuture.completedFuture(false);
+        }
+        return CompletableFuture.failedFuture(failure);
     }
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>To the service a client is one owner: calls of one client for the same lock take turns. All methods are thread-safe. Methods that end
+ * <p>The service sees a client as one owner: calls of one client for the same lock take turns. All methods are thread-safe. Methods that end
  * with {@code Async} do not block; what depends on their futures runs on a thread of the client, or on the calling thread.
  */
 public final class LocksClient implements AutoCloseable {
@@ -43,9 +42,11 @@ public final class LocksClient implements AutoCloseable {
             "releaseLock");
 
     private final SessionProtocol session;
+    private final String channelType;
 
-    LocksClient(SessionProtocol session) {
+    LocksClient(SessionProtocol session, String channelType) {
         this.session = session;
+        this.channelType = channelType;
     }
 
     /**
@@ -108,7 +109,7 @@ public final class LocksClient implements AutoCloseable {
         }
     }
 
-    /** As {@link #acquire}. To cancel the future ends the wait. */
+    /** As {@link #acquire}. Cancel the future to end the wait. */
     public CompletableFuture<Grant> acquireAsync(String channel, String lockName, AcquireOptions options) {
         return start(channel, lockName, options, true);
     }
@@ -119,9 +120,9 @@ public final class LocksClient implements AutoCloseable {
     }
 
     private CompletableFuture<Grant> start(String channel, String lockName, AcquireOptions options, boolean isWaiting) {
-        List<LockRef> lock = List.of(new LockRef(session.channelType(), channel, lockName));
-        AcquireCall call = new AcquireCall(session.locks(), lock, false, options, isWaiting);
-        return session.locks().acquire(call, list -> list.grants().get(0));
+        List<LockRef> lock = List.of(new LockRef(channelType, channel, lockName));
+        return new AcquireCall(session.locks(), lock, false, options, isWaiting)
+                .submit(list -> list.grants().get(0));
     }
 
     /**
@@ -133,12 +134,12 @@ public final class LocksClient implements AutoCloseable {
         if (lockNames.isEmpty()) {
             throw new IllegalArgumentException("no names of locks");
         }
-        List<LockRef> locks = new TreeSet<>(lockNames)
-                .stream()
-                        .map(name -> new LockRef(session.channelType(), channel, name))
-                        .toList();
-        return session.locks()
-                .acquire(new AcquireCall(session.locks(), locks, true, options, true), Function.identity());
+        List<LockRef> locks = lockNames.stream()
+                .distinct()
+                .sorted()
+                .map(name -> new LockRef(channelType, channel, name))
+                .toList();
+        return new AcquireCall(session.locks(), locks, true, options, true).submit(Function.identity());
     }
 
     /** As {@link #acquireAllAsync}, and waits. */
@@ -148,8 +149,8 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Says something to the owner of a lock for which this client waits, in the place of what it said before. All who see the queue can
-     * read it.
+     * Sends a message to the owner of a lock for which this client waits. It replaces the previous message, and everybody who sees the
+     * queue can read it.
      *
      * @param message at most 200 characters
      * @throws LocksException with the detail {@code NOT_WAITING} if this client does not wait for the lock
@@ -169,11 +170,7 @@ public final class LocksClient implements AutoCloseable {
      * @throws LocksException if the service refuses the subscription, or does not reply
      */
     public Subscription subscribe(String channel, Set<EventKind> kinds, Consumer<Frame> listener) {
-        LockRef reference = channel(channel);
-        ChannelListeners.Listener wanted = new ChannelListeners.Listener(
-                EnumSet.copyOf(kinds), event -> session.calls().tell(() -> listener.accept(event)));
-        await(session.calls().call(() -> session.listeners().add(reference, wanted)));
-        return () -> session.loop().execute(() -> session.listeners().remove(reference, wanted));
+        return await(session.listeners().subscribe(channel(channel), kinds, listener));
     }
 
     /** The storage of a channel. */
@@ -182,7 +179,7 @@ public final class LocksClient implements AutoCloseable {
     }
 
     private LockRef channel(String channel) {
-        return new LockRef(session.channelType(), channel, "");
+        return new LockRef(channelType, channel, "");
     }
 
     /**
@@ -195,7 +192,7 @@ public final class LocksClient implements AutoCloseable {
         if (OWN_OPERATIONS.contains(operation)) {
             throw new IllegalArgumentException(operation + ": use the methods of LocksClient and Grant");
         }
-        Map<String, Object> all = new LinkedHashMap<>(Map.of("channelType", session.channelType()));
+        Map<String, Object> all = new LinkedHashMap<>(Map.of("channelType", channelType));
         all.putAll(fields);
         return session.locks().request(operation, all);
     }
@@ -211,7 +208,7 @@ public final class LocksClient implements AutoCloseable {
         return session.close();
     }
 
-    /** Waits for what ends in a limited time. */
+    /** Waits for a result that has a time limit. */
     static <T> T await(CompletableFuture<T> result) {
         try {
             return result.get();
@@ -224,11 +221,11 @@ public final class LocksClient implements AutoCloseable {
         }
     }
 
-    /** With the stack of the caller, who cannot do anything with that of the event loop. */
+    /** The failure with the stack of the caller: that of the event loop would not help. */
     private static LocksException failure(ExecutionException e) {
         Throwable cause = e.getCause();
         if (cause instanceof LocksException refusal) {
-            return refusal.again();
+            return refusal.copy();
         }
         throw new IllegalStateException(cause);
     }

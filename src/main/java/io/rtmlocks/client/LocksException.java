@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import org.jspecify.annotations.Nullable;
+
 /** The service refused a request, or did not reply in time. PROTOCOL.md §4 explains each code. */
 public final class LocksException extends RuntimeException {
     static final int STORAGE_OUTCOME_UNKNOWN = -12018;
@@ -44,8 +46,12 @@ public final class LocksException extends RuntimeException {
                 reply.flag("retryable"));
     }
 
+    static boolean hasCode(@Nullable Throwable failure, int code) {
+        return failure instanceof LocksException refusal && refusal.code == code;
+    }
+
     /** The same failure with the stack of the calling thread. */
-    LocksException again() {
+    LocksException copy() {
         return new LocksException(operation, code, String.valueOf(getMessage()), detail, isRetryable);
     }
 
@@ -69,7 +75,7 @@ public final class LocksException extends RuntimeException {
         return isRetryable;
     }
 
-    boolean isForRate() {
+    boolean isRateLimited() {
         return code == RATE_LIMITED;
     }
 

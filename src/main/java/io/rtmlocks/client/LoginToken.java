@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login token of a client: one that it was given, or those of a supplier. A supplier may throw, block, or return something that the
- * service refuses, such as the page of an error: it is asked again with growing pauses. Confined to the event loop.
+ * The login token of a client: a fixed one, or the latest of a supplier. A supplier may throw, block, or return something that the service
+ * refuses, such as an error page: the client then calls it again with backoff. Confined to the event loop.
  */
 final class LoginToken {
     /** What follows when the service refuses a token. */
@@ -19,31 +18,29 @@ final class LoginToken {
         IS_FINAL,
         /** The next login has another token. */
         TRY_AT_ONCE,
-        /** The supplier made this one just now, so it is better asked later. */
+        /** The supplier has just made this token, so a call at once would not help. */
         TRY_LATER
     }
 
-    /** A supplier that blocks for longer is asked again. */
+    /** A supplier that blocks for longer is called again. */
     private static final long SUPPLIER_MILLIS_MAX = 30_000;
 
-    private final EventLoop loop;
-    private final RandomGenerator random;
+    private final Scheduler scheduler;
     private final @Nullable Supplier<String> supplier;
     private @Nullable String current;
     private boolean isOutdated;
 
-    /** The service has not accepted the present token yet. */
+    /** The service has not accepted the current token yet. */
     private boolean isFresh;
 
-    private @Nullable CompletableFuture<Optional<String>> asked;
-    private long askedMillis;
+    private @Nullable CompletableFuture<Optional<String>> supplierCall;
+    private long supplierCallMillis;
 
-    /** The one that goes on. */
-    private @Nullable Renewal renewal;
+    /** Grows with each login and each renewal, which end the renewal before them. */
+    private int generation;
 
-    LoginToken(EventLoop loop, RandomGenerator random, @Nullable String first, @Nullable Supplier<String> supplier) {
-        this.loop = loop;
-        this.random = random;
+    LoginToken(Scheduler scheduler, @Nullable String first, @Nullable Supplier<String> supplier) {
+        this.scheduler = scheduler;
         this.current = first;
         this.supplier = supplier;
         this.isOutdated = first == null;
@@ -51,97 +48,63 @@ final class LoginToken {
 
     /** The token for a login: nothing if the client has none. Fails as the supplier does. */
     CompletableFuture<Optional<String>> forLogin() {
-        renewal = null;
+        generation++;
         if (supplier == null || !isOutdated) {
             return CompletableFuture.completedFuture(Optional.ofNullable(current));
         }
-        return ask(supplier).whenComplete((token, failure) -> {
-            if (failure == null) {
-                current = token.orElse(null);
-                isOutdated = false;
-                isFresh = true;
-            }
+        return call(supplier).thenApply(token -> {
+            current = token.orElse(null);
+            isOutdated = false;
+            isFresh = true;
+            return token;
         });
     }
 
-    private CompletableFuture<Optional<String>> ask(Supplier<String> source) {
-        if (asked == null || loop.nowMillis() - askedMillis > SUPPLIER_MILLIS_MAX) {
-            CompletableFuture<Optional<String>> reply = new CompletableFuture<>();
-            var unused = CompletableFuture.supplyAsync(() -> Optional.ofNullable(source.get()), loop.users())
-                    .whenCompleteAsync(
-                            (token, failure) -> {
-                                asked = reply == asked ? null : asked;
-                                Scheduler.pass(token, failure, reply);
-                            },
-                            loop::execute);
-            asked = reply;
-            askedMillis = loop.nowMillis();
+    private CompletableFuture<Optional<String>> call(Supplier<String> source) {
+        long now = scheduler.loop().nowMillis();
+        if (supplierCall == null || supplierCall.isDone() || now - supplierCallMillis > SUPPLIER_MILLIS_MAX) {
+            supplierCall = scheduler.callSupplier(() -> Optional.ofNullable(source.get()));
+            supplierCallMillis = now;
         }
-        return asked;
+        return supplierCall;
     }
 
     void onAccepted() {
         isFresh = false;
     }
 
-    /** The service refuses the token. */
     Refusal onRefused() {
         isOutdated = true;
         return supplier == null ? Refusal.IS_FINAL : isFresh ? Refusal.TRY_LATER : Refusal.TRY_AT_ONCE;
     }
 
-    /**
-     * Asks for another token, and again until the service accepts one, or there is another login.
-     *
-     * @param offer sends the token to the service
-     */
-    void renew(Function<String, CompletableFuture<?>> offer) {
-        if (supplier != null) {
-            renewal = new Renewal(supplier, offer);
-            renewal.start();
-        }
+    /** Sends new tokens of the supplier until the service accepts one, or the client logs in again. */
+    void renew(Requests requests) {
+        renew(requests, ++generation, 1);
     }
 
-    private final class Renewal {
-        private final Supplier<String> source;
-        private final Function<String, CompletableFuture<?>> offer;
-        private int failures;
-
-        Renewal(Supplier<String> source, Function<String, CompletableFuture<?>> offer) {
-            this.source = source;
-            this.offer = offer;
+    private void renew(Requests requests, int renewal, int attempt) {
+        if (supplier == null || renewal != generation) {
+            return;
         }
+        var unused = call(supplier)
+                .thenCompose(token -> send(requests, renewal, token.orElseThrow()))
+                .whenComplete((nothing, failure) -> {
+                    if (failure != null) {
+                        long pauseMillis = Connection.backoffMillis(attempt, scheduler);
+                        scheduler.loop().schedule(pauseMillis, () -> renew(requests, renewal, attempt + 1));
+                    }
+                });
+    }
 
-        void start() {
-            var unused = ask(source).whenComplete((token, failure) -> {
-                if (failure == null && token.isPresent()) {
-                    offerToService(token.get());
-                } else {
-                    tryLater();
-                }
-            });
+    private CompletableFuture<Void> send(Requests requests, int renewal, String token) {
+        if (renewal != generation) {
+            return CompletableFuture.completedFuture(null);
         }
-
-        private void offerToService(String token) {
-            if (renewal != this) {
-                return;
+        return requests.start("renewToken", Map.of("token", token)).thenRun(() -> {
+            if (renewal == generation) {
+                current = token;
             }
-            var unused = offer.apply(token).whenComplete((reply, refusal) -> {
-                if (refusal != null) {
-                    tryLater();
-                } else if (renewal == this) {
-                    renewal = null;
-                    current = token;
-                }
-            });
-        }
-
-        private void tryLater() {
-            loop.schedule(Connection.growingPauseMillis(++failures, random), () -> {
-                if (renewal == this) {
-                    start();
-                }
-            });
-        }
+        });
     }
 }

@@ -9,12 +9,12 @@ import java.util.function.Predicate;
  * Sends requests as fast as the service takes them. It does nothing until the service refuses a request for its rate. From then on requests
  * wait here in their order, and leave one by one: a refusal lengthens the pause between them, each reply shortens it a little.
  *
- * <p>Whoever makes too many requests for long is told so in the log, because the program only gets slower. Confined to the event loop.
+ * <p>When that lasts, it logs a warning, because the program would only get slower. Confined to the event loop.
  */
 final class RequestPace {
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
 
-    /** That of the default limit of {@code acquireLock}. */
+    /** The pace of the default limit of {@code acquireLock}. */
     private static final double FIRST_PAUSE_MILLIS = 100;
 
     private static final double PAUSE_MILLIS_MAX = 1_000;

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * PENDING | a connection                               | SENT
  * SENT    | the connection ends                        | PENDING
  * SENT    | a reply that no shard has decided          | PENDING after a delay
- * SENT    | any other reply                            | answered
+ * SENT    | any other reply                            | done
  * any     | the deadline                               | failed
  * any     | a new session, and it may have had effects | failed
  * --------+--------------------------------------------+-----------------------------------
@@ -30,38 +28,34 @@ import org.jspecify.annotations.Nullable;
  * Confined to the event loop.
  */
 final class Requests {
-    /** A request that has been made. Its reply completes on the event loop. */
-    static final class Request {
+    /** A request, as the future of its reply. It completes on the event loop. */
+    static final class Request extends CompletableFuture<Frame> {
         private final long id;
         private final String operation;
+        private final Map<String, Object> frame;
         private String text;
-        private final @Nullable String olderText;
-        private final CompletableFuture<Frame> reply = new CompletableFuture<>();
-        private boolean isOnItsWay;
+        private boolean isInFlight;
         private int sends;
         private long sentMillis;
-        private Runnable cancelDeadline = () -> {};
+
         private Runnable afterSend = () -> {};
         private @Nullable LocksException undecided;
         private int unavailableReplies;
 
-        /** @param olderText what nodes of an earlier release are asked instead, null for the same */
-        private Request(long id, String operation, String text, @Nullable String olderText) {
+        private Request(long id, String operation, Map<String, ?> fields) {
             this.id = id;
             this.operation = operation;
-            this.text = text;
-            this.olderText = olderText;
-        }
-
-        CompletableFuture<Frame> reply() {
-            return reply;
+            this.frame = new LinkedHashMap<>(fields);
+            frame.put("id", id);
+            frame.put("op", operation);
+            this.text = Frame.write(frame);
         }
 
         long id() {
             return id;
         }
 
-        /** When it was sent first; the service received it later. */
+        /** When the request was first sent; the service received it later. */
         long sentMillis() {
             return sentMillis;
         }
@@ -77,7 +71,7 @@ final class Requests {
         }
     }
 
-    /** Repeating them in a new session changes nothing but what the caller wants. */
+    /** The idempotent operations, which a new session may repeat. */
     private static final Set<String> REPEATABLE = Set.of(
             "acquireLock",
             "subscribe",
@@ -88,7 +82,7 @@ final class Requests {
             "renewToken",
             "ping");
 
-    /** The service limits their rate (PROTOCOL.md §4). Those for locks have a limit of their own. */
+    /** The service limits their rate (PROTOCOL.md §4). {@code acquireLock} has a limit of its own. */
     static final Set<String> LIMITED = Set.of(
             "setLock",
             "cancelAcquire",
@@ -101,8 +95,10 @@ final class Requests {
 
     private static final long BACKOFF_MILLIS = 500;
 
-    private final EventLoop loop;
-    private final RandomGenerator random;
+    /** After so many replies -14009 in a row to a request, the client tries the next node. */
+    private static final int UNAVAILABLE_REPLIES_MAX = 3;
+
+    private final Scheduler scheduler;
     private final Connection connection;
     private final RequestPace acquirePace;
     private final RequestPace otherPace;
@@ -114,13 +110,16 @@ final class Requests {
     /** Why there is no connection, null while there is one. */
     private @Nullable String outage = "no connection yet";
 
-    Requests(EventLoop loop, RandomGenerator random, Connection connection, long timeoutMillis) {
-        this.loop = loop;
-        this.random = random;
+    Requests(Scheduler scheduler, Connection connection, long timeoutMillis) {
+        this.scheduler = scheduler;
         this.connection = connection;
-        this.acquirePace = new RequestPace(loop, "limits.acquirePerSecond", this::send);
-        this.otherPace = new RequestPace(loop, "limits.opsPerSecond", this::send);
+        this.acquirePace = new RequestPace(scheduler.loop(), "limits.acquirePerSecond", this::send);
+        this.otherPace = new RequestPace(scheduler.loop(), "limits.opsPerSecond", this::send);
         this.timeoutMillis = timeoutMillis;
+    }
+
+    long timeoutMillis() {
+        return timeoutMillis;
     }
 
     long nextId() {
@@ -130,23 +129,17 @@ final class Requests {
     /** Makes a request that fails when there is no reply in time. */
     Request start(String operation, Map<String, ?> fields) {
         Request request = startWithoutTimeout(operation, fields);
-        request.cancelDeadline = loop.schedule(timeoutMillis, () -> fail(request, "no answer in time"));
+        scheduler.onTimeout(request, timeoutMillis, () -> fail(request, "no answer in time"));
         return request;
     }
 
     Request startWithoutTimeout(String operation, Map<String, ?> fields) {
-        long id = nextId();
-        Map<String, Object> frame = new LinkedHashMap<>(fields);
-        frame.put("id", id);
-        frame.put("op", operation);
-        String text = Frame.write(frame);
-        boolean hasNewField = frame.remove(AcquireOptions.MIN_HOLD) != null;
-        Request request = new Request(id, operation, text, hasNewField ? Frame.write(frame) : null);
+        Request request = new Request(nextId(), operation, fields);
         if (endReason == null) {
-            pending.put(id, request);
+            pending.put(request.id, request);
             transmit(request);
         } else {
-            request.reply.completeExceptionally(endReason);
+            request.completeExceptionally(endReason);
         }
         return request;
     }
@@ -166,11 +159,11 @@ final class Requests {
     }
 
     private boolean send(Request request) {
-        if (!pending.containsKey(request.id) || request.isOnItsWay || !connection.send(request.text)) {
+        if (!pending.containsKey(request.id) || request.isInFlight || !connection.send(request.text)) {
             return false;
         }
-        request.isOnItsWay = true;
-        request.sentMillis = request.sends++ == 0 ? loop.nowMillis() : request.sentMillis;
+        request.isInFlight = true;
+        request.sentMillis = request.sends++ == 0 ? scheduler.loop().nowMillis() : request.sentMillis;
         request.afterSend.run();
         return true;
     }
@@ -182,7 +175,7 @@ final class Requests {
         }
         LocksException refusal = reply.number("errorCode") == 0 ? null : LocksException.of(request.operation, reply);
         RequestPace pace = paceOf(request);
-        if (pace != null && (refusal == null || !refusal.isForRate())) {
+        if (pace != null && (refusal == null || !refusal.isRateLimited())) {
             pace.onReply();
         }
         if (refusal != null && refusal.isUndecided()) {
@@ -191,29 +184,29 @@ final class Requests {
         }
         forget(request);
         if (refusal == null) {
-            request.reply.complete(reply);
+            request.complete(reply);
         } else {
-            request.reply.completeExceptionally(refusal);
+            request.completeExceptionally(refusal);
         }
     }
 
     private void onUndecided(Request request, LocksException refusal, @Nullable RequestPace pace) {
-        request.isOnItsWay = false;
+        request.isInFlight = false;
         request.undecided = refusal;
         // The request had no effect, so this attempt does not count.
         request.sends -= refusal.isWithoutEffect() ? 1 : 0;
-        if (pace != null && refusal.isForRate()) {
+        if (pace != null && refusal.isRateLimited()) {
             pace.onRefused(request);
             return;
         }
-        if (refusal.detail().equals("UPGRADING") && request.olderText != null) {
-            request.text = request.olderText;
+        if (refusal.detail().equals("UPGRADING") && request.frame.remove(AcquireOptions.MIN_HOLD) != null) {
+            request.text = Frame.write(request.frame);
         }
-        loop.schedule(BACKOFF_MILLIS + random.nextLong(BACKOFF_MILLIS), () -> transmit(request));
+        scheduler.loop().schedule(BACKOFF_MILLIS + scheduler.jitterMillis(BACKOFF_MILLIS), () -> transmit(request));
         boolean isUnreachable =
                 refusal.code() == LocksException.UNAVAILABLE && refusal.detail().isEmpty();
         request.unavailableReplies = isUnreachable ? request.unavailableReplies + 1 : 0;
-        if (request.unavailableReplies >= Connection.UNAVAILABLE_REPLIES_MAX) {
+        if (request.unavailableReplies >= UNAVAILABLE_REPLIES_MAX) {
             connection.leaveNode("the node reaches no shard: " + refusal.getMessage());
         }
     }
@@ -221,7 +214,7 @@ final class Requests {
     void onDisconnected(String reason) {
         outage = reason;
         for (Request request : pending.values()) {
-            request.isOnItsWay = false;
+            request.isInFlight = false;
             request.unavailableReplies = 0;
         }
     }
@@ -232,7 +225,7 @@ final class Requests {
         if (outage != null) {
             return new LocksException("acquireLock", LocksException.UNAVAILABLE, outage, "");
         }
-        if (request == null || request.isOnItsWay || request.reply.isDone()) {
+        if (request == null || request.isInFlight || request.isDone()) {
             return null;
         }
         String reason = "the service limits the rate of requests, and this one has not had its turn";
@@ -241,13 +234,12 @@ final class Requests {
                 : request.undecided;
     }
 
-    /** There is a connection. */
-    void sendAll() {
+    void onConnected() {
         outage = null;
         all().forEach(this::transmit);
     }
 
-    /** What may have had its effect in the session that is over is not repeated in the next one. */
+    /** Fails the requests that may have had their effect in the previous session: the new one cannot deduplicate them. */
     void onNewSession() {
         for (Request request : all()) {
             if (request.wasSent() && !REPEATABLE.contains(request.operation)) {
@@ -257,7 +249,7 @@ final class Requests {
         }
     }
 
-    /** Sent again, it would end each connection. */
+    /** The service has closed the connection for a frame that is too large. A retry of that request would end the next one as well. */
     void failLongest(String reason) {
         all().stream()
                 .filter(Request::wasSent)
@@ -270,24 +262,24 @@ final class Requests {
         endReason = reason;
         for (Request request : all()) {
             forget(request);
-            request.reply.completeExceptionally(reason);
+            request.completeExceptionally(reason);
         }
     }
 
     /** The caller does not wait for the reply any more. */
     void forget(Request request) {
         pending.remove(request.id);
-        request.cancelDeadline.run();
     }
 
     private void fail(Request request, String reason) {
         forget(request);
         int code = request.wasSent() ? LocksException.OUTCOME_UNKNOWN : LocksException.UNAVAILABLE;
         LocksException failure = new LocksException(request.operation, code, reason, "");
-        request.reply.completeExceptionally(request.undecided == null ? failure : request.undecided);
+        request.completeExceptionally(request.undecided == null ? failure : request.undecided);
     }
 
+    /** A copy, because a request that completes may start others. */
     private List<Request> all() {
-        return new ArrayList<>(pending.values());
+        return List.copyOf(pending.values());
     }
 }

@@ -4,56 +4,85 @@ package io.rtmlocks.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Carries calls of the user to the event loop, and results and events back: code of the user may block. Thread-safe. */
+/**
+ * The time, randomness and threads of one client. Calls of the user go to the event loop; results and listeners leave it, because the
+ * user's code may block. Thread-safe.
+ */
 final class Scheduler {
+    private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
+
     private final EventLoop loop;
-    private CompletableFuture<Void> lastTold = CompletableFuture.completedFuture(null);
+    private final RandomGenerator random;
+    private CompletableFuture<Void> lastListenerCall = CompletableFuture.completedFuture(null);
 
-    Scheduler(EventLoop loop) {
+    Scheduler(EventLoop loop, RandomGenerator random) {
         this.loop = loop;
+        this.random = random;
     }
 
-    /** Calls a listener of the user, after those before it. */
-    synchronized void tell(Runnable listener) {
-        lastTold = logged(lastTold.thenRunAsync(listener, loop.users()));
+    EventLoop loop() {
+        return loop;
     }
 
-    /** Calls a listener of the user, whatever others do. */
-    void tellAtOnce(Runnable listener) {
-        var unused = logged(CompletableFuture.runAsync(listener, loop.users()));
+    /** A random time below the bound. */
+    long jitterMillis(long bound) {
+        return random.nextLong(bound);
     }
 
-    private static CompletableFuture<Void> logged(CompletableFuture<Void> call) {
-        return call.exceptionally(failure -> {
-            System.getLogger(LocksClient.class.getName()).log(System.Logger.Level.ERROR, "a listener failed", failure);
-            return null;
-        });
+    /** Runs the task on the event loop after this time, unless the future is done by then. */
+    void onTimeout(CompletableFuture<?> future, long millis, Runnable task) {
+        Runnable cancelTimer = loop.schedule(millis, task);
+        var unused = future.whenComplete((value, failure) -> cancelTimer.run());
     }
 
-    /** Calls this on the event loop. What depends on the result does not run there. */
-    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
+    /** Runs a call of the user on the event loop. The result completes on a thread for the user's code. */
+    <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         loop.execute(() -> {
             try {
-                var unused =
-                        call.get().whenCompleteAsync((value, failure) -> pass(value, failure, result), loop.users());
+                var unused = call.get()
+                        .whenCompleteAsync((value, failure) -> complete(result, value, failure), loop.users());
             } catch (RuntimeException e) {
-                // Such as a null in the place of options. Else the caller waits for ever.
+                // Such as a null in the place of options. The caller must not wait for ever.
                 result.completeExceptionally(e);
             }
         });
         return result;
     }
 
-    /** Ends the second call as the first one ended. A failure of a step before the last one comes wrapped. */
-    static <T> void pass(T value, @Nullable Throwable failure, CompletableFuture<T> result) {
+    /** The failure of an earlier stage comes wrapped, and the user gets its cause. */
+    private static <T> void complete(CompletableFuture<T> result, T value, @Nullable Throwable failure) {
         if (failure == null) {
             result.complete(value);
         } else {
             boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
             result.completeExceptionally(isWrapped ? failure.getCause() : failure);
         }
+    }
+
+    /** Calls a supplier of the user. The result completes on the event loop. */
+    <T> CompletableFuture<T> callSupplier(Supplier<T> supplier) {
+        return CompletableFuture.supplyAsync(supplier, loop.users())
+                .whenCompleteAsync((value, failure) -> {}, loop::execute);
+    }
+
+    /** Calls a listener of the user when the earlier calls have returned. */
+    synchronized void callListener(Runnable listener) {
+        lastListenerCall = logged(lastListenerCall.thenRunAsync(listener, loop.users()));
+    }
+
+    /** Calls a listener of the user, even while another one blocks. */
+    void callListenerAtOnce(Runnable listener) {
+        var unused = logged(CompletableFuture.runAsync(listener, loop.users()));
+    }
+
+    private static CompletableFuture<Void> logged(CompletableFuture<Void> call) {
+        return call.exceptionally(failure -> {
+            LOG.log(System.Logger.Level.ERROR, "a listener failed", failure);
+            return null;
+        });
     }
 }

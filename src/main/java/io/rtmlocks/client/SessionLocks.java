@@ -1,90 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The locks that a session has or waits for, and the proofs by which their leases go on. Confined to the event loop, except
- * {@link #acquire} and
- * {@link #request}.
+ * The locks that a session has or waits for, and the proofs that extend their leases. Confined to the event loop, except {@link #request}.
  */
 final class SessionLocks {
-    private record Question(Requests.Request request, CompletableFuture<?> reply) {}
+    /** A {@code getLock} for a channel; {@code done} completes when the leases have its result. */
+    private record Query(Requests.Request request, CompletableFuture<?> done) {}
 
     private static final long NEVER = Long.MIN_VALUE / 2;
 
-    /** A program that was suspended hears of its loss soon, though timers stand still meanwhile. */
+    /** Timers stand still while a program is suspended. Frequent checks report the loss soon after it wakes. */
     private static final long CHECK_MILLIS = 500;
 
-    /** A lease needs no question to the shard when this much of it is left. */
+    /** A lease needs no query of the shard while it lasts for so many heartbeats, or a new one for this part of its ttl. */
     private static final double ENOUGH_HEARTBEATS = 1.5;
 
     private static final double ENOUGH_OF_LEASE = 0.75;
 
-    private final EventLoop loop;
-    private final Scheduler calls;
-    private final Requests requests;
-    private final Duration requestTimeout;
-    private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
-    private final Map<LockRef, Question> questions = new LinkedHashMap<>();
-    private long heartbeatMillis;
-    private long latestProof = NEVER;
+    /** The service acknowledges only recent heartbeats. */
+    private static final int HEARTBEATS_MAX = 64;
 
-    /** When this client sent the latest answer to a heartbeat that the service has; before the first one, the login. */
-    private long latestAcknowledged = NEVER;
+    private final Scheduler scheduler;
+    private final Requests requests;
+    private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
+    private final Map<LockRef, Query> queries = new LinkedHashMap<>();
+
+    /** When this client replied to each heartbeat of the connection, by its number. */
+    private final Map<Long, Long> heartbeatReplies = new LinkedHashMap<>();
+
+    private long heartbeatMillis;
+
+    /** When this client sent the latest heartbeat reply that the service has acknowledged; before the first one, the login. */
+    private long acknowledgedMillis = NEVER;
+
+    /** As {@link #acknowledgedMillis}, but only while the shards counted the session as online. */
+    private long provenMillis = NEVER;
 
     private Runnable cancelCheck = () -> {};
 
-    SessionLocks(EventLoop loop, Scheduler calls, Requests requests, Duration requestTimeout) {
-        this.loop = loop;
-        this.calls = calls;
+    SessionLocks(Scheduler scheduler, Requests requests) {
+        this.scheduler = scheduler;
         this.requests = requests;
-        this.requestTimeout = requestTimeout;
     }
 
-    EventLoop loop() {
-        return loop;
-    }
-
-    Scheduler calls() {
-        return calls;
+    Scheduler scheduler() {
+        return scheduler;
     }
 
     Requests requests() {
         return requests;
     }
 
-    Duration requestTimeout() {
-        return requestTimeout;
-    }
-
-    /**
-     * Acquires locks of one channel: all or none. To cancel the future gives them back, whenever they come. What depends on it does not
-     * run on the event loop.
-     *
-     * @param result makes the result for the user
-     */
-    <T> CompletableFuture<T> acquire(AcquireCall call, Function<GrantList, T> result) {
-        CompletableFuture<T> grants = calls.call(() -> call.start().thenApply(result));
-        var unused = grants.whenComplete((granted, failure) -> {
-            if (grants.isCancelled()) {
-                loop.execute(call::cancel);
-            }
-        });
-        return grants;
-    }
-
     /** Sends a request for the user. */
     CompletableFuture<Frame> request(String operation, Map<String, ?> fields) {
-        return calls.call(() -> requests.start(operation, fields).reply());
+        return scheduler.submit(() -> requests.start(operation, fields));
     }
 
     LockTurns turnsOf(LockRef lock) {
@@ -96,170 +74,183 @@ final class SessionLocks {
         locks.remove(lock);
     }
 
-    /** Whether this client has a lock of the channel, or waits for one. */
-    boolean isAnyIn(LockRef channel) {
-        return !locksIn(channel).isEmpty();
+    /** The locks of the channel that this client has or waits for. */
+    List<LockTurns> locksIn(LockRef channel) {
+        return locks.values().stream()
+                .filter(each -> each.lock().ofChannel().equals(channel))
+                .toList();
     }
 
-    /** Whether this client has a lock that lives, or waits for one. */
+    /** Whether this client has a lock or waits for one. */
     boolean needConnection() {
         return locks.values().stream().anyMatch(LockTurns::needsConnection);
     }
 
-    // What the service says
+    // Replies and events
 
+    /** @param sentMillis a time before the login was sent */
     void onLogin(Frame reply, long sentMillis) {
         heartbeatMillis = reply.number("heartbeatMs");
-        latestAcknowledged = sentMillis;
-    }
-
-    /** The service has the answer to a heartbeat that was sent at this time, whatever it knows about the locks. */
-    void onAcknowledged(long sentMillis) {
-        latestAcknowledged = sentMillis;
-    }
-
-    /** The node stops or restarts, and the service keeps the locks for this time. */
-    void onSentAway(long returnMillis) {
-        leases().forEach(lease -> lease.keepFor(returnMillis, latestAcknowledged));
-        scheduleCheck();
-    }
-
-    /** Shards that did not reply in time are missing in the list, as are those that have forgotten the session. */
-    void onResumed(List<Frame> held, long sentMillis) {
-        latestProof = sentMillis;
-        locks.values().forEach(LockTurns::setDoubted);
-        for (Frame lock : held) {
-            tell(lock, (known, frame) -> known.confirm(frame.number("fencingToken"), sentMillis));
+        heartbeatReplies.clear();
+        acknowledgedMillis = sentMillis;
+        checkLeases();
+        if (reply.flag("resumed")) {
+            provenMillis = sentMillis;
+            onResumed(reply.objects("held"), sentMillis);
+        } else {
+            provenMillis = NEVER;
+            requests.onNewSession();
+            List.copyOf(locks.values()).forEach(LockTurns::onNewSession);
         }
-        askForDoubted();
     }
 
-    void onNewSession() {
-        latestProof = NEVER;
-        List.copyOf(locks.values()).forEach(LockTurns::onNewSession);
-    }
-
-    /** The service has received something that was sent at this time, and counts the session as online. */
-    void onProof(long sentMillis) {
-        latestProof = sentMillis;
-        locks.values().stream()
-                .filter(lock -> !lock.isDoubted())
-                .forEach(lock -> lock.confirm(lock.fencingToken(), sentMillis));
-    }
-
-    /** Hands an event, or another frame about a lock, to the lock if this client uses it. */
-    void tell(Frame frame, BiConsumer<LockTurns, Frame> reaction) {
-        LockTurns lock = locks.get(LockRef.of(frame));
-        if (lock != null) {
-            reaction.accept(lock, frame);
+    /** The list lacks the locks of shards that have forgotten the session, and of those that did not reply in time. */
+    private void onResumed(List<Frame> held, long sentMillis) {
+        leases().forEach(Lease::doubt);
+        for (Frame grant : held) {
+            find(grant)
+                    .flatMap(LockTurns::lease)
+                    .filter(lease -> lease.fencingToken() == grant.number("fencingToken"))
+                    .ifPresent(lease -> lease.confirm(sentMillis));
         }
+        confirmDoubted();
+    }
+
+    /** @param repliedMillis a time before the reply to this heartbeat was sent */
+    void onHeartbeat(Frame heartbeat, long repliedMillis) {
+        heartbeatReplies.put(heartbeat.number("n"), repliedMillis);
+        Long acknowledged = heartbeatReplies.get(heartbeat.number("acked"));
+        heartbeatReplies.remove(heartbeat.number("n") - HEARTBEATS_MAX);
+        if (acknowledged != null) {
+            acknowledgedMillis = acknowledged;
+        }
+        if (acknowledged != null && heartbeat.flag("quorum")) {
+            provenMillis = acknowledged;
+            leases().filter(lease -> !lease.isDoubted()).forEach(lease -> lease.confirm(provenMillis));
+        }
+        long returnMillis = heartbeat.number("returnMs");
+        if (returnMillis > 0) {
+            heldLeases().forEach(lease -> lease.onDraining(returnMillis, acknowledgedMillis));
+            scheduleCheck();
+        }
+        confirmDoubted();
+    }
+
+    /** The lock that the frame names, if this client uses it. */
+    Optional<LockTurns> find(Frame frame) {
+        return Optional.ofNullable(locks.get(LockRef.of(frame)));
     }
 
     /** Nothing may use the locks any more, though the service may keep them for a time. */
     void endAll(String cause) {
-        locks.values().forEach(lock -> lock.end(cause));
+        leases().forEach(lease -> lease.end(new Lease.Loss(cause, null)));
     }
 
-    void releaseAll() {
-        for (LockTurns lock : List.copyOf(locks.values())) {
-            lock.leaveToUser();
-        }
+    /** The client ends. */
+    void close() {
+        endAll("CLOSED");
+        List.copyOf(locks.values()).forEach(lock -> lock.release(true));
     }
 
     // Leases
 
     private Stream<Lease> leases() {
-        return locks.values().stream().map(LockTurns::lease).filter(Objects::nonNull);
+        return locks.values().stream().flatMap(lock -> lock.lease().stream());
     }
 
-    /** A lease for a grant whose request was sent at this time. */
-    Lease newLease(long ttlSeconds, long sentMillis) {
-        return new Lease(loop, ttlSeconds, sentMillis, latestProof);
+    private Stream<Lease> heldLeases() {
+        return locks.values().stream().flatMap(lock -> lock.heldLease().stream());
     }
 
-    /** Whether it is long enough to hand it out without asking the shard. */
+    /** The lease of a grant whose request was sent at this time. */
+    Lease newLease(Frame grant, long sentMillis) {
+        Lease lease = new Lease(scheduler.loop(), grant, sentMillis);
+        lease.confirm(provenMillis);
+        return lease;
+    }
+
+    /** Whether a call can have the new lease without a query of the shard. */
     boolean isLongEnough(Lease lease) {
         return lease.leftMillis()
                 >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_LEASE * lease.validMillis());
     }
 
     void scheduleCheck() {
-        leases().mapToLong(Lease::leftMillis).filter(millis -> millis > 0).min().ifPresent(millis -> {
-            cancelCheck.run();
-            cancelCheck = loop.schedule(Math.min(CHECK_MILLIS, millis), this::checkLeases);
-        });
+        heldLeases()
+                .mapToLong(Lease::leftMillis)
+                .filter(millis -> millis > 0)
+                .min()
+                .ifPresent(millis -> {
+                    cancelCheck.run();
+                    cancelCheck = scheduler.loop().schedule(Math.min(CHECK_MILLIS, millis), this::checkLeases);
+                });
     }
 
-    /** Ends the leases that are over. Runs before anything else is done. */
+    /** Ends the leases that are over. Runs before each frame, which could extend them. */
     void checkLeases() {
-        leases().forEach(Lease::endIfOver);
+        heldLeases().forEach(Lease::endIfOver);
         scheduleCheck();
     }
 
-    // Questions to the shards
+    // Queries of the shards
 
-    /** Asks for the locks of which the next heartbeat proves nothing, or proves it too late. */
-    void askForDoubted() {
+    /** Queries the locks for which the next heartbeat proves nothing, or comes too late. */
+    private void confirmDoubted() {
+        Predicate<Lease> needsProof =
+                lease -> lease.isDoubted() || lease.leftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis;
         for (LockTurns lock : List.copyOf(locks.values())) {
-            Lease lease = lock.lease();
-            if (lease != null && (lock.isDoubted() || lease.leftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis)) {
-                var unused = askShard(lock.lock(), NEVER);
+            if (lock.heldLease().filter(needsProof).isPresent()) {
+                var unused = confirm(lock.lock(), NEVER);
             }
         }
     }
 
     /**
-     * Asks the shard of a lock which locks of that channel this client has. Completes when the leases count from then.
+     * Queries the shard for the locks of this lock's channel, and extends the leases that the reply confirms.
      *
-     * @param earliestMillis a question that was sent before does not count
+     * @param earliestMillis a query that was sent since then and has no reply yet serves as well
      */
-    CompletableFuture<?> askShard(LockRef lock, long earliestMillis) {
+    CompletableFuture<?> confirm(LockRef lock, long earliestMillis) {
         LockRef channel = lock.ofChannel();
-        Question asked = questions.get(channel);
-        if (asked != null && (!asked.request.wasSent() || asked.request.sentMillis() >= earliestMillis)) {
-            return asked.reply;
+        Query pending = queries.get(channel);
+        if (pending != null && (!pending.request.wasSent() || pending.request.sentMillis() >= earliestMillis)) {
+            return pending.done;
         }
         Requests.Request request = requests.start("getLock", channel.channelFields());
-        CompletableFuture<Void> reply = request.reply()
-                .thenAccept(list -> locksIn(channel).forEach(each -> compare(each, list, request.sentMillis())))
-                .exceptionallyCompose(failure -> askForTickets(channel));
-        Question question = new Question(request, reply);
-        questions.put(channel, question);
-        var unused = reply.whenComplete((nothing, failure) -> questions.remove(channel, question));
-        return reply;
-    }
-
-    private List<LockTurns> locksIn(LockRef channel) {
-        return locks.values().stream()
-                .filter(each -> each.lock().ofChannel().equals(channel))
-                .toList();
-    }
-
-    /** A login token may give the right to acquire locks, but not to list them. A ticket proves the same for one lock. */
-    private CompletableFuture<Void> askForTickets(LockRef channel) {
-        return CompletableFuture.allOf(locksIn(channel).stream()
-                .filter(lock -> lock.fencingToken() > 0)
-                .map(lock -> {
-                    long token = lock.fencingToken();
-                    Requests.Request request =
-                            requests.start("getTicket", lock.lock().grantFields(token));
-                    return request.reply().thenAccept(ticket -> lock.confirm(token, request.sentMillis()));
-                })
-                .toArray(CompletableFuture[]::new));
+        CompletableFuture<Void> done = request.thenAccept(
+                        reply -> locksIn(channel).forEach(each -> compare(each, reply, request.sentMillis())))
+                .exceptionallyCompose(failure -> confirmByTickets(channel));
+        Query query = new Query(request, done);
+        queries.put(channel, query);
+        var unused = done.whenComplete((nothing, failure) -> queries.remove(channel, query));
+        return done;
     }
 
     /** Each owner of a shared lock has a token of its own. */
     private static void compare(LockTurns lock, Frame reply, long sentMillis) {
-        long token = lock.fencingToken();
-        List<Frame> grants = reply.objects("locks").stream()
-                .filter(row -> row.text("lockName").equals(lock.lock().lockName()))
-                .flatMap(row -> Stream.concat(Stream.of(row), row.objects("holders").stream()))
-                .filter(owner -> owner.number("fencingToken") == token)
-                .toList();
-        if (grants.stream().anyMatch(owner -> owner.flag("ownerOnline") || owner.flag("online"))) {
-            lock.confirm(token, sentMillis);
-        } else if (grants.isEmpty() && lock.isDoubted()) {
-            lock.lose(token, new Lease.Loss("SESSION_LOST"));
-        }
+        lock.lease().ifPresent(lease -> {
+            List<Frame> grants = reply.objects("locks").stream()
+                    .filter(row -> row.text("lockName").equals(lock.lock().lockName()))
+                    .flatMap(row -> Stream.concat(Stream.of(row), row.objects("holders").stream()))
+                    .filter(owner -> owner.number("fencingToken") == lease.fencingToken())
+                    .toList();
+            if (grants.stream().anyMatch(owner -> owner.flag("ownerOnline") || owner.flag("online"))) {
+                lease.confirm(sentMillis);
+            } else if (grants.isEmpty() && lease.isDoubted()) {
+                lock.lose(lease.fencingToken(), Lease.Loss.SESSION_LOST);
+            }
+        });
+    }
+
+    /** A login token may give the right to acquire locks, but not to list them. A ticket proves the same for one lock. */
+    private CompletableFuture<Void> confirmByTickets(LockRef channel) {
+        return CompletableFuture.allOf(locksIn(channel).stream()
+                .flatMap(lock -> lock.lease().map(lease -> confirmByTicket(lock.lock(), lease)).stream())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> confirmByTicket(LockRef lock, Lease lease) {
+        Requests.Request request = requests.start("getTicket", lock.grantFields(lease.fencingToken()));
+        return request.thenRun(() -> lease.confirm(request.sentMillis()));
     }
 }
