@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock of this machine, and daemon threads of the client: one for its state, and others for the code of the user. They load classes as
- * the thread does that makes the client, which matters in a packaged application.
+ * The clock of this machine, and daemon threads of the client: one for its state, and others for the code of the user. They have the class
+ * loader of the thread that makes the client, which matters in a packaged application.
  */
 final class ClientThread implements EventLoop {
     private static final System.Logger LOG = System.getLogger(ClientThread.class.getName());
@@ -41,9 +41,14 @@ final class ClientThread implements EventLoop {
         executor.setRemoveOnCancelPolicy(true);
     }
 
-    private Thread thread(String name, Runnable task) {
+    static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
+        return thread;
+    }
+
+    private Thread thread(String name, Runnable task) {
+        Thread thread = daemon(name, task);
         thread.setContextClassLoader(classLoader);
         return thread;
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** WebSockets of an {@link HttpClient} of the user, without an {@code Origin} header: that identifies a client that is not a page. */
+/** Opens WebSockets with the user's {@link HttpClient}. Sends no {@code Origin} header, because this client is not a page. */
 record HttpClientTransport(HttpClient http) implements Transport {
     @Override
     public void open(URI url, Listener listener) {
@@ -36,7 +36,7 @@ record HttpClientTransport(HttpClient http) implements Transport {
         return message == null ? "nobody listens there, or the host name does not resolve" : message;
     }
 
-    /** Both ends of one connection: sends one text after the other, as the JDK demands, and joins the parts of what comes. */
+    /** One connection. Sends one text after the other, as the JDK demands, and joins the parts of each text that arrives. */
     private static final class HttpSocket implements Transport.Socket, WebSocket.Listener {
         /** The time for a close frame to leave, and for the node to close the connection. */
         private static final long CLOSE_TIMEOUT_SECONDS = 2;

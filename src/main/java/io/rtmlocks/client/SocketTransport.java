@@ -2,55 +2,33 @@
 package io.rtmlocks.client;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * WebSockets with two threads each: one reads, one writes. Those of the JDK finish their handshake on the common pool, so a program that
- * keeps the pool busy would lose its locks before the client is back. The proxy is that of the JDK's settings. There is no
- * {@code Origin} header, which identifies a client that is not a page.
+ * Opens WebSockets with two threads each: one reads, one writes. The JDK's WebSockets finish their handshake on the common pool, so a
+ * program that keeps the pool busy would lose its locks before the client is back. The proxy comes from the JDK's settings.
+ *
+ * @param tls null for the JDK's default
  */
-final class SocketTransport implements Transport {
+record SocketTransport(@Nullable SSLContext tls) implements Transport {
     /** For each step until the WebSocket is open. */
     private static final int STEP_MILLIS_MAX = 10_000;
-
-    /** For the node to close the connection after a close frame. */
-    private static final int CLOSE_MILLIS_MAX = 2_000;
 
     private static final int PORT = 80;
     private static final int TLS_PORT = 443;
 
-    private final @Nullable SSLContext tls;
-
-    /** @param tls null for that of the JDK's settings */
-    SocketTransport(@Nullable SSLContext tls) {
-        this.tls = tls;
-    }
-
     @Override
     public void open(URI url, Listener listener) {
-        thread("rtm-locks-reader", () -> run(url, listener)).start();
-    }
-
-    private static Thread thread(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        ClientThread.daemon("rtm-locks-reader", () -> run(url, listener)).start();
     }
 
     /** From the connection to its end. Only this thread calls the listener. */
@@ -58,12 +36,12 @@ final class SocketTransport implements Transport {
         try (java.net.Socket tcp = connect(url)) {
             tcp.setSoTimeout(STEP_MILLIS_MAX);
             java.net.Socket socket = url.getScheme().equals("wss") ? secured(tcp, url) : tcp;
-            WebSocketStream stream = new WebSocketStream(socket.getInputStream(), socket.getOutputStream());
-            stream.open(url);
+            WebSocketStream stream = new WebSocketStream(socket, tcp);
+            stream.upgrade(url);
             tcp.setSoTimeout(0);
-            try (Link link = new Link(tcp, stream)) {
-                listener.onOpen(link);
-                link.read(listener);
+            try (stream) {
+                listener.onOpen(stream);
+                stream.read(listener);
             } catch (IOException e) {
                 listener.onClose(
                         Connection.ABNORMAL_CLOSURE, "the connection to " + url + " is broken: " + reasonOf(e));
@@ -114,88 +92,5 @@ final class SocketTransport implements Transport {
         socket.setSSLParameters(parameters);
         socket.startHandshake();
         return socket;
-    }
-
-    /** An open WebSocket. */
-    private static final class Link implements Socket, AutoCloseable {
-        private final java.net.Socket tcp;
-        private final WebSocketStream stream;
-
-        /** Nothing may follow a close frame. */
-        private boolean isCloseSent;
-
-        private final ExecutorService writer =
-                Executors.newSingleThreadExecutor(task -> thread("rtm-locks-writer", task));
-
-        Link(java.net.Socket tcp, WebSocketStream stream) {
-            this.tcp = tcp;
-            this.stream = stream;
-        }
-
-        void read(Listener listener) throws IOException {
-            while (true) {
-                WebSocketStream.Message message = stream.next();
-                switch (message.kind()) {
-                    case TEXT -> listener.onText(message.text());
-                    case PING -> write(WebSocketStream.Kind.PONG, message.payload());
-                    case CLOSE -> {
-                        write(WebSocketStream.Kind.CLOSE, message.payload());
-                        listener.onClose(message.closeCode(), message.closeReason());
-                        return;
-                    }
-                    case PONG -> {}
-                }
-            }
-        }
-
-        @Override
-        public void send(String text) {
-            write(WebSocketStream.Kind.TEXT, text.getBytes(StandardCharsets.UTF_8));
-        }
-
-        @Override
-        public void close(int code) {
-            write(WebSocketStream.Kind.CLOSE, WebSocketStream.closePayload(code));
-            CompletableFuture.delayedExecutor(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(this::disconnect);
-        }
-
-        /** Ends a reader and a writer that wait for the node. */
-        private void disconnect() {
-            try {
-                tcp.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private synchronized void write(WebSocketStream.Kind kind, byte[] payload) {
-            if (isCloseSent) {
-                return;
-            }
-            isCloseSent = kind == WebSocketStream.Kind.CLOSE;
-            try {
-                writer.execute(() -> {
-                    try {
-                        stream.write(kind, payload);
-                    } catch (IOException e) {
-                        disconnect();
-                    }
-                });
-            } catch (RejectedExecutionException e) {
-                // The reader has reported the end of the connection.
-            }
-        }
-
-        /** The reader has ended. What was written before it still leaves. */
-        @Override
-        public void close() {
-            writer.shutdown();
-            try {
-                var unused = writer.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 }

@@ -6,8 +6,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,52 +17,22 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
-/** A client's end of a WebSocket (RFC 6455), over the streams of a connection. Blocks. One thread may read while another writes. */
-final class WebSocketStream {
-    /** What a message is for. The service sends no others. */
-    enum Kind {
-        TEXT(1),
-        CLOSE(8),
-        PING(9),
-        PONG(10);
-
-        private final int opcode;
-
-        Kind(int opcode) {
-            this.opcode = opcode;
-        }
-
-        private static Kind of(int opcode) throws IOException {
-            return Arrays.stream(values())
-                    .filter(kind -> kind.opcode == opcode)
-                    .findFirst()
-                    .orElseThrow(() -> new IOException("a WebSocket frame of the kind " + opcode));
-        }
-    }
-
-    /** A message with all its fragments. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Message(Kind kind, byte[] payload) {
-        String text() {
-            return new String(payload, StandardCharsets.UTF_8);
-        }
-
-        int closeCode() {
-            return payload.length < CLOSE_CODE_BYTES
-                    ? NO_CODE
-                    : ByteBuffer.wrap(payload).getShort() & 0xFFFF;
-        }
-
-        String closeReason() {
-            return payload.length <= CLOSE_CODE_BYTES
-                    ? ""
-                    : new String(payload, CLOSE_CODE_BYTES, payload.length - CLOSE_CODE_BYTES, StandardCharsets.UTF_8);
-        }
-    }
-
+/**
+ * A client's end of a WebSocket (RFC 6455), over a blocking socket. One thread calls {@link #upgrade}, {@link #read} and {@link #close()};
+ * any thread may send, and a thread of this class writes.
+ */
+final class WebSocketStream implements Transport.Socket, AutoCloseable {
     /** Far above the largest snapshot of a channel. */
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
+
+    /** For the node to close the connection after a close frame. */
+    private static final int CLOSE_MILLIS_MAX = 2_000;
 
     /** A constant of the RFC. */
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -70,12 +41,17 @@ final class WebSocketStream {
     private static final int HEAD_CHARS_MAX = 16_384;
     private static final String END_OF_HEAD = "\r\n\r\n";
 
+    private static final int CONTINUATION = 0;
+    private static final int TEXT = 1;
+    private static final int CLOSE = 8;
+    private static final int PING = 9;
+    private static final int PONG = 10;
+
     private static final int NO_CODE = 1005;
     private static final int CLOSE_CODE_BYTES = 2;
     private static final int FINAL = 0x80;
     private static final int MASKED = 0x80;
     private static final int OPCODE = 0x0F;
-    private static final int FIRST_CONTROL_OPCODE = 8;
     private static final int LENGTH = 0x7F;
     private static final int TWO_BYTE_LENGTH = 126;
     private static final int EIGHT_BYTE_LENGTH = 127;
@@ -83,21 +59,29 @@ final class WebSocketStream {
     private static final int HEAD_BYTES_MAX = 14;
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    private final Socket tcp;
     private final DataInputStream in;
     private final OutputStream out;
     private final ByteArrayOutputStream fragments = new ByteArrayOutputStream();
+    private final ExecutorService writer =
+            Executors.newSingleThreadExecutor(task -> ClientThread.daemon("rtm-locks-writer", task));
 
-    WebSocketStream(InputStream in, OutputStream out) {
-        this.in = new DataInputStream(new BufferedInputStream(in));
-        this.out = out;
+    /** Nothing may follow a close frame. */
+    private boolean isCloseSent;
+
+    /** @param socket {@code tcp}, or TLS over it */
+    WebSocketStream(Socket socket, Socket tcp) throws IOException {
+        this.tcp = tcp;
+        this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        this.out = socket.getOutputStream();
     }
 
     /**
-     * Makes a WebSocket of the HTTP connection (section 4 of the RFC).
+     * Makes a WebSocket of the HTTP connection (section 4 of the RFC). Sends no {@code Origin} header, because this client is not a page.
      *
      * @throws IOException if the server refuses, with its HTTP status
      */
-    void open(URI url) throws IOException, GeneralSecurityException {
+    void upgrade(URI url) throws IOException, GeneralSecurityException {
         byte[] random = new byte[KEY_BYTES];
         RANDOM.nextBytes(random);
         String key = Base64.getEncoder().encodeToString(random);
@@ -114,8 +98,10 @@ final class WebSocketStream {
                 "Sec-WebSocket-Protocol: rtm-locks.v1");
         out.write((request + END_OF_HEAD).getBytes(StandardCharsets.US_ASCII));
         out.flush();
+        checkAccepted(readHead().split("\r\n", -1), key);
+    }
 
-        String[] head = readHead().split("\r\n", -1);
+    private static void checkAccepted(String[] head, String key) throws IOException, GeneralSecurityException {
         String[] status = head[0].split(" ", -1);
         if (status.length < 2 || !status[0].startsWith("HTTP/")) {
             throw new IOException("the server does not speak HTTP");
@@ -148,24 +134,39 @@ final class WebSocketStream {
         return head.toString();
     }
 
-    /** Waits for the next message. Control frames come between the fragments of another message. */
-    Message next() throws IOException {
+    /** Gives the listener each text, until the close frame. Control frames may come between the fragments of a text. */
+    void read(Transport.Listener listener) throws IOException {
         while (true) {
             int first = in.readUnsignedByte();
             byte[] payload = in.readNBytes(readLength());
-            int opcode = first & OPCODE;
-            if (opcode >= FIRST_CONTROL_OPCODE) {
-                return new Message(Kind.of(opcode), payload);
+            switch (first & OPCODE) {
+                case TEXT, CONTINUATION -> onFragment(payload, (first & FINAL) != 0, listener);
+                case PING -> write(PONG, payload);
+                case PONG -> {}
+                case CLOSE -> {
+                    write(CLOSE, payload);
+                    onClose(ByteBuffer.wrap(payload), listener);
+                    return;
+                }
+                default -> throw new IOException("a WebSocket frame of the kind " + (first & OPCODE));
             }
-            if (opcode != 0 && Kind.of(opcode) != Kind.TEXT) {
-                throw new IOException("a WebSocket message that is no text");
-            }
-            fragments.writeBytes(payload);
-            if ((first & FINAL) != 0) {
-                Message message = new Message(Kind.TEXT, fragments.toByteArray());
-                fragments.reset();
-                return message;
-            }
+        }
+    }
+
+    private void onFragment(byte[] payload, boolean isLast, Transport.Listener listener) {
+        fragments.writeBytes(payload);
+        if (isLast) {
+            listener.onText(fragments.toString(StandardCharsets.UTF_8));
+            fragments.reset();
+        }
+    }
+
+    private static void onClose(ByteBuffer payload, Transport.Listener listener) {
+        if (payload.remaining() < CLOSE_CODE_BYTES) {
+            listener.onClose(NO_CODE, "");
+        } else {
+            listener.onClose(
+                    payload.getChar(), StandardCharsets.UTF_8.decode(payload).toString());
         }
     }
 
@@ -186,14 +187,56 @@ final class WebSocketStream {
         return (int) bytes;
     }
 
-    static byte[] closePayload(int code) {
-        return ByteBuffer.allocate(CLOSE_CODE_BYTES).putShort((short) code).array();
+    @Override
+    public void send(String text) {
+        write(TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes one frame, masked as the frames of clients are. */
-    void write(Kind kind, byte[] payload) throws IOException {
+    @Override
+    public void close(int code) {
+        write(
+                CLOSE,
+                ByteBuffer.allocate(CLOSE_CODE_BYTES).putShort((short) code).array());
+        CompletableFuture.delayedExecutor(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(this::disconnect);
+    }
+
+    /** The reader has ended. Frames that wait for the writer still leave. */
+    @Override
+    public void close() {
+        writer.shutdown();
+        try {
+            var unused = writer.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends a reader and a writer that wait for the node. */
+    private void disconnect() {
+        try {
+            tcp.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private synchronized void write(int opcode, byte[] payload) {
+        if (isCloseSent) {
+            return;
+        }
+        isCloseSent = opcode == CLOSE;
+        try {
+            writer.execute(() -> writeFrame(opcode, payload));
+        } catch (RejectedExecutionException e) {
+            // The reader has reported the end of the connection.
+        }
+    }
+
+    /** Masks the frame, as a client must. */
+    private void writeFrame(int opcode, byte[] payload) {
         ByteBuffer frame = ByteBuffer.allocate(HEAD_BYTES_MAX + payload.length);
-        frame.put((byte) (FINAL | kind.opcode));
+        frame.put((byte) (FINAL | opcode));
         if (payload.length < TWO_BYTE_LENGTH) {
             frame.put((byte) (MASKED | payload.length));
         } else if (payload.length <= 0xFFFF) {
@@ -207,7 +250,11 @@ final class WebSocketStream {
         for (int i = 0; i < payload.length; i++) {
             frame.put((byte) (payload[i] ^ mask[i % MASK_BYTES]));
         }
-        out.write(frame.array(), 0, frame.position());
-        out.flush();
+        try {
+            out.write(frame.array(), 0, frame.position());
+            out.flush();
+        } catch (IOException e) {
+            disconnect();
+        }
     }
 }
