@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-/** What a subscriber of a channel hears of. PROTOCOL.md §5 and §6 describe the events. */
+/** The kinds of events that a subscriber of a channel can get. PROTOCOL.md §5 and §6 describe the events. */
 public enum EventKind {
     /** Changes of locks; all locks of the channel first. */
     LOCK("withLock"),
-    /** Who waits. */
+    /** The waiters of each lock. */
     QUEUE("withQueue"),
     /** The storage of the channel, at once and after each change. */
     STORAGE("withStorage");

@@ -6,7 +6,7 @@ public enum LinkState {
     /** Opens a connection. */
     CONNECTING,
     CONNECTED,
-    /** The connection was lost or could not be made. It comes back by itself; requests wait for it. */
+    /** The connection was lost or could not be made. The client connects again; requests wait for that. */
     DISCONNECTED,
     /** The service refused the login, or gave the session to another connection. The client has to be made anew. */
     FAILED,

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The names of a lock, or of a channel: then without the name of a lock. */
+/** The names of a lock. With an empty {@code lockName}, the names of a channel. */
 record LockRef(String channelType, String channel, String lockName) {
     LockRef {
         Objects.requireNonNull(channel, "channel");

@@ -16,14 +16,14 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /**
- * Locks of a channel for Spring Integration. A thread may lock one again that it has. When the lock was lost, {@code tryLock} returns false
+ * Locks of a channel for Spring Integration. They are reentrant. When the lock was lost, {@code tryLock} returns false
  * and {@code unlock} throws a {@link ConcurrentModificationException}; {@link RtmLock} has the details. By that a {@code
  * LockRegistryLeaderInitiator} learns that it does not lead any more.
  *
  * <p>An online process keeps its locks without renewing them. Thread-safe.
  */
 public final class RtmLockRegistry implements RenewableLockRegistry<Lock> {
-    /** Beyond that, locks that nobody uses are forgotten. */
+    /** Beyond this number, the registry forgets the locks that nobody uses. */
     private static final int LOCKS_MAX = 10_000;
 
     /** Spring Integration has this interface since 7.0. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * down. Thread-safe.
  */
 public final class LeaderElection implements AutoCloseable {
-    /** What the leader does. */
+    /** The work of the leader. */
     @FunctionalInterface
     public interface Leader {
         /**
@@ -129,7 +129,7 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    /** The news of a loss must not interrupt the next wait. */
+    /** The interrupt for a loss must not end the next wait. */
     private synchronized void end() {
         leadership = null;
         boolean wasInterrupted = Thread.interrupted();

@@ -15,9 +15,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock of the service as a {@link Lock} of Java: one thread of all processes has it. A thread may lock it again that has it.
+ * A lock of the service as a {@link Lock} of Java: one thread of all processes has it. It is reentrant.
  *
- * <p>The service can take the lock away, or lose sight of the client. A thread that asks learns that:
+ * <p>The service can revoke the lock, and the lock can expire while the client is offline. After such a loss:
  *
  * <ul>
  *   <li>{@link #grant} is empty.
@@ -156,20 +156,18 @@ public class RtmLock implements Lock {
         grant().filter(held -> held.ttl().compareTo(ttl) < 0).ifPresent(held -> held.renew(options.ttl(ttl)));
     }
 
-    /** Completes the local lock by that of the service, or gives it back. */
+    /** Acquires the lock of the service after the local one. Gives the local one back if that fails. */
     private boolean acquire(Attempt attempt) throws InterruptedException {
-        boolean isAcquired = grant != null;
         try {
-            if (!isAcquired) {
+            if (grant == null) {
                 grant = attempt.run().orElse(null);
-                isAcquired = grant != null;
             }
+            return grant != null;
         } finally {
-            if (!isAcquired) {
+            if (grant == null) {
                 local.unlock();
             }
         }
-        return isAcquired;
     }
 
     /** Ends all holds of this thread if the lock was lost. Returns whether it was. */
@@ -190,13 +188,10 @@ public class RtmLock implements Lock {
 
     @Override
     public void unlock() {
-        if (!local.isHeldByCurrentThread()) {
+        if (!local.isHeldByCurrentThread() || (local.getHoldCount() == 1 && dropIfLost())) {
             throw notHeld();
         }
         Grant released = local.getHoldCount() == 1 ? grant : null;
-        if (released != null && dropIfLost()) {
-            throw notHeld();
-        }
         try {
             if (released != null) {
                 grant = null;

@@ -20,8 +20,8 @@ import java.util.concurrent.ExecutionException;
  * }
  * }</pre>
  *
- * <p>A client has one permit at most: its threads take turns. Make a client for each thread that shall have a permit of its own. The number
- * of permits is that of the semaphore that was used first most recently; a smaller one takes no permit away. Thread-safe.
+ * <p>A client has one permit at most: its threads take turns. Make a client for each thread that shall have a permit of its own. Each
+ * semaphore sets the number of permits at its first use; a smaller number takes no permit away. Thread-safe.
  */
 public final class RtmSemaphore {
     private final LocksClient client;
