@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import io.rtmlocks.cli.ConsoleCommand.FailedException;
 import io.rtmlocks.config.ConfigKey;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -15,16 +14,12 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The options {@code --url} and {@code --token}, and requests to the administration API that they select. */
-final class AdminApiOptions {
+final class AdminApiOptions extends ConsoleCommand {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
@@ -42,65 +37,50 @@ final class AdminApiOptions {
                             + "read the arguments of a process.")
     private @Nullable String token;
 
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     /** @param path the path and query below {@code /admin/api/v1/} */
-    JsonObject get(Map<String, String> environment, String path) throws FailedException, InterruptedException {
-        return send(request(environment, path).GET().build());
+    JsonObject get(String path) throws FailedException, InterruptedException {
+        return send(request(path).GET());
     }
 
-    JsonObject post(Map<String, String> environment, String path, JsonObject body)
-            throws FailedException, InterruptedException {
-        return send(request(environment, path)
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(body.encode()))
-                .build());
+    JsonObject post(String path, JsonObject body) throws FailedException, InterruptedException {
+        return send(
+                request(path).header("Content-Type", "application/json").POST(BodyPublishers.ofString(body.encode())));
     }
 
-    private HttpRequest.Builder request(Map<String, String> environment, String path) {
-        requireHttp(url, spec.commandLine());
-        String baseUrl = url.toString().replaceAll("/+$", "");
-        String bearerToken = token == null ? environment.get(ConfigKey.MANAGEMENT_TOKEN.environmentVariable()) : token;
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(baseUrl + "/admin/api/v1/" + path))
-                .timeout(REQUEST_TIMEOUT);
+    private HttpRequest.Builder request(String path) {
+        String baseUrl = requireHttp(url).toString().replaceAll("/+$", "");
+        String bearerToken =
+                token == null ? environment().get(ConfigKey.MANAGEMENT_TOKEN.environmentVariable()) : token;
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(baseUrl + "/admin/api/v1/" + path));
         return bearerToken == null || bearerToken.isEmpty()
                 ? request
                 : request.header("Authorization", "Bearer " + bearerToken);
     }
 
-    /** @throws ParameterException if {@code --url} is no address of a port */
-    static void requireHttp(URI url, CommandLine command) {
-        String scheme = String.valueOf(url.getScheme());
-        boolean isHttp = scheme.equals("http") || scheme.equals("https");
-        if (!isHttp || url.getHost() == null || url.getHost().isEmpty()) {
-            throw new ParameterException(command, "--url " + url + ": expected http://HOST:PORT");
-        }
-    }
-
-    private JsonObject send(HttpRequest request) throws FailedException, InterruptedException {
+    private JsonObject send(HttpRequest.Builder request) throws FailedException, InterruptedException {
+        HttpClient client =
+                HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
         try {
-            HttpClient client =
-                    HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
-            HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+            HttpResponse<String> response =
+                    client.send(request.timeout(REQUEST_TIMEOUT).build(), BodyHandlers.ofString());
             JsonObject body = new JsonObject(response.body());
             if (response.statusCode() != 200) {
                 throw new FailedException(
-                        ExitStatus.FAILED,
                         body.getString("error", "the node answered with HTTP status " + response.statusCode()));
             }
             return body;
         } catch (IOException e) {
-            throw new FailedException(
-                    ExitStatus.FAILED,
-                    "No answer from " + url + " (" + e
-                            + "). Check that --url is the management port of a running node.");
+            throw new FailedException("No answer from " + url + " (" + e
+                    + "). Check that --url is the management port of a running node.");
         } catch (DecodeException e) {
             throw new FailedException(
-                    ExitStatus.FAILED,
                     "The answer from " + url + " is not JSON. Check that --url is the management port of a node.");
         }
+    }
+
+    /** The objects of a list in a reply. */
+    static List<JsonObject> objects(JsonObject reply, String field) {
+        return reply.getJsonArray(field).stream().map(JsonObject.class::cast).toList();
     }
 
     /** Encodes one segment of a path, or one value of a query. */

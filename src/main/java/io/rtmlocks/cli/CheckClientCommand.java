@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example: rtm-locks check-client --frames -- python3 keep_lock.py"
         })
-public final class CheckClientCommand extends ConsoleCommand implements Callable<Integer> {
+final class CheckClientCommand extends ConsoleCommand implements Callable<Integer> {
     private static final String URL_VARIABLE = "RTM_URL";
 
     @Option(names = "--frames", description = "Print every frame.")

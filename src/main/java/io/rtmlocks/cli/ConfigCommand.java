@@ -9,14 +9,12 @@ import io.rtmlocks.storage.FolderAccess;
 import io.rtmlocks.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,12 +22,8 @@ import picocli.CommandLine.Option;
 
 /** The commands {@code config default}, {@code config check} and {@code config show}. */
 @Command(name = "config", description = "Prints or checks the configuration.")
-public final class ConfigCommand extends ConsoleCommand implements Runnable {
+final class ConfigCommand extends ConsoleCommand implements Runnable {
     private static final String DEFAULT_FILE_RESOURCE = "/conf/rtm-locks.yaml";
-
-    public ConfigCommand(Map<String, String> environment) {
-        super(environment);
-    }
 
     @Override
     public void run() {
@@ -37,13 +31,10 @@ public final class ConfigCommand extends ConsoleCommand implements Runnable {
     }
 
     @Command(name = "default", description = "Prints a configuration file that documents every setting.")
-    void printDefault() {
-        try (InputStream file = Objects.requireNonNull(
-                ConfigCommand.class.getResourceAsStream(DEFAULT_FILE_RESOURCE), DEFAULT_FILE_RESOURCE)) {
+    void printDefault() throws IOException {
+        try (InputStream file = ConfigCommand.class.getResourceAsStream(DEFAULT_FILE_RESOURCE)) {
             out().print(new String(file.readAllBytes(), StandardCharsets.UTF_8));
             out().flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -55,7 +46,7 @@ public final class ConfigCommand extends ConsoleCommand implements Runnable {
                         + "not write to data.dir. The exit status is 0 then. Run it as the user of the node."
             })
     void check(@Mixin FileOption config) {
-        Config settings = config.readSettings(environment).toConfig();
+        Config settings = config.read();
         out().println("The configuration is valid.");
         List<String> obstacles = new ArrayList<>();
         PortDiagnosis.problems(settings).forEach(problem -> obstacles.add(problem.message()));
@@ -74,7 +65,7 @@ public final class ConfigCommand extends ConsoleCommand implements Runnable {
 
     @Command(name = "show", description = "Prints every setting with its value and source; secrets only by length.")
     void show(@Mixin FileOption config) {
-        ResolvedSettings settings = config.readSettings(environment);
+        ResolvedSettings settings = config.resolve();
         settings.toConfig();
         String section = "";
         for (ConfigKey key : ConfigKey.values()) {
@@ -93,7 +84,7 @@ public final class ConfigCommand extends ConsoleCommand implements Runnable {
     }
 
     /** The option {@code --config}, for every command that reads the configuration file. */
-    static final class FileOption {
+    static final class FileOption extends ConsoleCommand {
         private static final Path DEFAULT_PATH = Path.of("conf/rtm-locks.yaml");
 
         @Option(
@@ -104,9 +95,13 @@ public final class ConfigCommand extends ConsoleCommand implements Runnable {
                                 + "override it.")
         private @Nullable Path file;
 
-        ResolvedSettings readSettings(Map<String, String> environment) {
+        ResolvedSettings resolve() {
             Path existing = file == null && Files.exists(DEFAULT_PATH) ? DEFAULT_PATH : file;
-            return ResolvedSettings.read(existing, environment, Map.of());
+            return ResolvedSettings.read(existing, environment(), Map.of());
+        }
+
+        Config read() {
+            return resolve().toConfig();
         }
     }
 }

@@ -2,13 +2,20 @@
 package io.rtmlocks.cli;
 
 import io.rtmlocks.config.ValueRule;
-import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.telemetry.LogEscaper;
+import io.rtmlocks.wire.LockPath;
+import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,13 +23,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** What the commands have in common: the variables of the environment, what they print, and how they fail. */
-public abstract class ConsoleCommand {
+/**
+ * The base of all commands: their environment, their output and their failures. A mixin extends it to have those of the command that
+ * includes the mixin.
+ */
+abstract class ConsoleCommand {
     /** The command has failed. The message is for the user: the reason and the next step. */
     static final class FailedException extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final int exitStatus;
+
+        FailedException(String message) {
+            this(ExitStatus.FAILED, message);
+        }
 
         FailedException(int exitStatus, String message) {
             super(message);
@@ -49,80 +63,71 @@ public abstract class ConsoleCommand {
         }
     }
 
-    /** The variables that the command reads instead of those of the process. */
-    final Map<String, String> environment;
+    private static final int COLUMN_GAP = 2;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec spec;
+    private CommandSpec spec;
 
-    /** For commands that read no variables. */
-    ConsoleCommand() {
-        this(Map.of());
+    /** The command line of the whole program. */
+    CommandLine root() {
+        return spec.commandLine().getCommandSpec().root().commandLine();
     }
 
-    ConsoleCommand(Map<String, String> environment) {
-        this.environment = environment;
-    }
-
-    CommandLine commandLine() {
-        return spec.commandLine();
+    Map<String, String> environment() {
+        return root().<RootCommand>getCommand().environment();
     }
 
     PrintWriter out() {
-        return commandLine().getOut();
+        return spec.commandLine().getOut();
     }
 
     PrintWriter err() {
-        return commandLine().getErr();
+        return spec.commandLine().getErr();
     }
 
-    ParameterException usageError(String message) {
-        return new ParameterException(commandLine(), message);
+    ParameterException usageError(@Nullable String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 
-    /** Usage errors of the commands that are methods name the help of their own command. */
-    ParameterException usageError(String subcommand, String message) {
-        return new ParameterException(spec.subcommands().get(subcommand), message);
-    }
-
-    /**
-     * Tells the user why a command has failed.
-     *
-     * @return the exit status
-     * @throws Exception the failure, if it is none that a user can mend
-     */
-    public static int report(Exception failure, PrintWriter err) throws Exception {
-        if (failure instanceof FailedException failed) {
-            err.println(failed.getMessage());
-            return failed.exitStatus;
+    /** The names of the channel and of the lock in an argument {@code CHANNEL/LOCK}. */
+    List<String> lockNames(String argument) {
+        try {
+            return LockPath.names(argument);
+        } catch (IllegalArgumentException e) {
+            throw usageError(e.getMessage());
         }
-        if (failure instanceof StorageException unusable) {
-            err.println(unusable.getMessage());
-            return ExitStatus.of(unusable);
+    }
+
+    /** Checks that the value of {@code --url} is the address of a port. */
+    URI requireHttp(URI url) {
+        boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+        if (!isHttp || url.getHost() == null || url.getHost().isEmpty()) {
+            throw usageError("--url " + url + ": expected http://HOST:PORT");
         }
-        throw failure;
+        return url;
     }
 
     /** Prints rows in columns that are as wide as their longest text. Text that could control a terminal is escaped. */
     void printTable(List<List<String>> table) {
-        List<List<String>> rows = table.stream()
-                .map(row -> row.stream()
-                        .map(text -> new LogEscaper().escaped(text).toString())
-                        .toList())
+        List<List<String>> rows = table.stream().map(ConsoleCommand::escaped).toList();
+        int[] widths = new int[rows.get(0).size()];
+        rows.forEach(row -> Arrays.setAll(
+                widths, column -> Math.max(widths[column], row.get(column).length())));
+        String format = Arrays.stream(widths)
+                .mapToObj(width -> "%-" + (width + COLUMN_GAP) + "s")
+                .collect(Collectors.joining());
+        rows.forEach(row -> out().println(format.formatted(row.toArray()).stripTrailing()));
+    }
+
+    /** Prints a table with a row for each entry. */
+    void printTable(List<String> heads, List<JsonObject> entries, Function<JsonObject, List<String>> row) {
+        printTable(Stream.concat(Stream.of(heads), entries.stream().map(row)).toList());
+    }
+
+    private static List<String> escaped(List<String> row) {
+        return row.stream()
+                .map(text -> new LogEscaper().escaped(text).toString())
                 .toList();
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int column = 0; column < row.size(); column++) {
-                int index = column;
-                int width = rows.stream()
-                        .mapToInt(each -> each.get(index).length())
-                        .max()
-                        .orElse(0);
-                line.append(row.get(column))
-                        .append(" ".repeat(width - row.get(column).length() + 2));
-            }
-            out().println(line.toString().stripTrailing());
-        }
     }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code data check}, {@code data backup} and {@code data restore}. */
 @Command(name = "data", description = "Checks, backs up and restores the data folder of a node.")
-public final class DataCommand extends ConsoleCommand implements Runnable {
+final class DataCommand extends ConsoleCommand implements Runnable {
     private static final String START_NODE = "Start the node: the others send it what is damaged.";
     private static final String EMPTY_FOLDER = "Start the node with an empty folder: the others send it everything.";
     private static final String USE_BACKUP = "Restore a backup: nothing else has what is damaged.";

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
             "Clients need no login token. With RTM_AUTH_MODE=jwt they do, and the command prints how to make one.",
             "Reads no configuration file. Environment variables (RTM_…) change the settings; with --nodes, all but the ports."
         })
-public final class DevCommand extends ConsoleCommand implements Callable<Integer> {
+final class DevCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             paramLabel = "PORT",
@@ -47,28 +47,24 @@ public final class DevCommand extends ConsoleCommand implements Callable<Integer
             })
     private boolean isForOtherDevices;
 
-    public DevCommand(Map<String, String> environment) {
-        super(environment);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         if (nodes < 1 || nodes > DevNodes.NODES_MAX || (nodes > 1 && port != null && port == 0)) {
             throw usageError("--nodes " + nodes + ": expected 1 to " + DevNodes.NODES_MAX
                     + "; several nodes need a --port other than 0");
         }
-        int portMax = DevNodes.portMax(nodes, environment);
+        int portMax = DevNodes.portMax(nodes, environment());
         if (port != null && (port < 0 || port > portMax)) {
             throw usageError("--port " + port + ": expected 0 to " + portMax
                     + ", because the other ports are higher (see --help)");
         }
-        Map<String, String> environment = isForOtherDevices ? openEnvironment() : this.environment;
-        DevNodes devNodes = new DevNodes(nodes, port, environment);
-        return new NodeProcess(devNodes.configs(), devNodes.demoNodes(), null, devNodes.hints(), commandLine()).run();
+
+        DevNodes devNodes = new DevNodes(nodes, port, isForOtherDevices ? openEnvironment() : environment());
+        return new NodeProcess(devNodes.configs(), devNodes.demoNodes(), null, devNodes.hints(), this).run();
     }
 
     private Map<String, String> openEnvironment() {
-        Map<String, String> open = new HashMap<>(environment);
+        Map<String, String> open = new HashMap<>(environment());
         open.put(ConfigKey.HTTP_HOST.environmentVariable(), "0.0.0.0");
         open.put(ConfigKey.INSECURE_ANONYMOUS.environmentVariable(), "true");
         return open;

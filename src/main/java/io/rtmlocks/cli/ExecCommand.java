@@ -6,7 +6,6 @@ import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.config.ExecVariable;
-import io.rtmlocks.wire.LockPath;
 import io.rtmlocks.wire.NameRules;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,7 +46,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example: rtm-locks exec --create --timeout 1m nightly/backup -- ./backup.sh"
         })
-public final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
+final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int EXIT_STATUS_MAX = 255;
 
     /** With {@code --no-wait}: the time for a healthy service to answer. */
@@ -181,16 +180,12 @@ public final class ExecCommand extends ConsoleCommand implements Callable<Intege
     /** A signal came before the command could run, and its thread ends this process. Guarded by this. */
     private boolean isEnding;
 
-    public ExecCommand(Map<String, String> environment) {
-        super(environment);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter err = err();
         LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), err::println);
         ClientBuilder builder = clientBuilder().onLinkChange(acquisition::onLinkChange);
-        List<String> names = lockNames();
+        List<String> names = lockNames(lock);
         List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
         if (commandLine.isEmpty()) {
             throw usageError("missing command: write it after --");
@@ -283,14 +278,6 @@ public final class ExecCommand extends ConsoleCommand implements Callable<Intege
                 ExecVariable.RTM_LOCK_NAME.name(), grant.lockName());
     }
 
-    private List<String> lockNames() {
-        try {
-            return LockPath.names(lock);
-        } catch (IllegalArgumentException e) {
-            throw usageError(String.valueOf(e.getMessage()));
-        }
-    }
-
     private ClientBuilder clientBuilder() {
         String userId = user == null ? System.getProperty("user.name", "") : user;
         if (!NameRules.isLegal(userId)) {
@@ -310,7 +297,7 @@ public final class ExecCommand extends ConsoleCommand implements Callable<Intege
             throw usageError("--conflict-exit-code " + busyStatus + ": expected 0 to " + EXIT_STATUS_MAX);
         }
         ClientBuilder builder = builderWithUrls(userId)
-                .token(token == null ? environment.get(ExecVariable.RTM_LOGIN_TOKEN.name()) : token);
+                .token(token == null ? environment().get(ExecVariable.RTM_LOGIN_TOKEN.name()) : token);
         return stream ? builder.stream() : builder;
     }
 

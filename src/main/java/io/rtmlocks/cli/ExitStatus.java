@@ -5,7 +5,7 @@ import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageException.FolderInUseException;
 
 /** The exit statuses of the process. {@code src/docs/CLI.md} lists them with their remedies. */
-public final class ExitStatus {
+final class ExitStatus {
     /** Success. A node has drained after SIGTERM or SIGINT. */
     static final int OK = 0;
 
@@ -13,7 +13,7 @@ public final class ExitStatus {
     static final int FAILED = 1;
 
     /** Invalid arguments or settings. A restart does not help. */
-    public static final int BAD_CONFIGURATION = 2;
+    static final int BAD_CONFIGURATION = 2;
 
     /** A port or the data folder is in use, or a host name does not resolve. A later restart may help. */
     static final int RESOURCE_IN_USE = 69;

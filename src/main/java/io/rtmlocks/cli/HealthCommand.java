@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,7 +20,7 @@ import picocli.CommandLine.Option;
             "Checks whether a node is ready.",
             "The exit status is 0 if the node of this configuration is ready, else 1."
         })
-public final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
+final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int TIMEOUT_MS = 3_000;
 
     @Mixin
@@ -35,21 +34,13 @@ public final class HealthCommand extends ConsoleCommand implements Callable<Inte
                             + "checks. By default the configured one.")
     private @Nullable URI url;
 
-    public HealthCommand(Map<String, String> environment) {
-        super(environment);
-    }
-
     @Override
-    public Integer call() {
-        if (url != null) {
-            AdminApiOptions.requireHttp(url, commandLine());
-        }
-        URI healthUrl = url == null ? configuredHealthUrl() : withPath(url);
+    public Integer call() throws FailedException {
+        URI healthUrl = url == null ? configuredHealthUrl() : withPath(requireHttp(url));
         try {
             return checkHealth(healthUrl);
         } catch (IOException | ClassCastException | IllegalArgumentException e) {
-            err().println("No answer from " + healthUrl + ": " + e.getMessage());
-            return ExitStatus.FAILED;
+            throw new FailedException("No answer from " + healthUrl + ": " + e.getMessage());
         }
     }
 
@@ -73,8 +64,7 @@ public final class HealthCommand extends ConsoleCommand implements Callable<Inte
     }
 
     private URI configuredHealthUrl() {
-        Config.ManagementSettings management =
-                config.readSettings(environment).toConfig().management();
+        Config.ManagementSettings management = config.read().management();
         return URI.create(management.url(management.port()) + "health/ready");
     }
 }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import io.vertx.core.json.JsonArray;
+import static io.rtmlocks.cli.AdminApiOptions.objects;
+
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +23,12 @@ record LockReport(ConsoleCommand command) {
     void print(JsonObject reply) {
         JsonObject lock = reply.getJsonObject("lock");
         List<List<String>> facts = new ArrayList<>();
-        facts.add(List.of("lock", LocksCommand.displayedName(reply)));
+        facts.add(List.of("lock", displayedName(reply)));
         facts.addAll(lock == null ? List.of(List.of("state", "removed")) : facts(lock));
         command.printTable(facts);
         printList(
                 List.of("WAITING", "SINCE", "SESSION", "NODE", "SAYS"),
-                lock == null ? new JsonArray() : lock.getJsonArray("queue"),
+                lock == null ? List.of() : objects(lock, "queue"),
                 waiter -> List.of(
                         user(waiter, "userId", "online"),
                         time(waiter, "since"),
@@ -37,7 +37,7 @@ record LockReport(ConsoleCommand command) {
                         textOf(waiter, "message")));
         printList(
                 List.of("OWNER", "FROM", "UNTIL", "ENDED", "TOKEN"),
-                reply.getJsonArray("holds"),
+                objects(reply, "holds"),
                 hold -> List.of(
                         textOf(hold, "owner"),
                         time(hold, "from"),
@@ -46,7 +46,7 @@ record LockReport(ConsoleCommand command) {
                         textOf(hold, "fencingToken")));
         printList(
                 List.of("TIME", "EVENT", "BY", "TOKEN", "DETAILS"),
-                reply.getJsonArray("history"),
+                objects(reply, "history"),
                 event -> List.of(
                         time(event, "timestamp"),
                         textOf(event, "eventType"),
@@ -55,16 +55,11 @@ record LockReport(ConsoleCommand command) {
                         details(event)));
     }
 
-    private void printList(List<String> heads, JsonArray entries, Function<JsonObject, List<String>> row) {
+    private void printList(List<String> heads, List<JsonObject> entries, Function<JsonObject, List<String>> row) {
         if (!entries.isEmpty()) {
             command.out().println();
-            command.printTable(
-                    Stream.concat(Stream.of(heads), objects(entries).map(row)).toList());
+            command.printTable(heads, entries, row);
         }
-    }
-
-    private static Stream<JsonObject> objects(JsonArray entries) {
-        return entries.stream().map(JsonObject.class::cast);
     }
 
     private static List<List<String>> facts(JsonObject lock) {
@@ -91,9 +86,9 @@ record LockReport(ConsoleCommand command) {
     }
 
     private static void addSharingOwners(List<List<String>> facts, JsonObject lock) {
-        JsonArray holders = lock.getJsonArray("holders");
-        objects(holders).forEach(each -> facts.add(List.of("shared by", user(each, "userId", "online") + grant(each))));
-        int others = lock.getInteger("holderCount") - holders.size();
+        List<JsonObject> owners = objects(lock, "holders");
+        owners.forEach(each -> facts.add(List.of("shared by", user(each, "userId", "online") + grant(each))));
+        int others = lock.getInteger("holderCount") - owners.size();
         if (others > 0) {
             facts.add(List.of("shared by", others + " more"));
         }
@@ -105,7 +100,12 @@ record LockReport(ConsoleCommand command) {
         }
     }
 
-    private static String user(JsonObject user, String nameField, String onlineField) {
+    static String displayedName(JsonObject lock) {
+        String name = lock.getString("channel") + '/' + lock.getString("lockName");
+        return lock.getString("channelType").equals("STREAM") ? name + " (STREAM)" : name;
+    }
+
+    static String user(JsonObject user, String nameField, String onlineField) {
         return textOf(user, nameField) + (user.getBoolean(onlineField) ? "" : " (offline)");
     }
 

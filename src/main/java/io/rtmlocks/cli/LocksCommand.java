@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import static io.rtmlocks.cli.AdminApiOptions.objects;
 import static io.rtmlocks.cli.AdminApiOptions.urlEncode;
 
-import io.rtmlocks.wire.LockPath;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,12 +26,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The commands {@code locks list}, {@code show}, {@code watch} and {@code revoke}. They use the administration API of a node. */
 @Command(name = "locks", description = "Lists, shows, watches and revokes the locks of a running service.")
-public final class LocksCommand extends ConsoleCommand implements Runnable {
+final class LocksCommand extends ConsoleCommand implements Runnable {
     private static final int PAGE_SIZE = 500;
-
-    public LocksCommand(Map<String, String> environment) {
-        super(environment);
-    }
 
     @Override
     public void run() {
@@ -74,20 +70,15 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
         private int limit;
 
         private String query() {
-            StringBuilder query = new StringBuilder("held=" + heldOnly);
-            if (channel != null) {
-                query.append("&channel=").append(urlEncode(channel)).append("&channelType=");
-                query.append(stream ? "STREAM" : "MESSAGE");
-            }
-            if (contains != null) {
-                query.append("&contains=").append(urlEncode(contains));
-            }
-            return query.toString();
+            String byChannel =
+                    channel == null ? "" : "&channel=" + urlEncode(channel) + "&channelType=" + channelType(stream);
+            String byText = contains == null ? "" : "&contains=" + urlEncode(contains);
+            return "held=" + heldOnly + byChannel + byText;
         }
     }
 
     /** The lock that a command is about. */
-    static final class Target {
+    static final class Target extends ConsoleCommand {
         @Option(names = "--stream", description = "The channel has the type STREAM.")
         private boolean stream;
 
@@ -95,15 +86,14 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
         private String lock = "";
 
         /** The path of the lock in the administration API. */
-        private String path(LocksCommand locks, String subcommand) {
-            try {
-                List<String> names = LockPath.names(lock);
-                return "locks/" + (stream ? "STREAM" : "MESSAGE") + '/' + urlEncode(names.get(0)) + '/'
-                        + urlEncode(names.get(1));
-            } catch (IllegalArgumentException e) {
-                throw locks.usageError(subcommand, String.valueOf(e.getMessage()));
-            }
+        private String path() {
+            List<String> names = lockNames(lock);
+            return "locks/" + channelType(stream) + '/' + urlEncode(names.get(0)) + '/' + urlEncode(names.get(1));
         }
+    }
+
+    private static String channelType(boolean isStream) {
+        return isStream ? "STREAM" : "MESSAGE";
     }
 
     @Command(
@@ -120,17 +110,13 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
             out().println(listing.encodePrettily());
             return;
         }
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN"));
-        listing.getJsonArray("locks").stream()
-                .map(JsonObject.class::cast)
-                .map(LocksCommand::tableRow)
-                .forEach(rows::add);
-        boolean isEmpty = rows.size() == 1;
-        if (!isEmpty) {
-            printTable(rows);
+        List<JsonObject> locks = objects(listing, "locks");
+        if (!locks.isEmpty()) {
+            printTable(List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN"), locks, LocksCommand::tableRow);
         }
-        if (!warnIfIncomplete(listing) && isEmpty) {
+        if (!isComplete(listing)) {
+            warnOfIncomplete(listing);
+        } else if (locks.isEmpty()) {
             err().println("No lock matches.");
         }
     }
@@ -142,8 +128,7 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
         String cursorParameter = "";
         do {
             int pageLimit = Math.min(PAGE_SIZE, filter.limit - locks.size());
-            page = admin.get(
-                    environment, "locks?limit=" + Math.max(1, pageLimit) + "&" + filter.query() + cursorParameter);
+            page = admin.get("locks?limit=" + pageLimit + "&" + filter.query() + cursorParameter);
             locks.addAll(page.getJsonArray("locks"));
             cursorParameter = "&after=" + urlEncode(page.getString("next", ""));
         } while (page.containsKey("next") && locks.size() < filter.limit);
@@ -153,22 +138,17 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
     private static List<String> tableRow(JsonObject lock) {
         boolean isFree = lock.getString("owner").isEmpty();
         return List.of(
-                displayedName(lock),
+                LockReport.displayedName(lock),
                 displayedOwner(lock),
                 isFree ? "-" : LockReport.time(lock, "since"),
                 String.valueOf(lock.getInteger("waiters")),
                 isFree ? "-" : String.valueOf(lock.getLong("fencingToken")));
     }
 
-    static String displayedName(JsonObject lock) {
-        String name = lock.getString("channel") + '/' + lock.getString("lockName");
-        return lock.getString("channelType").equals("STREAM") ? name + " (STREAM)" : name;
-    }
-
     private static String displayedOwner(JsonObject lock) {
-        String owner = lock.getString("owner");
-        return (owner.isEmpty() ? "-" : lock.getBoolean("ownerOnline") ? owner : owner + " (offline)")
-                + otherOwners(lock);
+        return lock.getString("owner").isEmpty()
+                ? "-"
+                : LockReport.user(lock, "owner", "ownerOnline") + otherOwners(lock);
     }
 
     private static String otherOwners(JsonObject lock) {
@@ -176,15 +156,13 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
         return others > 0 ? " and " + others + " more" : "";
     }
 
-    private boolean warnIfIncomplete(JsonObject listing) {
-        int shardsWithoutLeader = listing.getInteger("shardsWithoutLeader");
-        if (shardsWithoutLeader > 0) {
-            String missing =
-                    "Incomplete: " + shardsWithoutLeader + " shards have no leader that answers, so their locks "
-                            + "are missing here. See: rtm-locks nodes list";
-            err().println(missing);
-        }
-        return shardsWithoutLeader > 0;
+    private static boolean isComplete(JsonObject listing) {
+        return listing.getInteger("shardsWithoutLeader") == 0;
+    }
+
+    private void warnOfIncomplete(JsonObject listing) {
+        err().println("Incomplete: " + listing.getInteger("shardsWithoutLeader")
+                + " shards have no leader that answers, so their locks are missing here. See: rtm-locks nodes list");
     }
 
     @Command(
@@ -196,7 +174,7 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
             @Mixin Target target,
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
-        JsonObject lock = admin.get(environment, target.path(this, "show"));
+        JsonObject lock = admin.get(target.path());
         if (json) {
             out().println(lock.encodePrettily());
         } else {
@@ -231,13 +209,16 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
             throws FailedException, InterruptedException {
         Map<String, JsonObject> previous = new LinkedHashMap<>();
         boolean isReachable = true;
-        boolean isIncomplete = false;
+        boolean wasComplete = true;
         for (int round = 1; ; round++) {
             try {
                 JsonObject listing = fetchAll(admin, filter);
                 isReachable = true;
                 printChanges(previous, listing, json);
-                isIncomplete = isIncomplete ? listing.getInteger("shardsWithoutLeader") > 0 : warnIfIncomplete(listing);
+                if (wasComplete && !isComplete(listing)) {
+                    warnOfIncomplete(listing);
+                }
+                wasComplete = isComplete(listing);
             } catch (FailedException e) {
                 if (round == 1) {
                     throw e;
@@ -250,32 +231,25 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
             if (round == rounds) {
                 return;
             }
-            var unused = new CountDownLatch(1).await(interval.toMillis(), TimeUnit.MILLISECONDS);
+            TimeUnit.MILLISECONDS.sleep(interval.toMillis());
         }
     }
 
     private void printChanges(Map<String, JsonObject> previous, JsonObject listing, boolean json) {
-        Map<String, JsonObject> current = new LinkedHashMap<>();
-        listing.getJsonArray("locks").stream()
-                .map(JsonObject.class::cast)
-                .forEach(lock -> current.put(displayedName(lock), lock));
         String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        current.forEach((name, lock) -> {
-            if (!lock.equals(previous.get(name))) {
-                String line = time + "  " + name + "  " + displayedOwner(lock) + ", " + lock.getInteger("waiters")
-                        + " waiting";
-                out().println(json ? lock.encode() : line);
+        Set<String> gone = new LinkedHashSet<>(isComplete(listing) ? previous.keySet() : Set.of());
+        for (JsonObject lock : objects(listing, "locks")) {
+            String name = LockReport.displayedName(lock);
+            gone.remove(name);
+            if (!lock.equals(previous.put(name, lock))) {
+                String state = displayedOwner(lock) + ", " + lock.getInteger("waiters") + " waiting";
+                out().println(json ? lock.encode() : time + "  " + name + "  " + state);
             }
-        });
-        boolean isComplete = listing.getInteger("shardsWithoutLeader") == 0;
-        previous.entrySet().removeIf(lock -> {
-            boolean isGone = !current.containsKey(lock.getKey()) && isComplete;
-            if (isGone) {
-                out().println(json ? unlisted(lock.getValue()) : time + "  " + lock.getKey() + "  is no longer listed");
-            }
-            return isGone;
-        });
-        previous.putAll(current);
+        }
+        for (String name : gone) {
+            JsonObject lock = previous.remove(name);
+            out().println(json ? unlisted(lock) : time + "  " + name + "  is no longer listed");
+        }
         out().flush();
     }
 
@@ -303,12 +277,12 @@ public final class LocksCommand extends ConsoleCommand implements Runnable {
             @Mixin Target target,
             @Option(names = "--json", description = "Print the result as JSON.") boolean json)
             throws FailedException, InterruptedException {
-        String path = target.path(this, "revoke") + "/revoke";
+        String path = target.path() + "/revoke";
         JsonObject body =
                 new JsonObject().put("owner", owner).put("reason", reason).put("revokedBy", revokedBy);
         // A node of an earlier release refuses fields that it does not know.
         body.getMap().values().removeIf(Objects::isNull);
-        JsonObject response = admin.post(environment, path, body);
+        JsonObject response = admin.post(path, body);
         String others = otherOwners(response);
         String losers =
                 response.getString("owner") + others + (others.isEmpty() ? " no longer owns " : " no longer own ");

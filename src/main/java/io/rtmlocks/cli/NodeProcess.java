@@ -22,13 +22,18 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 
 /**
  * Runs one or more nodes in this process: starts them, prints {@code ready}, and drains them on SIGTERM or SIGINT. The process then ends
  * with {@link ExitStatus#OK}, even if draining has failed or took longer than {@value #DRAIN_TIMEOUT_SECONDS} seconds.
+ *
+ * @param configs the configuration of each node
+ * @param demoNodes the nodes that the demo page lists
+ * @param notes as for {@link Node#start(VertxOptions, Config, DemoNodes, Path)}
+ * @param hints lines that are printed when all nodes are ready
  */
-final class NodeProcess {
+record NodeProcess(
+        List<Config> configs, DemoNodes demoNodes, @Nullable Path notes, List<String> hints, ConsoleCommand command) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
     private static final int START_TIMEOUT_SECONDS = 60;
     private static final int DRAIN_TIMEOUT_SECONDS = 15;
@@ -44,31 +49,6 @@ final class NodeProcess {
             *  That is for trials in a network that you trust.                             *
             *  For everything else, set auth.mode to jwt.                                  *
             ********************************************************************************""";
-
-    private final List<Config> configs;
-    private final DemoNodes demoNodes;
-    private final @Nullable Path notes;
-    private final List<String> hints;
-    private final CommandLine commandLine;
-
-    /**
-     * @param configs the configuration of each node
-     * @param demoNodes the nodes that the demo page lists
-     * @param notes as for {@link Node#start(VertxOptions, Config, DemoNodes, Path)}
-     * @param hints lines that are printed when all nodes are ready
-     */
-    NodeProcess(
-            List<Config> configs,
-            DemoNodes demoNodes,
-            @Nullable Path notes,
-            List<String> hints,
-            CommandLine commandLine) {
-        this.configs = List.copyOf(configs);
-        this.demoNodes = demoNodes;
-        this.notes = notes;
-        this.hints = List.copyOf(hints);
-        this.commandLine = commandLine;
-    }
 
     /** Returns the exit status if a node does not start or fails later. Otherwise it does not return: a signal ends the process. */
     int run() throws InterruptedException {
@@ -99,21 +79,26 @@ final class NodeProcess {
             await(Future.any(nodes.stream().map(Node::failed).toList()), Integer.MAX_VALUE);
             return ExitStatus.FAILED;
         } catch (ExecutionException e) {
-            Throwable cause = e.getCause() instanceof UncheckedIOException wrapper ? wrapper.getCause() : e.getCause();
-            if (cause instanceof StorageException unusableFolder) {
-                commandLine.getErr().println(unusableFolder.getMessage());
-                return ExitStatus.of(unusableFolder);
-            }
-            List<PortDiagnosis.PortProblem> problems = portProblems();
-            if (problems.isEmpty()) {
-                LogEvent.NODE_START_FAILED.on(LOG).setCause(e).log();
-                return ExitStatus.FAILED;
-            }
-            return reportPortProblems(problems);
+            return reportStartFailure(e);
         } catch (TimeoutException e) {
-            commandLine.getErr().println("The node did not start within " + START_TIMEOUT_SECONDS + " s. See the log.");
+            command.err().println("The node did not start within " + START_TIMEOUT_SECONDS + " s. See the log.");
             return ExitStatus.FAILED;
         }
+    }
+
+    private int reportStartFailure(ExecutionException failure) {
+        Throwable cause =
+                failure.getCause() instanceof UncheckedIOException wrapper ? wrapper.getCause() : failure.getCause();
+        if (cause instanceof StorageException unusableFolder) {
+            command.err().println(unusableFolder.getMessage());
+            return ExitStatus.of(unusableFolder);
+        }
+        List<PortDiagnosis.PortProblem> problems = portProblems();
+        if (!problems.isEmpty()) {
+            return reportPortProblems(problems);
+        }
+        LogEvent.NODE_START_FAILED.on(LOG).setCause(failure).log();
+        return ExitStatus.FAILED;
     }
 
     /** A member of a cluster waits for the other nodes without a limit. */
@@ -126,13 +111,13 @@ final class NodeProcess {
         for (int i = 0; i < nodes.size(); i++) {
             announceReady(configs.get(i), nodes.get(i));
         }
-        hints.forEach(commandLine.getOut()::println);
-        commandLine.getOut().flush();
+        hints.forEach(command.out()::println);
+        command.out().flush();
     }
 
     private void announceReady(Config config, Node node) {
         if (config.isOpenToAnonymous()) {
-            commandLine.getErr().println(ANONYMOUS_WARNING);
+            command.err().println(ANONYMOUS_WARNING);
             LogEvent.OPEN_TO_ALL.log(LOG, "node", config.node().name());
         }
         config.timeWarnings().forEach(warning -> LogEvent.TIMES_DO_NOT_FIT.log(LOG, "why", warning));
@@ -143,15 +128,12 @@ final class NodeProcess {
                 .addKeyValue("port", node.httpPort())
                 .addKeyValue("login", config.auth().mode())
                 .log();
-        commandLine
-                .getOut()
-                .println("ready " + config.http().url(node.httpPort()) + " (management "
-                        + config.management().url(node.managementPort()) + "health/ready)");
-        config.openHosts()
-                .forEach(host -> commandLine
-                        .getOut()
-                        .println("for other devices: "
-                                + config.http().url(node.httpPort()).replace("localhost", host)));
+        String url = config.http().url(node.httpPort());
+        String managementUrl = config.management().url(node.managementPort());
+        command.out().println("ready " + url + " (management " + managementUrl + "health/ready)");
+        for (String host : config.openHosts()) {
+            command.out().println("for other devices: " + url.replace("localhost", host));
+        }
     }
 
     private static void logDataFolder(Config.DataSettings data) {
@@ -186,7 +168,7 @@ final class NodeProcess {
     }
 
     private int reportPortProblems(List<PortDiagnosis.PortProblem> problems) {
-        problems.forEach(problem -> commandLine.getErr().println(problem.message()));
+        problems.forEach(problem -> command.err().println(problem.message()));
         return problems.stream().allMatch(PortDiagnosis.PortProblem::isTemporary)
                 ? ExitStatus.RESOURCE_IN_USE
                 : ExitStatus.BAD_CONFIGURATION;
@@ -200,7 +182,7 @@ final class NodeProcess {
         }
     }
 
-    private static <T> T await(Future<T> future, int timeoutSeconds)
+    static <T> T await(Future<T> future, int timeoutSeconds)
             throws ExecutionException, TimeoutException, InterruptedException {
         return future.toCompletionStage().toCompletableFuture().get(timeoutSeconds, TimeUnit.SECONDS);
     }
@@ -211,10 +193,7 @@ final class NodeProcess {
         return vertxOptions(Math.max(cores / CORES_PER_EVENT_LOOP, config.http().threadsFor(cores)));
     }
 
-    /**
-     * Vert.x must not resolve files in the jar: it would copy them to a temporary
-     * folder, and a killed node would leave the folder behind.
-     */
+    /** Vert.x must not resolve files in the jar: it would copy them to a temporary folder, which a killed node leaves behind. */
     static VertxOptions vertxOptions(int eventLoops) {
         return new VertxOptions()
                 .setPreferNativeTransport(true)

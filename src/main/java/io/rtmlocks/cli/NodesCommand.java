@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import static io.rtmlocks.cli.AdminApiOptions.objects;
 import static io.rtmlocks.cli.AdminApiOptions.urlEncode;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,15 +18,11 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code nodes list} and {@code nodes remove}. They use the administration API of a node. */
 @Command(name = "nodes", description = "Lists the nodes of a running cluster, and removes one.")
-public final class NodesCommand extends ConsoleCommand implements Runnable {
+final class NodesCommand extends ConsoleCommand implements Runnable {
     private static final int POLL_MILLIS = 1_000;
 
     /** After so many polls without progress the request is repeated: nodes may have forgotten it, or refuse it now. */
     private static final int IDLE_POLLS_MAX = 10;
-
-    public NodesCommand(Map<String, String> environment) {
-        super(environment);
-    }
 
     @Override
     public void run() {
@@ -42,21 +37,13 @@ public final class NodesCommand extends ConsoleCommand implements Runnable {
             @Mixin AdminApiOptions admin,
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
-        JsonObject listing = admin.get(environment, "nodes");
+        JsonObject listing = admin.get("nodes");
         if (json) {
             out().println(listing.encodePrettily());
-            return;
+        } else {
+            List<String> heads = List.of("NODE", "RELEASE", "ZONE", "REPLICAS", "LEADS", "BEHIND", "STATE");
+            printTable(heads, objects(listing, "nodes"), NodesCommand::tableRow);
         }
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("NODE", "RELEASE", "ZONE", "REPLICAS", "LEADS", "BEHIND", "STATE"));
-        nodes(listing).forEach(node -> rows.add(tableRow(node)));
-        printTable(rows);
-    }
-
-    private static List<JsonObject> nodes(JsonObject listing) {
-        return listing.getJsonArray("nodes").stream()
-                .map(JsonObject.class::cast)
-                .toList();
     }
 
     private static List<String> tableRow(JsonObject node) {
@@ -77,9 +64,7 @@ public final class NodesCommand extends ConsoleCommand implements Runnable {
 
     private static Set<Integer> shardsOf(JsonObject node) {
         Set<Integer> shards = new TreeSet<>();
-        if (node.containsKey("shards")) {
-            node.getJsonArray("shards").forEach(shard -> shards.add((Integer) shard));
-        }
+        node.getJsonArray("shards", new JsonArray()).forEach(shard -> shards.add((Integer) shard));
         return shards;
     }
 
@@ -94,35 +79,37 @@ public final class NodesCommand extends ConsoleCommand implements Runnable {
             @Mixin AdminApiOptions admin,
             @Parameters(paramLabel = "NAME", description = "The node's node.name.") String name)
             throws FailedException, InterruptedException {
-        JsonObject node = find(admin, name);
-        if (node == null) {
-            throw new FailedException(
-                    ExitStatus.FAILED, "No node " + name + " belongs to the cluster: nodes list prints all names.");
-        }
-        String incarnation = node.getString("incarnation");
-        Set<Integer> left = shardsOf(node);
+        JsonObject node = find(admin, name)
+                .orElseThrow(() -> new FailedException(
+                        "No node " + name + " belongs to the cluster: nodes list prints all names."));
         requestRemoval(admin, name);
         int idlePolls = 0;
-        while (node != null && !left.isEmpty()) {
-            var unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-            node = find(admin, name);
-            if (node != null && isOther(node.getString("incarnation"), incarnation)) {
-                throw new FailedException(
-                        ExitStatus.FAILED, name + " has started again, and stays: repeat the command to remove it.");
-            }
-            Set<Integer> now = node == null ? Set.of() : shardsOf(node);
+        for (Set<Integer> left = shardsOf(node); !left.isEmpty(); ) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            Set<Integer> now = pollShards(admin, name, node.getString("incarnation"));
             printProgress(left, now);
             idlePolls = now.equals(left) ? idlePolls + 1 : 0;
             left = now;
-            if (!left.isEmpty() && idlePolls % IDLE_POLLS_MAX == IDLE_POLLS_MAX - 1) {
+            if (idlePolls % IDLE_POLLS_MAX == IDLE_POLLS_MAX - 1) {
                 requestRemoval(admin, name);
             }
         }
         out().println(name + " has no replicas any more: it can be stopped for good.");
     }
 
-    private void requestRemoval(AdminApiOptions admin, String name) throws FailedException, InterruptedException {
-        admin.post(environment, "nodes/" + urlEncode(name) + "/remove", new JsonObject());
+    private static void requestRemoval(AdminApiOptions admin, String name)
+            throws FailedException, InterruptedException {
+        admin.post("nodes/" + urlEncode(name) + "/remove", new JsonObject());
+    }
+
+    /** The shards of which the node still has a replica. */
+    private static Set<Integer> pollShards(AdminApiOptions admin, String name, String incarnation)
+            throws FailedException, InterruptedException {
+        Optional<JsonObject> node = find(admin, name);
+        if (node.isPresent() && isOther(node.get().getString("incarnation"), incarnation)) {
+            throw new FailedException(name + " has started again, and stays: repeat the command to remove it.");
+        }
+        return node.map(NodesCommand::shardsOf).orElse(Set.of());
     }
 
     /** A node that is down has no incarnation. */
@@ -130,11 +117,11 @@ public final class NodesCommand extends ConsoleCommand implements Runnable {
         return !incarnation.isEmpty() && !former.isEmpty() && !incarnation.equals(former);
     }
 
-    private @Nullable JsonObject find(AdminApiOptions admin, String name) throws FailedException, InterruptedException {
-        return nodes(admin.get(environment, "nodes")).stream()
+    private static Optional<JsonObject> find(AdminApiOptions admin, String name)
+            throws FailedException, InterruptedException {
+        return objects(admin.get("nodes"), "nodes").stream()
                 .filter(each -> each.getString("node").equals(name))
-                .findFirst()
-                .orElse(null);
+                .findFirst();
     }
 
     private void printProgress(Set<Integer> before, Set<Integer> now) {

@@ -8,29 +8,24 @@ import io.rtmlocks.gateway.DemoNodes;
 import io.rtmlocks.node.ProcessLimits;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code serve}: runs a node with the given configuration. */
 @Command(name = "serve", description = "Runs a node until SIGTERM or SIGINT, then drains it.")
-public final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
+final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
     @Mixin
     private final ConfigCommand.FileOption config = new ConfigCommand.FileOption();
 
-    public ServeCommand(Map<String, String> environment) {
-        super(environment);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
-        ResolvedSettings resolved = config.readSettings(environment);
+        ResolvedSettings resolved = config.resolve();
         Config settings = resolved.toConfig();
         settings.log().apply();
         boolean isDefault = resolved.sourceOf(ConfigKey.LIMITS_CONNECTIONS).equals("default");
         ProcessLimits.current().check(settings.limits(), isDefault);
         Path notes = Path.of(System.getProperty("java.io.tmpdir"));
-        return new NodeProcess(List.of(settings), DemoNodes.NONE, notes, List.of(), commandLine()).run();
+        return new NodeProcess(List.of(settings), DemoNodes.NONE, notes, List.of(), this).run();
     }
 }

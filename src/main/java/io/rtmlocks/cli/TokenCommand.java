@@ -15,13 +15,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,22 +28,14 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code token create} and {@code token check}. */
 @Command(name = "token", description = "Creates and checks login tokens.")
-public final class TokenCommand extends ConsoleCommand implements Runnable {
-    private final InputStream in;
-
-    /** @param in the source of a token to check that is no argument */
-    public TokenCommand(Map<String, String> environment, InputStream in) {
-        super(environment);
-        this.in = in;
-    }
-
+final class TokenCommand extends ConsoleCommand implements Runnable {
     @Override
     public void run() {
         throw usageError("Missing command: create or check");
     }
 
-    /** What the new token says, and who signs it. */
-    static final class NewToken {
+    /** The claims of a new token, and the key that signs it. */
+    static final class NewToken extends ConsoleCommand {
         @Option(
                 names = {"-u", "--user"},
                 required = true,
@@ -144,13 +134,13 @@ public final class TokenCommand extends ConsoleCommand implements Runnable {
             })
     void create(@Mixin ConfigCommand.FileOption config, @Mixin NewToken token) {
         if (!NameRules.isLegal(token.user)) {
-            throw usageError("create", "-u " + token.user + ": the user id " + NameRules.problem(token.user));
+            throw token.usageError("-u " + token.user + ": the user id " + NameRules.problem(token.user));
         }
-        Config.AuthSettings auth = config.readSettings(environment).toConfig().auth();
+        Config.AuthSettings auth = config.read().auth();
         try {
             out().println(token.sign(auth));
         } catch (IllegalArgumentException e) {
-            throw usageError("create", String.valueOf(e.getMessage()));
+            throw token.usageError(e.getMessage());
         }
     }
 
@@ -171,8 +161,8 @@ public final class TokenCommand extends ConsoleCommand implements Runnable {
                     @Nullable
                     String user,
             @Parameters(arity = "0..1", paramLabel = "TOKEN", description = "The token.") @Nullable String token)
-            throws FailedException {
-        Config.AuthSettings auth = config.readSettings(environment).toConfig().auth();
+            throws FailedException, IOException {
+        Config.AuthSettings auth = config.read().auth();
         try {
             TokenVerifier.VerifiedToken verified = new LoginKeys(auth)
                     .tokenVerifier()
@@ -187,12 +177,12 @@ public final class TokenCommand extends ConsoleCommand implements Runnable {
         } catch (LoginRefusedException refusal) {
             throw refusal(refusal.code(), refusal.reason());
         } catch (IllegalArgumentException e) {
-            throw usageError("check", String.valueOf(e.getMessage()));
+            throw config.usageError(e.getMessage());
         }
     }
 
     private static FailedException refusal(ErrorCode code, String reason) {
-        return new FailedException(ExitStatus.FAILED, "Refused (" + code.number() + "): " + reason);
+        return new FailedException("Refused (" + code.number() + "): " + reason);
     }
 
     private void print(TokenVerifier.VerifiedToken verified) {
@@ -203,12 +193,9 @@ public final class TokenCommand extends ConsoleCommand implements Runnable {
         out().println("allows   " + verified.rights());
     }
 
-    private String readFirstLine() {
-        try {
-            String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
-            return line == null ? "" : line.strip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private String readFirstLine() throws IOException {
+        InputStream in = root().<RootCommand>getCommand().in();
+        String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+        return line == null ? "" : line.strip();
     }
 }

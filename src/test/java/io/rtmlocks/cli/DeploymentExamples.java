@@ -89,8 +89,7 @@ final class DeploymentExamples {
             problems.add("the command does not start rtm-locks.jar: " + commandLine);
             return;
         }
-        CommandLine program =
-                new CommandLine(expected.equals("serve") ? new ServeCommand(Map.of()) : new HealthCommand(Map.of()));
+        CommandLine program = new CommandLine(expected.equals("serve") ? new ServeCommand() : new HealthCommand());
         List<String> arguments = commandLine.subList(jar + 2, commandLine.size());
         if (arguments.isEmpty() || !arguments.get(0).equals(program.getCommandName())) {
             problems.add("the command is not " + expected + ": " + commandLine);

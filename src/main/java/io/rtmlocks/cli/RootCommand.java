@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cli;
+
+import io.rtmlocks.config.ConfigException;
+import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.version.FormatVersion;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** The command {@code rtm-locks}: has all other commands and their environment, and turns their failures into an {@link ExitStatus}. */
+@Command(name = "rtm-locks", description = "A distributed lock service for browser applications.", sortOptions = false)
+public final class RootCommand extends ConsoleCommand implements Runnable {
+    private static final List<Class<?>> COMMANDS = List.of(
+            DevCommand.class,
+            ServeCommand.class,
+            ConfigCommand.class,
+            HealthCommand.class,
+            TokenCommand.class,
+            LocksCommand.class,
+            NodesCommand.class,
+            ExecCommand.class,
+            CheckClientCommand.class,
+            DataCommand.class,
+            Version.class);
+
+    /** Options after their first parameter belong to the program that they run. */
+    private static final Set<Class<?>> RUNNERS = Set.of(ExecCommand.class, CheckClientCommand.class);
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            description = "Prints this help.")
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private boolean help;
+
+    @Option(names = "--version", versionHelp = true, description = "Prints the version.")
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private boolean version;
+
+    private final Map<String, String> environment;
+    private final InputStream in;
+
+    /** The commands read these variables and this standard input instead of those of the process. */
+    public RootCommand(Map<String, String> environment, InputStream in) {
+        this.environment = environment;
+        this.in = in;
+    }
+
+    /** Creates only the command with this name, or all if there is none: creating all takes a tenth of the start time. */
+    public CommandLine commandLine(String requested) {
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(type -> type.getAnnotation(Command.class).name().equals(requested))
+                .toList();
+        CommandLine root = new CommandLine(this);
+        for (Class<?> type : named.isEmpty() ? COMMANDS : named) {
+            root.addSubcommand(new CommandLine(type).setStopAtPositional(RUNNERS.contains(type)));
+        }
+        if (named.isEmpty()) {
+            root.addSubcommand(new Help()).addSubcommand(new Completion());
+        }
+        root.getCommandSpec().version(versionText());
+        return root.setExpandAtFiles(false) // an @file is for the program that exec runs, such as curl
+                .setParameterExceptionHandler(RootCommand::onUsageError)
+                .setExecutionExceptionHandler((failure, command, arguments) -> onFailure(failure, command.getErr()))
+                .setUsageHelpAutoWidth(true);
+    }
+
+    /** The version is in the manifest of the jar. The format says with which releases a node can share a cluster. */
+    private static String versionText() {
+        String release = RootCommand.class.getPackage().getImplementationVersion();
+        return "rtm-locks " + (release == null ? "(not packaged)" : release) + " (format " + FormatVersion.CURRENT
+                + ")";
+    }
+
+    @Override
+    Map<String, String> environment() {
+        return environment;
+    }
+
+    InputStream in() {
+        return in;
+    }
+
+    @Override
+    public void run() {
+        throw usageError("Missing command");
+    }
+
+    private static int onUsageError(ParameterException failure, String[] args) {
+        CommandLine command = failure.getCommandLine();
+        command.getErr().println(failure.getMessage());
+        CommandLine.UnmatchedArgumentException.printSuggestions(failure, command.getErr());
+        command.getErr().println("See: " + command.getCommandSpec().qualifiedName() + " --help");
+        return ExitStatus.BAD_CONFIGURATION;
+    }
+
+    /** @throws Exception the failure, if the user cannot mend it */
+    private static int onFailure(Exception failure, PrintWriter err) throws Exception {
+        try {
+            throw failure;
+        } catch (FailedException e) {
+            err.println(e.getMessage());
+            return e.exitStatus();
+        } catch (StorageException e) {
+            err.println(e.getMessage());
+            return ExitStatus.of(e);
+        } catch (ConfigException e) {
+            err.println("The configuration cannot be used:");
+            e.problems().forEach(problem -> err.println("- " + problem));
+            return ExitStatus.BAD_CONFIGURATION;
+        }
+    }
+
+    @Command(name = "version", description = "Prints the version.")
+    private static final class Version extends ConsoleCommand implements Runnable {
+        @Override
+        public void run() {
+            out().println(versionText());
+        }
+    }
+
+    @Command(name = "help", description = "Prints the help of a command.")
+    private static final class Help extends ConsoleCommand implements Runnable {
+        @Parameters(paramLabel = "COMMAND", description = "The command, such as locks list.", arity = "0..*")
+        private List<String> names = List.of();
+
+        @Override
+        public void run() {
+            CommandLine command = root();
+            for (String name : names) {
+                CommandLine subcommand = command.getSubcommands().get(name);
+                if (subcommand == null) {
+                    throw new ParameterException(command, "There is no command " + name);
+                }
+                command = subcommand;
+            }
+            command.usage(out());
+        }
+    }
+
+    @Command(
+            name = "completion",
+            description = "Prints a completion script for bash and zsh: source <(rtm-locks completion)")
+    private static final class Completion extends ConsoleCommand implements Runnable {
+        @Override
+        public void run() {
+            out().println(AutoComplete.bash(root().getCommandName(), root()));
+        }
+    }
+}
