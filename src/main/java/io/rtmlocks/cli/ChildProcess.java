@@ -46,13 +46,13 @@ class ChildProcess {
      *
      * @param command as {@link NativeText} decodes it
      * @param extraVariables variables to add; together their values are unique to this command
-     * @param removedVariables names of variables to remove
+     * @param removedVariable the name of a variable that the command must not get
      * @throws IOException if the command does not exist or is not executable
      */
-    static ChildProcess start(List<String> command, Map<String, String> extraVariables, List<String> removedVariables)
+    static ChildProcess start(List<String> command, Map<String, String> extraVariables, String removedVariable)
             throws IOException {
         ProcessBuilder builder = NativeCommand.builder(command, extraVariables).inheritIO();
-        removedVariables.forEach(builder.environment()::remove);
+        builder.environment().remove(removedVariable);
         List<byte[]> marks = extraVariables.entrySet().stream()
                 .map(each -> NativeText.encode(each.getKey() + '=' + each.getValue()))
                 .toList();
@@ -81,8 +81,7 @@ class ChildProcess {
         ProcessHandle.allProcesses()
                 .filter(each -> hasMarks(each) || isForeignOrphan(each))
                 .forEach(started::add);
-        // One that has ended is there until its parent asks for its status, in a container without an init process for
-        // good.
+        // A zombie stays until its parent reaps it: for ever in a container without an init process.
         started.removeIf(each -> !each.isAlive()
                 || ProcessStatus.of(each.pid()).map(ProcessStatus::hasEnded).orElse(false));
         return Set.copyOf(started);

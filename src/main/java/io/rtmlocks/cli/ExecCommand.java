@@ -8,7 +8,6 @@ import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.config.ExecVariable;
 import io.rtmlocks.wire.NameRules;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,10 +51,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     /** With {@code --no-wait}: the time for a healthy service to answer. */
     private static final Duration NO_WAIT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** With {@code --no-wait}: longer than machines differ that start the same job at the same minute. */
+    /** With {@code --no-wait}: longer than the start times of one job differ between machines. */
     private static final Duration NO_WAIT_HOLD = Duration.ofSeconds(10);
 
-    /** A lock that is held for longer is held by this process. */
+    /** The limit of the service. This process does a longer hold itself. */
     private static final Duration MIN_HOLD_OF_SERVICE_MAX = Duration.ofDays(1);
 
     @Option(
@@ -120,7 +119,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             defaultValue = "" + ExitStatus.LOCK_BUSY,
             description =
                     "The exit status if another client owns the lock. With 0 there is no message either. Default: ${DEFAULT-VALUE}")
-    private int busyStatus = ExitStatus.LOCK_BUSY;
+    private int busyStatus;
 
     @Option(
             names = "--take-over",
@@ -166,7 +165,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "COMMAND", arity = "1..*", description = "The command and its arguments.")
     private List<String> command = List.of();
 
-    /** Zero is a notice as well: none. */
+    /** Accepts zero, for a take over without a notice. */
     static final class NoticeConverter extends TimeConverter {
         @Override
         boolean isAllowed(Duration time) {
@@ -181,9 +180,9 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean isEnding;
 
     @Override
-    public Integer call() throws InterruptedException {
-        PrintWriter err = err();
-        LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), err::println);
+    public Integer call() throws Exception {
+        checkOptions();
+        LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), err()::println);
         ClientBuilder builder = clientBuilder().onLinkChange(acquisition::onLinkChange);
         List<String> names = lockNames(lock);
         List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
@@ -191,18 +190,21 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             throw usageError("missing command: write it after --");
         }
         LockedCommand locked =
-                new LockedCommand(lock, new LockedCommand.Options(grace, minHold(), leaveRunning), err::println);
+                new LockedCommand(lock, new LockedCommand.Options(grace, minHold(), leaveRunning), err()::println);
         int status;
         LocksClient client = builder.open();
-        ProcessSignals signals = new ProcessSignals(signal -> onSignal(signal, client));
+        AutoCloseable signals = ProcessSignals.listen(signal -> onSignal(signal, client));
         try {
             Grant grant = acquisition.acquire(client, names, acquireOptions(), !noWait);
             begin(locked);
-            status = run(locked, commandLine, grant, acquisition);
+            GrantWatch watch = new GrantWatch(grant, grace.toMillis(), acquisition::linkFailure);
+            status = locked.run(start(commandLine, grant), watch);
         } catch (FailedException e) {
             awaitEndBySignal();
-            boolean isBusy = e.exitStatus() == ExitStatus.LOCK_BUSY;
-            status = fail(isBusy ? busyStatus : e.exitStatus(), String.valueOf(e.getMessage()));
+            status = e.exitStatus() == ExitStatus.LOCK_BUSY ? busyStatus : e.exitStatus();
+            if (status != ExitStatus.OK) {
+                err().println(e.getMessage());
+            }
         } finally {
             signals.close();
             client.close();
@@ -211,17 +213,18 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         return status;
     }
 
-    private int run(LockedCommand locked, List<String> commandLine, Grant grant, LockAcquisition acquisition)
-            throws InterruptedException {
-        try (GrantWatch watch = new GrantWatch(grant, grace.toMillis(), acquisition::linkFailure)) {
-            ChildProcess child = ChildProcess.start(
-                    commandLine, commandEnvironment(grant), List.of(ExecVariable.RTM_LOGIN_TOKEN.name()));
-            return locked.run(child, watch);
+    private static ChildProcess start(List<String> commandLine, Grant grant) throws FailedException {
+        Map<String, String> variables = Map.of(
+                ExecVariable.RTM_FENCING_TOKEN.name(), String.valueOf(grant.token()),
+                ExecVariable.RTM_LOCK_CHANNEL.name(), grant.channel(),
+                ExecVariable.RTM_LOCK_NAME.name(), grant.lockName());
+        try {
+            return ChildProcess.start(commandLine, variables, ExecVariable.RTM_LOGIN_TOKEN.name());
         } catch (IOException e) {
-            boolean isPermissionDenied = String.valueOf(e.getMessage()).contains("error=13");
-            return fail(
-                    isPermissionDenied ? ExitStatus.COMMAND_NOT_EXECUTABLE : ExitStatus.COMMAND_NOT_FOUND,
-                    String.valueOf(e.getMessage()));
+            String message = String.valueOf(e.getMessage());
+            boolean isDenied = message.contains("error=13");
+            throw new FailedException(
+                    isDenied ? ExitStatus.COMMAND_NOT_EXECUTABLE : ExitStatus.COMMAND_NOT_FOUND, message);
         }
     }
 
@@ -231,7 +234,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         running = locked;
     }
 
-    /** Returns only if no signal has come: else the logout is what ended the wait for the lock, and the signal is the exit status. */
+    /** Blocks for ever if a signal has come: its thread has ended the wait with a logout, and sets the exit status. */
     private synchronized void awaitEndBySignal() throws InterruptedException {
         while (isEnding) {
             wait();
@@ -271,15 +274,12 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         return timeout != null ? timeout : noWait ? NO_WAIT_TIMEOUT : null;
     }
 
-    private Map<String, String> commandEnvironment(Grant grant) {
-        return Map.of(
-                ExecVariable.RTM_FENCING_TOKEN.name(), String.valueOf(grant.token()),
-                ExecVariable.RTM_LOCK_CHANNEL.name(), grant.channel(),
-                ExecVariable.RTM_LOCK_NAME.name(), grant.lockName());
+    private String userId() {
+        return user == null ? System.getProperty("user.name", "") : user;
     }
 
-    private ClientBuilder clientBuilder() {
-        String userId = user == null ? System.getProperty("user.name", "") : user;
+    private void checkOptions() {
+        String userId = userId();
         if (!NameRules.isLegal(userId)) {
             throw usageError(
                     "the user id '" + userId + "' " + NameRules.problem(userId) + ": choose another one with --user");
@@ -296,25 +296,16 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         if (busyStatus < 0 || busyStatus > EXIT_STATUS_MAX) {
             throw usageError("--conflict-exit-code " + busyStatus + ": expected 0 to " + EXIT_STATUS_MAX);
         }
-        ClientBuilder builder = builderWithUrls(userId)
-                .token(token == null ? environment().get(ExecVariable.RTM_LOGIN_TOKEN.name()) : token);
-        return stream ? builder.stream() : builder;
     }
 
-    private ClientBuilder builderWithUrls(String userId) {
+    private ClientBuilder clientBuilder() {
         try {
-            ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId);
+            ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId());
             urls.stream().skip(1).forEach(builder::url);
-            return builder;
+            builder.token(token == null ? environment().get(ExecVariable.RTM_LOGIN_TOKEN.name()) : token);
+            return stream ? builder.stream() : builder;
         } catch (IllegalArgumentException e) {
             throw usageError("--url " + e.getMessage());
         }
-    }
-
-    private int fail(int status, String message) {
-        if (status != ExitStatus.OK) {
-            err().println(message);
-        }
-        return status;
     }
 }

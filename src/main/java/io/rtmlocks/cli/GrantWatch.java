@@ -5,13 +5,15 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.Revocation;
 import io.rtmlocks.telemetry.LogEscaper;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Tells when the lock of a command is lost, or will be soon because the service is silent: early enough to terminate the command. */
-final class GrantWatch implements AutoCloseable {
+/**
+ * Reports that the lock of a command is lost, or will be soon because the service is silent: early enough to terminate the command. Polls
+ * the grant until it ends.
+ */
+final class GrantWatch {
     /**
      * The lock is lost or about to expire.
      *
@@ -20,17 +22,13 @@ final class GrantWatch implements AutoCloseable {
      */
     record Loss(String reason, long remainingMillis) {}
 
-    private static final long POLL_MILLIS = 50;
+    private static final Executor NEXT_POLL =
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final Grant grant;
     private final ExpiryNotice notice;
     private final Supplier<String> lastFailure;
     private final CompletableFuture<Loss> lost = new CompletableFuture<>();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "grant-watch");
-        thread.setDaemon(true);
-        return thread;
-    });
 
     /**
      * @param noticeMillis how long before its end an expiring grant is reported; at most half of the ttl
@@ -41,7 +39,7 @@ final class GrantWatch implements AutoCloseable {
         this.notice = new ExpiryNotice(noticeMillis, grant.ttl().toMillis());
         this.lastFailure = lastFailure;
         grant.onLost(cause -> lost.complete(new Loss(reasonOf(cause), 0)));
-        var unused = timer.scheduleAtFixedRate(this::check, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        check();
     }
 
     /** Whether the service itself keeps the lock from others for a time, so that this process need not. */
@@ -56,7 +54,7 @@ final class GrantWatch implements AutoCloseable {
     private void check() {
         long remainingMillis = grant.validFor().toMillis();
         if (remainingMillis == 0) {
-            // The grant says why.
+            // onLost reports the cause.
             return;
         }
         if (notice.isDue(remainingMillis)) {
@@ -64,6 +62,7 @@ final class GrantWatch implements AutoCloseable {
         } else if (notice.beginCheckIfDue(remainingMillis)) {
             grant.confirm();
         }
+        NEXT_POLL.execute(this::check);
     }
 
     private String reasonOf(String cause) {
@@ -85,12 +84,7 @@ final class GrantWatch implements AutoCloseable {
                 : text.raw(", ").quoted(revocation.reason()).toString();
     }
 
-    @Override
-    public void close() {
-        timer.shutdownNow();
-    }
-
-    /** Decides when to ask the service about a grant that expires soon, and when to give it up. Times are what is left of the grant. */
+    /** Decides from the remaining time of a grant when to ask the service about it, and when to give it up. */
     static final class ExpiryNotice {
         /** The notice is at most this part of the ttl, so that a short network failure does not end the grant. */
         private static final int NOTICE_TTL_DIVISOR = 2;

@@ -11,6 +11,8 @@ import io.rtmlocks.client.LocksException;
 import io.rtmlocks.wire.ErrorCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,11 @@ final class LockAcquisition {
 
     /** After this time, the user learns why a wait without a limit may take long. */
     private static final int NOTICE_SECONDS = 5;
+
+    /** By error code. After any other refusal the service counts as unavailable. */
+    private static final Map<Integer, Integer> EXIT_STATUSES = Map.of(
+            ErrorCode.NOT_ACQUIRED.number(), ExitStatus.LOCK_BUSY,
+            ErrorCode.FORBIDDEN.number(), ExitStatus.LOGIN_REFUSED);
 
     private final String lock;
     private final @Nullable Duration timeLimit;
@@ -83,7 +90,7 @@ final class LockAcquisition {
         } catch (TimeoutException e) {
             throw timeout();
         } catch (ExecutionException e) {
-            throw refusal(e.getCause());
+            throw refusal(Objects.requireNonNull(e.getCause()));
         }
     }
 
@@ -115,25 +122,18 @@ final class LockAcquisition {
                         ExitStatus.SERVICE_UNAVAILABLE, start + (isConnected ? UNDECIDED : linkFailure) + '.');
     }
 
-    private FailedException refusal(@Nullable Throwable cause) {
-        String reason = cause == null ? "unknown error" : String.valueOf(cause.getMessage());
+    private FailedException refusal(Throwable cause) {
+        String message = "Could not acquire " + lock + ": " + cause.getMessage();
         if (!(cause instanceof LocksException refusal)) {
-            return new FailedException(ExitStatus.SERVICE_UNAVAILABLE, "Could not acquire " + lock + ": " + reason);
+            return new FailedException(ExitStatus.SERVICE_UNAVAILABLE, message);
         }
         if (refusal.operation().equals("login")) {
             return new FailedException(
-                    ExitStatus.LOGIN_REFUSED, "The login was refused: " + reason + ". See --user and --token.");
+                    ExitStatus.LOGIN_REFUSED,
+                    "The login was refused: " + cause.getMessage() + ". See --user and --token.");
         }
         String remedy = refusal.code() == ErrorCode.NO_SUCH_LOCK.number() ? " Use --create to create it." : "";
-        return new FailedException(statusOf(refusal), "Could not acquire " + lock + ": " + reason + "." + remedy);
-    }
-
-    private static int statusOf(LocksException refusal) {
-        if (refusal.code() == ErrorCode.NOT_ACQUIRED.number()) {
-            return ExitStatus.LOCK_BUSY;
-        }
-        return refusal.code() == ErrorCode.FORBIDDEN.number()
-                ? ExitStatus.LOGIN_REFUSED
-                : ExitStatus.SERVICE_UNAVAILABLE;
+        return new FailedException(
+                EXIT_STATUSES.getOrDefault(refusal.code(), ExitStatus.SERVICE_UNAVAILABLE), message + "." + remedy);
     }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * RUNNING   | the lock is lost              | ENDING    | all processes of the command are terminated
  * ENDING    | a process cannot be ended     | SURVIVED  | the user learns of it; the lock is kept until it has ended
  * SURVIVED  | Ctrl-C                        | SURVIVED  | the process has got it too, and decides
- * ENDING    | the shortest hold is not over,| HOLDING   | the lock is kept until then
- *           |   and the service is older      |           |
+ * ENDING    | the minimum hold is not over, | HOLDING   | this process keeps the lock until then
+ *           |   and the service omits it    |           |
  * SURVIVED, | a signal                      | end       | the lock is left to its ttl
  * HOLDING   |                               |           |
  * ----------+-------------------------------+-----------+------------------------------------------------------
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockedCommand {
     /**
-     * How the user wants it.
+     * The options of {@code exec} for the end of the command.
      *
      * @param grace the time between SIGTERM and SIGKILL
      * @param minHold how long the lock is held at least
@@ -66,7 +66,7 @@ final class LockedCommand {
     }
 
     /**
-     * Stays with the command until the lock may be released.
+     * Supervises the command until the lock may be released.
      *
      * @return the exit status for the user
      */

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -18,7 +19,7 @@ final class NativeCommand {
     private static final List<String> UNBLOCKING = List.of("env", "--default-signal=QUIT", "--");
     private static final Pattern SHELL_VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-    /** What the shell prints and then runs comes in pieces, because Linux limits the length of one argument. */
+    /** The shell decodes its arguments and runs them. They come in pieces, because Linux limits the length of one argument. */
     private static final String RUN_OCTAL = "eval \"$(printf %b \"$@\")\"";
 
     private static final int PIECE_CHARS = 100_000;
@@ -35,32 +36,25 @@ final class NativeCommand {
         boolean isAscii = Stream.concat(command.stream(), variables.values().stream())
                 .allMatch(text -> text.chars().allMatch(c -> c < 0x80));
         ProcessBuilder builder = new ProcessBuilder();
-        if (isAscii) {
-            builder.environment().putAll(variables);
-            // Where a program's name has an equals sign, env would take it for a variable.
-            boolean canUnblock = !command.get(0).contains("=") && isUnblockingSupported();
-            return builder.command(
-                    canUnblock
-                            ? Stream.concat(UNBLOCKING.stream(), command.stream())
-                                    .toList()
-                            : command);
+        if (!isAscii) {
+            return builder.command(throughShell(command, variables, builder.environment()));
         }
-        return builder.command(throughShell(command, variables, builder.environment()));
+        builder.environment().putAll(variables);
+        // Where a program's name has an equals sign, env would take it for a variable.
+        boolean canUnblock = !command.get(0).contains("=") && isUnblockingSupported();
+        return builder.command(canUnblock ? unblocked(command) : command);
+    }
+
+    private static List<String> unblocked(List<String> command) {
+        return Stream.concat(UNBLOCKING.stream(), command.stream()).toList();
     }
 
     private static boolean isUnblockingSupported() {
-        List<String> probe =
-                Stream.concat(UNBLOCKING.stream(), Stream.of("true")).toList();
+        ProcessBuilder probe =
+                new ProcessBuilder(unblocked(List.of("true"))).redirectError(ProcessBuilder.Redirect.DISCARD);
         try {
-            return new ProcessBuilder(probe)
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .waitFor()
-                    == 0;
+            return probe.start().onExit().join().exitValue() == 0;
         } catch (IOException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             return false;
         }
     }
@@ -70,12 +64,10 @@ final class NativeCommand {
         StringBuilder line = new StringBuilder("exec ");
         line.append(isUnblockingSupported() ? String.join(" ", UNBLOCKING) : "env");
         // Some shells drop variables that they could not name themselves.
-        Stream.concat(
-                        inherited.entrySet().stream()
-                                .filter(each ->
-                                        !SHELL_VARIABLE.matcher(each.getKey()).matches()),
-                        variables.entrySet().stream())
-                .forEach(each -> appendQuoted(line, each.getKey() + '=' + each.getValue()));
+        Map<String, String> assigned = new HashMap<>(inherited);
+        assigned.keySet().removeIf(SHELL_VARIABLE.asMatchPredicate());
+        assigned.putAll(variables);
+        assigned.forEach((name, value) -> appendQuoted(line, name + '=' + value));
         command.forEach(argument -> appendQuoted(line, argument));
         List<String> pieces = new ArrayList<>(List.of("sh", "-c", RUN_OCTAL, "sh"));
         pieces.addAll(octal(NativeText.encode(line.toString())));

@@ -12,7 +12,6 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Text of the operating system, which is bytes, as text of Java and back without a loss.
+ * Converts the bytes of arguments and variables to Java strings and back, without a loss.
  *
  * <p>Java reads arguments by the locale, and cron has none: every byte beyond ASCII is lost then. Here such text is UTF-8. A byte that is
  * not part of any character becomes half a character, U+DC80 to U+DCFF, as in Python, so that it can be turned back.
@@ -58,7 +57,7 @@ public final class NativeText {
         return all.stream().skip(first).map(NativeText::decode).toArray(String[]::new);
     }
 
-    /** The parts that end with a zero. */
+    /** Splits a list of zero-terminated strings. */
     static List<byte[]> split(byte[] bytes) {
         List<byte[]> parts = new ArrayList<>();
         for (int start = 0, i = 0; i < bytes.length; i++) {
@@ -71,9 +70,7 @@ public final class NativeText {
     }
 
     static String decode(byte[] bytes) {
-        CharsetDecoder decoder = CHARSET.newDecoder()
-                .onMalformedInput(CodingErrorAction.REPORT)
-                .onUnmappableCharacter(CodingErrorAction.REPORT);
+        CharsetDecoder decoder = CHARSET.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CharBuffer text = CharBuffer.allocate((int) (bytes.length * Math.max(1.0, decoder.maxCharsPerByte())));
         for (CoderResult result = decoder.decode(in, text, true);

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,8 +11,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Gives the signals that would end this process to a listener, until it is closed. The listener runs on a thread of its own. */
+/** Catches the signals that would end this process, and sends signals to other processes. */
 final class ProcessSignals {
     /** The signals that people and service managers send to end a program, with their numbers. */
     enum Kind {
@@ -40,7 +42,7 @@ final class ProcessSignals {
         /** Ends this process at once. After Ctrl-C, a shell script that waits for it ends as well, as it would without Java. */
         void endProcess() {
             if (isFromKeyboard) {
-                SignalHandlers.reset(kind.name());
+                AutoCloseable unused = setHandler(kind, null);
                 send(kind, List.of(ProcessHandle.current().pid()));
             }
             Runtime.getRuntime().halt(exitStatus());
@@ -49,13 +51,50 @@ final class ProcessSignals {
 
     private static final int EXIT_STATUS_BASE = 128;
 
-    private final List<Runnable> restores;
+    private ProcessSignals() {}
 
-    ProcessSignals(Consumer<Received> listener) {
-        restores = Stream.of(Kind.values())
-                .map(kind -> SignalHandlers.set(
-                        kind.name(), () -> listener.accept(new Received(kind, kind == Kind.INT && isInForeground()))))
+    /** Gives the signals to a listener, each on a thread of its own, until the result is closed. */
+    static AutoCloseable listen(Consumer<Received> listener) {
+        List<AutoCloseable> handlers = Stream.of(Kind.values())
+                .map(kind -> setHandler(
+                        kind, () -> listener.accept(new Received(kind, kind == Kind.INT && isInForeground()))))
                 .toList();
+        return () -> {
+            for (AutoCloseable handler : handlers) {
+                handler.close();
+            }
+        };
+    }
+
+    /**
+     * Sets the handler of a signal. Only {@code sun.misc.Signal} can; its warning of the compiler cannot be suppressed, hence reflection.
+     *
+     * @param action null to leave the signal to the system
+     * @return restores the former handler
+     */
+    private static AutoCloseable setHandler(Kind kind, @Nullable Runnable action) {
+        try {
+            Class<?> signalType = Class.forName("sun.misc.Signal");
+            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
+            Method handle = signalType.getMethod("handle", signalType, handlerType);
+            Object signal = signalType.getConstructor(String.class).newInstance(kind.name());
+            Object handler = action == null ? handlerType.getField("SIG_DFL").get(null) : proxy(handlerType, action);
+            Object former = handle.invoke(null, signal, handler);
+            return () -> handle.invoke(null, signal, former);
+        } catch (InvocationTargetException e) {
+            // With -Xrs, Java leaves signals alone.
+            return () -> {};
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this Java lacks the module jdk.unsupported", e);
+        }
+    }
+
+    private static Object proxy(Class<?> type, Runnable action) {
+        return Proxy.newProxyInstance(
+                ProcessSignals.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    action.run();
+                    return null;
+                });
     }
 
     /** Whether this process belongs to the foreground of a terminal, which gets what somebody types there. */
@@ -90,74 +129,6 @@ final class ProcessSignals {
                     .join();
         } catch (IOException e) {
             throw new IllegalStateException("every system with signals has sh", e);
-        }
-    }
-
-    /** Handles the signals as before. */
-    void close() {
-        restores.forEach(Runnable::run);
-    }
-
-    /**
-     * What this process does when it gets a signal. Java offers that in {@code sun.misc.Signal} alone. The compiler warns of that class and
-     * has no way to allow it, so it is used by its name.
-     */
-    private static final class SignalHandlers {
-        private SignalHandlers() {}
-
-        /**
-         * Runs an action for each signal, on a thread of its own, instead of what was done before.
-         *
-         * @param signal such as INT
-         * @return restores what was done before; nothing has changed if Java leaves signals alone (-Xrs)
-         */
-        static Runnable set(String signal, Runnable action) {
-            return set(
-                    signal,
-                    Proxy.newProxyInstance(
-                            SignalHandlers.class.getClassLoader(),
-                            new Class<?>[] {handlerType()},
-                            (handler, method, arguments) -> {
-                                action.run();
-                                return null;
-                            }));
-        }
-
-        /** Leaves a signal to the system, which ends the process for most of them. */
-        static void reset(String signal) {
-            try {
-                Runnable unusedRestore =
-                        set(signal, handlerType().getField("SIG_DFL").get(null));
-            } catch (ReflectiveOperationException e) {
-                throw unsupported(e);
-            }
-        }
-
-        private static Runnable set(String signal, Object handler) {
-            try {
-                Class<?> type = Class.forName("sun.misc.Signal");
-                Object former = type.getMethod("handle", type, handlerType())
-                        .invoke(null, type.getConstructor(String.class).newInstance(signal), handler);
-                return () -> {
-                    Runnable unusedRestore = set(signal, former);
-                };
-            } catch (InvocationTargetException e) {
-                return () -> {};
-            } catch (ReflectiveOperationException e) {
-                throw unsupported(e);
-            }
-        }
-
-        private static Class<?> handlerType() {
-            try {
-                return Class.forName("sun.misc.SignalHandler");
-            } catch (ClassNotFoundException e) {
-                throw unsupported(e);
-            }
-        }
-
-        private static IllegalStateException unsupported(ReflectiveOperationException cause) {
-            return new IllegalStateException("this Java lacks the module jdk.unsupported", cause);
         }
     }
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What Linux tells of a process, also of one that belongs to another user.
+ * The status of a process in {@code /proc} of Linux, also of one that belongs to another user.
  *
  * @param state such as {@code Z} for a process that has ended, but whose parent has not asked for its exit status
  * @param processGroup the processes that a shell treats as one job

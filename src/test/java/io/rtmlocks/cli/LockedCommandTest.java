@@ -46,8 +46,8 @@ class LockedCommandTest {
         process = new ProcessBuilder("sleep", "600").start();
         Grant grant = client.acquire("c", "l", AcquireOptions.CREATE);
         status = CompletableFuture.supplyAsync(() -> {
-            try (GrantWatch watch = new GrantWatch(grant, 0, () -> "")) {
-                return command.run(new ForeignProcess(process), watch);
+            try {
+                return command.run(new ForeignProcess(process), new GrantWatch(grant, 0, () -> ""));
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
