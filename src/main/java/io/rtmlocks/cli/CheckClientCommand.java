@@ -2,16 +2,9 @@
 package io.rtmlocks.cli;
 
 import io.vertx.core.Vertx;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,47 +36,32 @@ final class CheckClientCommand extends ConsoleCommand implements Callable<Intege
 
     @Override
     public Integer call() throws Exception {
-        PrintWriter out = out();
-        Consumer<String> frameLog = showFrames ? out::println : frame -> {};
-        List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
         Vertx vertx = Vertx.vertx(NodeProcess.vertxOptions(1));
-        try (ScriptedGateway service = new ScriptedGateway(vertx, frameLog)) {
-            return check(service, commandLine, out::println);
+        try {
+            return check(new ScriptedGateway(vertx, showFrames ? out()::println : frame -> {}));
         } finally {
             NodeProcess.closeQuietly(vertx);
         }
     }
 
-    private int check(ScriptedGateway service, List<String> commandLine, Consumer<String> report)
-            throws FailedException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(commandLine).redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().put(URL_VARIABLE, service.url());
-        Process client;
+    private int check(ScriptedGateway service) throws FailedException, InterruptedException {
+        Process client = start(service.url());
         try {
-            client = builder.start();
-        } catch (IOException e) {
-            throw new FailedException(ExitStatus.COMMAND_NOT_FOUND, String.valueOf(e.getMessage()));
-        }
-        try {
-            new ClientCheck(service, linesOf(client), report).run();
-            return ExitStatus.OK;
-        } catch (ClientCheck.Failure e) {
-            return ExitStatus.FAILED;
+            return new ClientCheck(service, client, out()::println).run() ? ExitStatus.OK : ExitStatus.FAILED;
         } finally {
             client.descendants().forEach(ProcessHandle::destroyForcibly);
             client.destroyForcibly();
         }
     }
 
-    private static BlockingQueue<String> linesOf(Process client) {
-        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        Thread reader = new Thread(
-                () -> new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))
-                        .lines()
-                        .forEach(lines::add),
-                "client-output");
-        reader.setDaemon(true);
-        reader.start();
-        return lines;
+    private Process start(String url) throws FailedException {
+        List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
+        ProcessBuilder builder = new ProcessBuilder(commandLine).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().put(URL_VARIABLE, url);
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new FailedException(ExitStatus.COMMAND_NOT_FOUND, String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -4,8 +4,11 @@ package io.rtmlocks.cli;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientCheck {
     /** What the client did, and what it should have done. */
-    static final class Failure extends Exception {
+    private static final class Failure extends Exception {
         private static final long serialVersionUID = 1L;
 
         Failure(String message) {
@@ -32,59 +35,61 @@ final class ClientCheck {
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    /** Also for a busy machine, and for the way of a line from the program to this check. */
+    /** Long enough for a busy machine, and for a line of the program to reach this check. */
     private static final Duration AT_ONCE = Duration.ofSeconds(2);
 
-    /** So long nothing may happen. */
+    /** How long the check waits to see that nothing happens. */
     private static final Duration QUIET = Duration.ofMillis(700);
 
     private static final int TTL_SECONDS = 5;
 
     private final ScriptedGateway service;
-    private final BlockingQueue<String> output;
+    private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
     private final Consumer<String> report;
     private long lastId;
     private long acquireId;
 
-    /** @param output the lines that the client prints */
-    ClientCheck(ScriptedGateway service, BlockingQueue<String> output, Consumer<String> report) {
+    /** That of the latest login reply. */
+    private @Nullable String resumeToken;
+
+    /** @param report gets a line for each step */
+    ClientCheck(ScriptedGateway service, Process client, Consumer<String> report) {
         this.service = service;
-        this.output = output;
         this.report = report;
+        Thread reader = new Thread(
+                () -> client.inputReader(StandardCharsets.UTF_8).lines().forEach(output::add), "client-output");
+        reader.setDaemon(true);
+        reader.start();
     }
 
-    void run() throws Failure, InterruptedException {
-        step("logs in with its first frame", this::logsIn);
-        step("answers heartbeats at once", this::repliesToHeartbeats);
-        step("acquires the lock with a higher id, and ignores what it does not know", this::acquires);
-        step("comes back at once after a close with 1001, and resumes its session", this::resumes);
-        step("sends a request without a reply again, with its id", this::repeats);
-        step("uses the lock when it is granted", () -> expectOutput("held 7", LIMIT));
-        step("keeps the lock when the session is resumed with it", this::keepsLock);
-        step("leaves a silent connection without ending its session", this::leavesSilentConnection);
-        step("stops using the lock before its ttl is over", this::stopsInTime);
-        step("begins anew when the service has forgotten its session", this::beginsAnew);
-        step("stops using the lock on LOCK_LOST, unless it is about an older grant", this::stopsOnLoss);
-        step("does not come back after a close with 4409", this::staysAway);
+    /** Returns whether the client has passed all steps. */
+    boolean run() throws InterruptedException {
+        return step("logs in with its first frame", () -> welcome(expectLogin(START_LIMIT), "first", false))
+                && step("answers heartbeats at once", this::repliesToHeartbeats)
+                && step("acquires the lock with a higher id, and ignores what it does not know", this::acquires)
+                && step("comes back at once after a close with 1001, and resumes its session", this::resumes)
+                && step("sends a request without a reply again, with its id", this::repeats)
+                && step("uses the lock when it is granted", () -> expectOutput("held 7", LIMIT))
+                && step("keeps the lock when the session is resumed with it", this::keepsLock)
+                && step("leaves a silent connection without ending its session", this::leavesSilentConnection)
+                && step("stops using the lock before its ttl is over", this::stopsInTime)
+                && step("begins anew when the service has forgotten its session", this::beginsAnew)
+                && step("stops using the lock on LOCK_LOST, unless it is about an older grant", this::stopsOnLoss)
+                && step("does not come back after a close with 4409", this::staysAway);
     }
 
-    private void step(String name, Step step) throws Failure, InterruptedException {
+    private boolean step(String name, Step step) throws InterruptedException {
         try {
             step.run();
+            report.accept("ok      " + name);
+            return true;
         } catch (Failure e) {
             report.accept("FAILED  " + name + ": " + e.getMessage());
-            throw e;
+            return false;
         }
-        report.accept("ok      " + name);
-    }
-
-    private void logsIn() throws Failure, InterruptedException {
-        JsonObject login = expectLogin(START_LIMIT, null);
-        welcome(login, "first", false, new JsonArray());
     }
 
     private void repliesToHeartbeats() throws Failure, InterruptedException {
-        service.startHeartbeats();
         long end = System.nanoTime() + AT_ONCE.toNanos();
         while (service.repliedHeartbeat() < 2) {
             if (System.nanoTime() > end) {
@@ -101,9 +106,7 @@ final class ClientCheck {
 
     private void resumes() throws Failure, InterruptedException {
         service.hangUp(CloseCode.DRAINING);
-        JsonObject login = expectLogin(AT_ONCE, "first");
-        welcome(login, "second", true, new JsonArray());
-        service.startHeartbeats();
+        welcome(expectLogin(AT_ONCE), "second", true);
     }
 
     private void repeats() throws Failure, InterruptedException {
@@ -119,15 +122,13 @@ final class ClientCheck {
 
     private void keepsLock() throws Failure, InterruptedException {
         service.hangUp(CloseCode.DRAINING);
-        JsonObject login = expectLogin(AT_ONCE, "second");
-        welcome(login, "third", true, new JsonArray().add(lock().put("fencingToken", 7)));
-        service.startHeartbeats();
+        welcome(expectLogin(AT_ONCE), "third", true, lock().put("fencingToken", 7));
         expectQuiet();
     }
 
     private void leavesSilentConnection() throws Failure, InterruptedException {
         service.stopHeartbeats();
-        expectLogin(Duration.ofMillis(ScriptedGateway.OFFLINE_AFTER_MILLIS).plus(AT_ONCE), "third");
+        expectLogin(Duration.ofMillis(ScriptedGateway.OFFLINE_AFTER_MILLIS).plus(AT_ONCE));
     }
 
     private void stopsInTime() throws Failure, InterruptedException {
@@ -137,9 +138,7 @@ final class ClientCheck {
 
     private void beginsAnew() throws Failure, InterruptedException {
         service.hangUp(CloseCode.DRAINING);
-        JsonObject login = expectLogin(START_LIMIT, "third");
-        welcome(login, "fourth", false, new JsonArray());
-        service.startHeartbeats();
+        welcome(expectLogin(START_LIMIT), "fourth", false);
         lastId = 0;
         grant(expectRequest("acquireLock"), 8);
         expectOutput("held 8", LIMIT);
@@ -165,25 +164,24 @@ final class ClientCheck {
     }
 
     private static JsonObject lock() {
-        return new JsonObject()
-                .put("channel", "c")
-                .put("channelType", "MESSAGE")
-                .put("lockName", "l");
+        return JsonObject.of("channel", "c", "channelType", "MESSAGE", "lockName", "l");
     }
 
-    private void welcome(JsonObject login, String resumeToken, boolean isResumed, JsonArray held) {
-        service.reply(
-                login,
-                new JsonObject()
-                        .put("userId", login.getString("userId"))
-                        .put("sessionId", "s")
-                        .put("resumeToken", resumeToken)
-                        .put("resumed", isResumed)
-                        .put("held", held)
-                        .put("waiting", new JsonArray())
-                        .put("heartbeatMs", ScriptedGateway.HEARTBEAT_MILLIS)
-                        .put("offlineAfterMs", ScriptedGateway.OFFLINE_AFTER_MILLIS)
-                        .put("node", "check"));
+    /** Accepts the login, and starts the heartbeats. */
+    private void welcome(JsonObject login, String nextResumeToken, boolean isResumed, JsonObject... held) {
+        resumeToken = nextResumeToken;
+        JsonObject fields = new JsonObject()
+                .put("userId", login.getString("userId"))
+                .put("sessionId", "s")
+                .put("resumeToken", nextResumeToken)
+                .put("resumed", isResumed)
+                .put("held", new JsonArray(List.of(held)))
+                .put("waiting", new JsonArray())
+                .put("heartbeatMs", ScriptedGateway.HEARTBEAT_MILLIS)
+                .put("offlineAfterMs", ScriptedGateway.OFFLINE_AFTER_MILLIS)
+                .put("node", "check");
+        service.reply(login, fields);
+        service.startHeartbeats();
     }
 
     private void grant(JsonObject request, long fencingToken) {
@@ -195,7 +193,7 @@ final class ClientCheck {
                         .put("waitedMs", 0));
     }
 
-    private JsonObject expectLogin(Duration limit, @Nullable String resumeToken) throws Failure, InterruptedException {
+    private JsonObject expectLogin(Duration limit) throws Failure, InterruptedException {
         if (!service.awaitConnection(limit)) {
             throw new Failure("expected a connection within " + limit.toMillis() + " ms");
         }

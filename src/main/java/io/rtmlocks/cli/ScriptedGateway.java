@@ -18,22 +18,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lock service as a script for one client: the script takes each frame of the client, and writes each reply. It sends heartbeats by
- * itself, until it is told to be silent. Accepts connections of this machine only.
+ * itself, until the script stops them. Accepts connections of this machine only.
  */
-final class ScriptedGateway implements AutoCloseable {
+final class ScriptedGateway {
     /** A connection of the client, with the frames that the script has not taken yet. */
     private record Connected(ServerWebSocket socket, BlockingQueue<JsonObject> frames) {}
 
     static final long HEARTBEAT_MILLIS = 500;
     static final long OFFLINE_AFTER_MILLIS = 2_500;
 
-    private static final long START_SECONDS = 10;
+    private static final int START_SECONDS = 10;
 
     private final Vertx vertx;
     private final Consumer<String> frameLog;
-    private final HttpServer server;
+    private final int port;
     private final BlockingQueue<Connected> connections = new LinkedBlockingQueue<>();
-    private final AtomicLong repliedHeartbeat = new AtomicLong();
+    private volatile long repliedHeartbeat;
     private volatile @Nullable Connected current;
     private volatile long heartbeatTimer = -1;
     private volatile long provenNanos;
@@ -46,22 +46,18 @@ final class ScriptedGateway implements AutoCloseable {
                 .setHost("127.0.0.1")
                 .setPort(0)
                 .setWebSocketSubProtocols(List.of("rtm-locks.v1"));
-        server = vertx.createHttpServer(options)
-                .webSocketHandler(this::onConnection)
-                .listen()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get(START_SECONDS, TimeUnit.SECONDS);
+        HttpServer server = vertx.createHttpServer(options).webSocketHandler(this::onConnection);
+        port = NodeProcess.await(server.listen(), START_SECONDS).actualPort();
     }
 
     String url() {
-        return "ws://127.0.0.1:" + server.actualPort() + "/rtm";
+        return "ws://127.0.0.1:" + port + "/rtm";
     }
 
     /** Waits for the next connection, with which the script goes on. Returns whether there was one. */
     boolean awaitConnection(Duration limit) throws InterruptedException {
         Connected next = connections.poll(limit.toMillis(), TimeUnit.MILLISECONDS);
-        repliedHeartbeat.set(0);
+        repliedHeartbeat = 0;
         current = next;
         return next != null;
     }
@@ -78,7 +74,7 @@ final class ScriptedGateway implements AutoCloseable {
             source.frames.add(frame);
         } else if (source.equals(current)) {
             provenNanos = System.nanoTime();
-            repliedHeartbeat.set(frame.getLong("n", 0L));
+            repliedHeartbeat = frame.getLong("n", 0L);
         }
     }
 
@@ -91,7 +87,7 @@ final class ScriptedGateway implements AutoCloseable {
 
     /** The latest heartbeat of this connection that the client has answered. */
     long repliedHeartbeat() {
-        return repliedHeartbeat.get();
+        return repliedHeartbeat;
     }
 
     /** When the client last proved on this machine's clock that it was there. */
@@ -124,7 +120,7 @@ final class ScriptedGateway implements AutoCloseable {
                 timer -> send(new JsonObject()
                         .put("event", "heartbeat")
                         .put("n", number.incrementAndGet())
-                        .put("acked", repliedHeartbeat.get())
+                        .put("acked", repliedHeartbeat)
                         .put("quorum", true)));
     }
 
@@ -141,10 +137,5 @@ final class ScriptedGateway implements AutoCloseable {
             frameLog.accept("service: closes with " + code.number());
             var unused = target.socket.close(code.number());
         }
-    }
-
-    @Override
-    public void close() {
-        var unused = server.close();
     }
 }

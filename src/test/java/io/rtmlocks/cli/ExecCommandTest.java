@@ -394,7 +394,8 @@ class ExecCommandTest {
     void serviceThatDoesNotDecide_isNotTakenForAnotherOwner() throws Exception {
         String reason = "the service does not decide. See: rtm-locks nodes list";
         Vertx vertx = Vertx.vertx();
-        try (ScriptedGateway withoutQuorum = new ScriptedGateway(vertx, frame -> {})) {
+        try {
+            ScriptedGateway withoutQuorum = new ScriptedGateway(vertx, frame -> {});
             CompletableFuture<Integer> waiting = execAt(withoutQuorum, "--wait");
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
