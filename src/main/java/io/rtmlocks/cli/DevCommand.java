@@ -58,7 +58,6 @@ final class DevCommand extends ConsoleCommand implements Callable<Integer> {
             throw usageError("--port " + port + ": expected 0 to " + portMax
                     + ", because the other ports are higher (see --help)");
         }
-
         DevNodes devNodes = new DevNodes(nodes, port, isForOtherDevices ? openEnvironment() : environment());
         return new NodeProcess(devNodes.configs(), devNodes.demoNodes(), null, devNodes.hints(), this).run();
     }

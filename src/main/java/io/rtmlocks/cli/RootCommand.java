@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -78,9 +79,9 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
 
     /** The version is in the manifest of the jar. The format says with which releases a node can share a cluster. */
     private static String versionText() {
-        String release = RootCommand.class.getPackage().getImplementationVersion();
-        return "rtm-locks " + (release == null ? "(not packaged)" : release) + " (format " + FormatVersion.CURRENT
-                + ")";
+        String release =
+                Objects.requireNonNullElse(RootCommand.class.getPackage().getImplementationVersion(), "(not packaged)");
+        return "rtm-locks " + release + " (format " + FormatVersion.CURRENT + ")";
     }
 
     @Override

@@ -72,7 +72,6 @@ final class Connection {
     private LinkState state = LinkState.DISCONNECTED;
     private @Nullable Attempt current;
     private Runnable cancelTimer = () -> {};
-
     private long offlineAfterMillis;
     private int attempts;
     private int failures;
@@ -150,14 +149,13 @@ final class Connection {
         Attempt previous = current;
         cancelTimer.run();
         current = null;
-
         if (previous != null && previous.socket != null) {
             previous.socket.close(sentCode);
         }
         become(next, reason, receivedCode);
     }
 
-    /** Goes to the next node of the list, if there is one: this one does not decide. */
+    /** Goes to the next node of the list, if there is one, because this node cannot serve the client. */
     void leaveNode(String reason) {
         if (isLoggedIn() && urls.size() > 1) {
             lose(COMES_BACK, reason);
@@ -204,9 +202,8 @@ final class Connection {
     private void onLoginRefused(LocksException refusal) {
         boolean isToken =
                 refusal.code() == LocksException.TOKEN_INVALID || refusal.code() == LocksException.TOKEN_EXPIRED;
-        lose(
-                isToken ? TOKEN_REFUSED : refusal.isUndecided() ? COMES_BACK : TOO_MANY_BAD_FRAMES,
-                String.valueOf(refusal.getMessage()));
+        int code = isToken ? TOKEN_REFUSED : refusal.isUndecided() ? COMES_BACK : TOO_MANY_BAD_FRAMES;
+        lose(code, String.valueOf(refusal.getMessage()));
     }
 
     private void restartIdleTimer() {

@@ -63,12 +63,10 @@ final class SessionProtocol {
     /** Completes at the first login. Fails when the service refuses it, or does not reply in time. */
     CompletableFuture<Void> awaitLogin() {
         long limitMillis = settings.connectTimeout().toMillis();
-        scheduler
-                .loop()
-                .execute(() -> scheduler.onTimeout(loggedIn, limitMillis, () -> {
-                    String reason = "no login within " + limitMillis + " ms: " + lastReason;
-                    loggedIn.completeExceptionally(new LocksException("login", LocksException.UNAVAILABLE, reason, ""));
-                }));
+        scheduler.onTimeout(loggedIn, limitMillis, () -> {
+            String reason = "no login within " + limitMillis + " ms: " + lastReason;
+            loggedIn.completeExceptionally(new LocksException("login", LocksException.UNAVAILABLE, reason, ""));
+        });
         return loggedIn;
     }
 
@@ -99,7 +97,6 @@ final class SessionProtocol {
 
     /** @param sentMillis when the attempt began, which is before the login was sent */
     void onLogin(Frame reply, long sentMillis) {
-
         token.onAccepted();
         resumeToken = reply.text("resumeToken");
         heartbeatsWithoutQuorum = 0;
