@@ -166,7 +166,7 @@ final class AcquireCall {
 
     private void release() {
         state = State.DONE;
-        turns.forEach(lock -> lock.release(false));
+        turns.forEach(LockTurns::release);
     }
 
     /** Ends the call without a lock. */
@@ -212,10 +212,14 @@ final class AcquireCall {
         if (grants.isDone()) {
             var unused = grants.thenCompose(GrantList::releaseAsync);
         } else {
-            grants.completeExceptionally(
-                    new LocksException("acquireLock", LocksException.NOT_ACQUIRED, "cancelled", "CANCELLED"));
-            giveUp();
+            abort(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, "cancelled", "CANCELLED"));
         }
+    }
+
+    /** Fails the call, and gives back the locks that it has got or still gets. */
+    void abort(LocksException reason) {
+        grants.completeExceptionally(reason);
+        giveUp();
     }
 
     /** The place of the call in the queue of the service. */

@@ -215,11 +215,20 @@ final class LockTurns {
         return released.equals(grant) ? release(released, released.fields()) : CompletableFuture.completedFuture(null);
     }
 
-    /** Releases the lock, whichever grant it has. The service keeps a kept lock for the next client of the user if this one closes. */
-    void release(boolean isClosing) {
+    /** Releases the lock, whichever grant it has. */
+    void release() {
         if (grant != null) {
+            var unused = release(grant);
+        }
+    }
+
+    /** The client ends. The service keeps a kept lock for the next client of the user. */
+    void close() {
+        if (state == State.GRANTED && current != null) {
+            current.abort(new LocksException("login", LocksException.FAILED, "the client is closed", "CLOSED"));
+        } else if (grant != null) {
             Map<String, Object> fields = grant.fields();
-            if (isClosing && !grant.keptFor().isZero()) {
+            if (!grant.keptFor().isZero()) {
                 fields.put("keep", true);
             }
             var unused = release(grant, fields);

@@ -149,7 +149,7 @@ final class SessionLocks {
     /** The client ends. */
     void close() {
         endAll("CLOSED");
-        List.copyOf(locks.values()).forEach(lock -> lock.release(true));
+        List.copyOf(locks.values()).forEach(LockTurns::close);
     }
 
     // Leases

@@ -267,6 +267,24 @@ class LeaseTest {
     }
 
     @Test
+    void clientClosesWhileAGrantIsProven_callFails_andTheLockIsReleased() {
+        CompletableFuture<Grant> grant = client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        JsonObject request = node.expect("acquireLock");
+        heartbeats(1, 20, true);
+        node.loop.advance(4_000);
+        node.grant(request, 8, 10);
+        node.expect("getLock");
+
+        client.closeAsync();
+
+        node.reply(node.expect("releaseLock"), Map.of());
+        node.reply(node.expect("logout"), Map.of());
+        assertThat(grant).isCompletedExceptionally();
+        assertThat(grant.handle((granted, failure) -> failure.getMessage()))
+                .isCompletedWithValue("the client is closed");
+    }
+
+    @Test
     void confirm_countsFromTheQuestion() {
         Grant grant = acquire(30);
         node.loop.advance(3_000);
