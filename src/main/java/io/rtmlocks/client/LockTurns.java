@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -256,7 +255,7 @@ final class LockTurns {
         fields.put("to", userId);
         return requests.start("releaseLock", fields)
                 .whenComplete((reply, failure) -> {
-                    if (LocksException.hasCode(failure, LocksException.OUTCOME_UNKNOWN)) {
+                    if (failure instanceof LocksException refusal && refusal.code() == LocksException.OUTCOME_UNKNOWN) {
                         var unused = release(given);
                     } else if (failure == null && given.equals(grant)) {
                         given.lease().end(Lease.Loss.RELEASED);
@@ -303,10 +302,8 @@ final class LockTurns {
         fields.putAll(terms.renewalFields());
         fields.put("mode", renewed.isShared() ? "shared" : "exclusive");
         Requests.Request request = requests.startWithoutTimeout("acquireLock", fields);
-        return request.handle((reply, failure) -> failure == null
-                        ? onRenewed(renewed.lease(), terms, reply, request.sentMillis())
-                        : onRenewalRefused(renewed, failure))
-                .thenCompose(Function.identity());
+        return request.thenCompose(reply -> onRenewed(renewed.lease(), terms, reply, request.sentMillis()))
+                .exceptionallyCompose(failure -> onRenewalRefused(renewed, failure));
     }
 
     private CompletableFuture<Boolean> onRenewed(Lease lease, AcquireOptions terms, Frame reply, long sentMillis) {
@@ -324,8 +321,8 @@ final class LockTurns {
     }
 
     private CompletableFuture<Boolean> onRenewalRefused(Grant renewed, Throwable failure) {
-        if (LocksException.hasCode(failure, LocksException.NOT_ACQUIRED)
-                || LocksException.hasCode(failure, LocksException.NO_SUCH_LOCK)) {
+        if (failure.getCause() instanceof LocksException refusal
+                && (refusal.code() == LocksException.NOT_ACQUIRED || refusal.code() == LocksException.NO_SUCH_LOCK)) {
             lose(renewed.token(), Lease.Loss.UNCERTAIN);
             return CompletableFuture.completedFuture(false);
         }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import org.jspecify.annotations.Nullable;
-
 /** The service refused a request, or did not reply in time. PROTOCOL.md §4 explains each code. */
 public final class LocksException extends RuntimeException {
     static final int STORAGE_OUTCOME_UNKNOWN = -12018;
@@ -44,10 +42,6 @@ public final class LocksException extends RuntimeException {
                 reply.text("reason"),
                 reply.object("detail").text("cause"),
                 reply.flag("retryable"));
-    }
-
-    static boolean hasCode(@Nullable Throwable failure, int code) {
-        return failure instanceof LocksException refusal && refusal.code == code;
     }
 
     /** The same failure with the stack of the calling thread. */
