@@ -46,7 +46,7 @@ final class ChannelListeners {
     }
 
     private boolean removeListener(LockRef channel, Listener listener) {
-        List<Listener> listeners = channels.getOrDefault(channel, List.of());
+        List<Listener> listeners = channels.getOrDefault(channel, new ArrayList<>());
         boolean isRemoved = listeners.remove(listener);
         if (listeners.isEmpty()) {
             channels.remove(channel);

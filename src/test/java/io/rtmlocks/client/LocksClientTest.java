@@ -2,9 +2,11 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.testing.MemoryNode;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -146,6 +148,16 @@ class LocksClientTest {
                 .get(0);
         assertThat(lock.flag("ownerOnline")).isTrue();
         assertThat(events).isEmpty();
+    }
+
+    @Test
+    void subscriptionClosedTwice_isNoError() {
+        try (MemoryNode memory = new MemoryNode()) {
+            Subscription subscription = memory.connect("carol").subscribe("c", event -> {});
+            subscription.close();
+
+            assertThatCode(subscription::close).doesNotThrowAnyException();
+        }
     }
 
     @Test
