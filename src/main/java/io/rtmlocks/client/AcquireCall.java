@@ -187,11 +187,14 @@ final class AcquireCall {
             release();
         } else if (state == State.ACQUIRING && sent != null && sent.wasSent()) {
             state = State.CANCELLING;
-            sent.followEachSendBy(() ->
-                    requests.startWithoutTimeout("cancelAcquire", wanted.get(0).fields()));
+            sent.followEachSendBy(this::sendCancellation);
         } else if (state != State.CANCELLING) {
             forget();
         }
+    }
+
+    private void sendCancellation() {
+        var unused = requests.startWithoutTimeout("cancelAcquire", wanted.get(0).fields());
     }
 
     private void forget() {

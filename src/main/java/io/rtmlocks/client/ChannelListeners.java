@@ -61,12 +61,13 @@ final class ChannelListeners {
         // After an unsubscribe the locks of the channel would expire.
         boolean isNeeded =
                 channels.containsKey(channel) || !locks.locksIn(channel).isEmpty();
-        requests.start(isNeeded ? "subscribe" : "unsubscribe", options(channel));
+        var unused = requests.start(isNeeded ? "subscribe" : "unsubscribe", options(channel));
     }
 
     void renewAll() {
         for (LockRef channel : channels.keySet()) {
-            requests.startWithoutTimeout("subscribe", options(channel)).exceptionally(failure -> {
+            Requests.Request request = requests.startWithoutTimeout("subscribe", options(channel));
+            var unused = request.exceptionally(failure -> {
                 Map<String, Object> ended = channel.channelFields();
                 ended.putAll(Map.of("event", "session", "type", "SUBSCRIPTION_ENDED", "reason", failure.getMessage()));
                 onEvent(new Frame(ended));

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The service sees a client as one owner: calls of one client for the same lock take turns. All methods are thread-safe. Methods that end
- * with {@code Async} do not block; what depends on their futures runs on a thread of the client, or on the calling thread.
+ * <p>The service sees a client as one owner: calls of one client for the same lock take turns. All methods are thread-safe. Methods
+ * that end with {@code Async} do not block; the dependent stages of their futures run on a thread of the client, or on the calling thread.
  */
 public final class LocksClient implements AutoCloseable {
     /** The client has methods for these, or does them by itself. */
