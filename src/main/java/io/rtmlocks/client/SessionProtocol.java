@@ -38,7 +38,9 @@ final class SessionProtocol {
     private @Nullable String resumeToken;
     private int heartbeatsWithoutQuorum;
     private boolean isClosing;
-    private String lastReason = "no connection yet";
+
+    /** Why there is no login yet. A retry does not replace the reason of the failure before it. */
+    private String lastReason = "connecting";
 
     SessionProtocol(ClientBuilder.Settings settings, Scheduler scheduler, Transport transport) {
         this.settings = settings;
@@ -121,7 +123,9 @@ final class SessionProtocol {
             loggedIn.completeExceptionally(failure);
             requests.end(failure);
         }
-        lastReason = reason;
+        if (state != LinkState.CONNECTING) {
+            lastReason = reason;
+        }
         scheduler.callListener(() -> settings.linkListener().accept(state, reason));
     }
 

@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +65,29 @@ class ConnectionTest {
 
         assertThat(node.expect("acquireLock").getString("channelType")).isEqualTo("MESSAGE");
         assertThat(states).contains(LinkState.CONNECTED);
+    }
+
+    @Test
+    void loginTimesOutDuringARetry_failureNamesTheEarlierReason() {
+        Duration limit = Duration.ofSeconds(1);
+        ClientBuilder.Settings settings = new ClientBuilder.Settings(
+                List.of(URI.create("ws://a/rtm")),
+                "alice",
+                null,
+                null,
+                limit,
+                limit,
+                (state, reason) -> {},
+                event -> {});
+        CompletableFuture<Void> login =
+                new SessionProtocol(settings, new Scheduler(node.loop, new Random(1)), node).awaitLogin();
+        node.loop.run();
+
+        node.last().close("the network is down");
+        node.loop.advance(limit.toMillis());
+
+        assertThat(login).isDone();
+        assertThatThrownBy(login::join).hasMessageEndingWith("no login within 1000 ms: the network is down");
     }
 
     private void nameNodes(String... urls) {
