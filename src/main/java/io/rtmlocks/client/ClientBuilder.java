@@ -3,47 +3,44 @@ package io.rtmlocks.client;
 
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.WebSocket;
-import java.net.http.WebSocketHandshakeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a {@link LocksClient}. */
 public final class ClientBuilder {
+    /** The settings of one client. Later calls of the builder do not change them. */
+    record Settings(
+            List<URI> urls,
+            String userId,
+            @Nullable String token,
+            @Nullable Supplier<String> tokenSupplier,
+            Duration connectTimeout,
+            Duration requestTimeout,
+            BiConsumer<LinkState, String> linkListener,
+            Consumer<Frame> sessionListener) {}
+
     private static final int PORT_MAX = 65_535;
 
-    final List<URI> urls = new ArrayList<>();
-    final String userId;
-    String channelType = "MESSAGE";
-
-    @Nullable
-    String token;
-
-    @Nullable
-    Supplier<String> tokenSupplier;
-
-    Duration connectTimeout = Duration.ofSeconds(10);
-    Duration requestTimeout = Duration.ofSeconds(30);
-    BiConsumer<LinkState, String> linkListener = (state, reason) -> {};
-    Consumer<Frame> sessionListener = event -> {};
-
-    @Nullable
-    HttpClient http;
-
-    @Nullable
-    SSLContext tls;
+    private final List<URI> urls = new ArrayList<>();
+    private final String userId;
+    private String channelType = "MESSAGE";
+    private @Nullable String token;
+    private @Nullable Supplier<String> tokenSupplier;
+    private Duration connectTimeout = Duration.ofSeconds(10);
+    private Duration requestTimeout = Duration.ofSeconds(30);
+    private BiConsumer<LinkState, String> linkListener = (state, reason) -> {};
+    private Consumer<Frame> sessionListener = event -> {};
+    private @Nullable HttpClient http;
+    private @Nullable SSLContext tls;
 
     ClientBuilder(String userId) {
         this.userId = Objects.requireNonNull(userId, "userId");
@@ -81,8 +78,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Is asked for a token at the first login, and before a token expires. It may block, and it may fail: when it throws, or the service
-     * refuses the token, the client asks again with growing pauses.
+     * The client calls the supplier at the first login, and before a token expires. The supplier may block or fail: when it throws, or the
+     * service refuses the token, the client calls it again with backoff.
      */
     public ClientBuilder tokenSupplier(Supplier<String> supplier) {
         tokenSupplier = supplier;
@@ -114,8 +111,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Makes the connections in the place of the client's own code, such as for a proxy that asks for a password. The JDK finishes them on
-     * the common pool: a program that keeps that busy delays them. Without this option the client uses threads of its own, and the proxy
+     * Connects with this {@code HttpClient}, such as for a proxy that asks for a password. The JDK finishes its handshakes on the common
+     * pool, so a program that keeps the pool busy delays them. Without this option the client uses threads of its own, and the proxy
      * that the system properties name.
      */
     public ClientBuilder httpClient(HttpClient client) {
@@ -137,11 +134,21 @@ public final class ClientBuilder {
 
     /** Returns at once. The client connects in the background, for as long as it takes, and requests wait for it. */
     public LocksClient open() {
-        return open(new ClientThread(), http == null ? new SocketTransport(tls) : new HttpTransport(http));
+        Transport transport = http == null ? new SocketTransport(tls) : new HttpClientTransport(http);
+        return open(new ClientThread(), transport, new Random());
     }
 
-    private LocksClient open(EventLoop loop, Transport transport) {
-        return new LocksClient(new SessionProtocol(this, loop, transport, new Random()));
+    LocksClient open(EventLoop loop, Transport transport, RandomGenerator random) {
+        Settings settings = new Settings(
+                List.copyOf(urls),
+                userId,
+                token,
+                tokenSupplier,
+                connectTimeout,
+                requestTimeout,
+                linkListener,
+                sessionListener);
+        return new LocksClient(new SessionProtocol(settings, new Scheduler(loop, random), transport), channelType);
     }
 
     /**
@@ -155,7 +162,7 @@ public final class ClientBuilder {
 
     /** As {@link #connect()}, with a clock and a network of a test: {@code io.rtmlocks.testing} has both. */
     public LocksClient connect(EventLoop loop, Transport transport) {
-        return logIn(open(loop, transport));
+        return logIn(open(loop, transport, new Random()));
     }
 
     private static LocksClient logIn(LocksClient client) {
@@ -165,93 +172,6 @@ public final class ClientBuilder {
         } catch (LocksException e) {
             client.close();
             throw e;
-        }
-    }
-
-    /** WebSockets of an {@link HttpClient} of the user, without an {@code Origin} header: that identifies a client that is not a page. */
-    private record HttpTransport(HttpClient http) implements Transport {
-        @Override
-        public void open(URI url, Listener listener) {
-            var unused = http.newWebSocketBuilder()
-                    .subprotocols("rtm-locks.v1")
-                    .buildAsync(url, new HttpSocket(listener))
-                    .whenComplete((socket, failure) -> {
-                        if (failure != null) {
-                            listener.onClose(
-                                    Connection.ABNORMAL_CLOSURE, "cannot connect to " + url + ": " + reasonOf(failure));
-                        }
-                    });
-        }
-
-        private static String reasonOf(Throwable failure) {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (cause instanceof WebSocketHandshakeException refusal) {
-                return "the server answers with HTTP status "
-                        + refusal.getResponse().statusCode();
-            }
-            String message = cause == null ? null : cause.getMessage();
-            return message == null ? "nobody listens there, or the host name does not resolve" : message;
-        }
-    }
-
-    /** Both ends of one connection: sends one text after the other, as the JDK demands, and joins the parts of what comes. */
-    private static final class HttpSocket implements Transport.Socket, WebSocket.Listener {
-        /** The time for a close frame to leave, and for the node to close the connection. */
-        private static final long CLOSE_TIMEOUT_SECONDS = 2;
-
-        private final Transport.Listener listener;
-        private final CompletableFuture<WebSocket> opened = new CompletableFuture<>();
-        private final StringBuilder message = new StringBuilder();
-        private CompletableFuture<WebSocket> lastSend = opened;
-
-        HttpSocket(Transport.Listener listener) {
-            this.listener = listener;
-        }
-
-        @Override
-        public synchronized void send(String text) {
-            lastSend = lastSend.thenCompose(socket -> socket.sendText(text, true));
-            lastSend.exceptionally(failure -> {
-                listener.onClose(Connection.ABNORMAL_CLOSURE, "the connection is broken");
-                return null;
-            });
-        }
-
-        @Override
-        public synchronized void close(int code) {
-            lastSend = lastSend.thenCompose(socket -> socket.sendClose(code, ""));
-            var unused = opened.thenAcceptAsync(
-                    WebSocket::abort,
-                    CompletableFuture.delayedExecutor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run));
-        }
-
-        @Override
-        public void onOpen(WebSocket socket) {
-            opened.complete(socket);
-            listener.onOpen(this);
-            socket.request(1);
-        }
-
-        @Override
-        public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean isLast) {
-            message.append(data);
-            if (isLast) {
-                listener.onText(message.toString());
-                message.setLength(0);
-            }
-            socket.request(1);
-            return null;
-        }
-
-        @Override
-        public @Nullable CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
-            listener.onClose(code, reason);
-            return null;
-        }
-
-        @Override
-        public void onError(WebSocket socket, Throwable error) {
-            listener.onClose(Connection.ABNORMAL_CLOSURE, String.valueOf(error.getMessage()));
         }
     }
 }

@@ -45,7 +45,7 @@ public final class LocksException extends RuntimeException {
     }
 
     /** The same failure with the stack of the calling thread. */
-    LocksException again() {
+    LocksException copy() {
         return new LocksException(operation, code, String.valueOf(getMessage()), detail, isRetryable);
     }
 
@@ -69,7 +69,7 @@ public final class LocksException extends RuntimeException {
         return isRetryable;
     }
 
-    boolean isForRate() {
+    boolean isRateLimited() {
         return code == RATE_LIMITED;
     }
 

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time, randomness and threads of one client. Calls of the user go to the event loop; results and listeners leave it, because the
+ * user's code may block. Thread-safe.
+ */
+final class Scheduler {
+    private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
+
+    private final EventLoop loop;
+    private final RandomGenerator random;
+    private CompletableFuture<Void> lastListenerCall = CompletableFuture.completedFuture(null);
+
+    Scheduler(EventLoop loop, RandomGenerator random) {
+        this.loop = loop;
+        this.random = random;
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    /** A random time below the bound. */
+    long jitterMillis(long bound) {
+        return random.nextLong(bound);
+    }
+
+    /** Runs the task on the event loop after this time, unless the future is done by then. */
+    void onTimeout(CompletableFuture<?> future, long millis, Runnable task) {
+        Runnable cancelTimer = loop.schedule(millis, task);
+        var unused = future.whenComplete((value, failure) -> cancelTimer.run());
+    }
+
+    /** Runs a call of the user on the event loop. The result completes on a thread for the user's code. */
+    <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        loop.execute(() -> {
+            try {
+                var unused = call.get()
+                        .whenCompleteAsync((value, failure) -> complete(result, value, failure), loop.users());
+            } catch (RuntimeException e) {
+                // Such as a null in the place of options. The caller must not wait for ever.
+                result.completeExceptionally(e);
+            }
+        });
+        return result;
+    }
+
+    /** The failure of an earlier stage comes wrapped, and the user gets its cause. */
+    private static <T> void complete(CompletableFuture<T> result, T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            result.complete(value);
+        } else {
+            boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
+            result.completeExceptionally(isWrapped ? failure.getCause() : failure);
+        }
+    }
+
+    /** Calls a supplier of the user. The result completes on the event loop. */
+    <T> CompletableFuture<T> callSupplier(Supplier<T> supplier) {
+        return CompletableFuture.supplyAsync(supplier, loop.users())
+                .whenCompleteAsync((value, failure) -> {}, loop::execute);
+    }
+
+    /** Calls a listener of the user when the earlier calls have returned. */
+    synchronized void callListener(Runnable listener) {
+        lastListenerCall = logged(lastListenerCall.thenRunAsync(listener, loop.users()));
+    }
+
+    /** Calls a listener of the user, even while another one blocks. */
+    void callListenerAtOnce(Runnable listener) {
+        var unused = logged(CompletableFuture.runAsync(listener, loop.users()));
+    }
+
+    private static CompletableFuture<Void> logged(CompletableFuture<Void> call) {
+        return call.exceptionally(failure -> {
+            LOG.log(System.Logger.Level.ERROR, "a listener failed", failure);
+            return null;
+        });
+    }
+}
