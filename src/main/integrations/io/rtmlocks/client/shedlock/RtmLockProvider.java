@@ -135,7 +135,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         protected void doUnlock() {
             task.end();
             Duration left = Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
-            if (left.compareTo(task.grant.keptFor()) <= 0) {
+            // The clock of ShedLock counts whole milliseconds, the start of a task may not.
+            if (left.toMillis() <= task.grant.keptFor().toMillis()) {
                 task.grant.close();
                 end.complete(null);
             } else {

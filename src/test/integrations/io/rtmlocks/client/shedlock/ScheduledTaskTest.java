@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.testing.MemoryNode;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockExtender;
@@ -56,6 +60,21 @@ class ScheduledTaskTest {
         node.disconnect("first");
         node.advance(Duration.ofSeconds(199));
         assertThat(secondProvider.lock(task("t", Duration.ofSeconds(200)))).isEmpty();
+    }
+
+    /** ShedLock's clock counts whole milliseconds, and {@link Instant#now} does not. */
+    @Test
+    void taskThatEndsInItsFirstMillisecond_isFreeAfterUnlock() {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS).plusNanos(500_000);
+        ClockProvider.setClock(Clock.fixed(now, ZoneOffset.UTC));
+        try {
+            LockConfiguration task = new LockConfiguration(now, "t", Duration.ofSeconds(20), Duration.ZERO);
+            for (int run = 0; run < 50; run++) {
+                firstProvider.lock(task).orElseThrow().unlock();
+            }
+        } finally {
+            ClockProvider.setClock(Clock.systemUTC());
+        }
     }
 
     @Test
