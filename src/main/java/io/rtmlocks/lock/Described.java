@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import java.util.Collection;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A value that lists its fields under the names of PROTOCOL.md.
@@ -32,5 +33,28 @@ public interface Described {
         FieldWriter list(String name, Collection<? extends Described> values);
 
         FieldWriter map(String name, Map<String, ? extends Described> values);
+
+        /** Leaves out an empty text. */
+        default FieldWriter optionalText(String name, String value) {
+            return value.isEmpty() ? this : text(name, value);
+        }
+
+        /** Leaves out 0. */
+        default FieldWriter optionalNumber(String name, long value) {
+            return value == 0 ? this : number(name, value);
+        }
+
+        /** Leaves out {@code false}. */
+        default FieldWriter optionalFlag(String name, boolean value) {
+            return value ? flag(name, true) : this;
+        }
+
+        /** Writes the fields of a value, if there is one, among the others instead of as an object. */
+        default FieldWriter fieldsOf(@Nullable Described value) {
+            if (value != null) {
+                value.describe(this);
+            }
+            return this;
+        }
     }
 }

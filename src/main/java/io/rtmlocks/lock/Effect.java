@@ -86,9 +86,14 @@ public sealed interface Effect {
         }
     }
 
-    private static Described.FieldWriter writeGrant(
-            Described.FieldWriter out, ChannelKey channel, String lockName, long fencingToken) {
-        return out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
+    /** Writes the fields with which each event about a grant of a session begins. */
+    private static Described.FieldWriter grantEvent(
+            Described.FieldWriter out, String type, ChannelKey channel, String lockName, long fencingToken) {
+        return out.text("event", "session")
+                .text("type", type)
+                .channel(channel)
+                .text("lockName", lockName)
+                .number("fencingToken", fencingToken);
     }
 
     /**
@@ -257,16 +262,9 @@ public sealed interface Effect {
 
         @Override
         public void describe(FieldWriter out) {
-            out.text("event", "session");
-            if (endsInMillis == 0) {
-                writeGrant(out.text("type", "LOCK_KEPT"), channel, lockName, fencingToken);
-            } else {
-                writeGrant(out.text("type", "LOCK_ENDING"), channel, lockName, fencingToken)
-                        .number("endsInMs", endsInMillis);
-            }
-            if (revocation != null) {
-                revocation.describe(out);
-            }
+            grantEvent(out, endsInMillis == 0 ? "LOCK_KEPT" : "LOCK_ENDING", channel, lockName, fencingToken)
+                    .optionalNumber("endsInMs", endsInMillis)
+                    .fieldsOf(revocation);
             out.number("timestamp", utcMillis);
         }
     }
@@ -281,11 +279,7 @@ public sealed interface Effect {
 
         @Override
         public void describe(FieldWriter out) {
-            writeGrant(
-                            out.text("event", "session").text("type", "LOCK_WANTED"),
-                            queue.channel(),
-                            queue.lockName(),
-                            fencingToken)
+            grantEvent(out, "LOCK_WANTED", queue.channel(), queue.lockName(), fencingToken)
                     .text("next", next)
                     .number("waiters", queue.waiters())
                     .list("queue", queue.firstWaiters());
@@ -349,12 +343,8 @@ public sealed interface Effect {
             implements Described {
         @Override
         public void describe(FieldWriter out) {
-            writeGrant(out.text("event", "session").text("type", "LOCK_LOST"), channel, lockName, fencingToken)
-                    .text("cause", cause.name());
-            if (revocation != null) {
-                revocation.describe(out);
-            }
-            out.number("timestamp", utcMillis);
+            grantEvent(out, "LOCK_LOST", channel, lockName, fencingToken).text("cause", cause.name());
+            out.fieldsOf(revocation).number("timestamp", utcMillis);
         }
     }
 

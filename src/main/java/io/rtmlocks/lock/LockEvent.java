@@ -72,30 +72,20 @@ public record LockEvent(
                 .channel(channel)
                 .text("lockName", lockName)
                 .text("owner", owner)
-                .number("ttl", ttlSeconds);
-        if (fencingToken != 0) {
-            out.number("fencingToken", fencingToken);
-        }
-        out.text("publisher", publisher);
+                .number("ttl", ttlSeconds)
+                .optionalNumber("fencingToken", fencingToken)
+                .text("publisher", publisher);
         if (previousOwner != null) {
             out.text("previousOwner", previousOwner);
         }
         if (cause != null) {
             out.text("cause", cause.name());
         }
-        if (limits != null) {
-            limits.describe(out);
-        }
-        if (revocation != null) {
-            revocation.describe(out);
-        }
+        out.fieldsOf(limits).fieldsOf(revocation);
         if (isShared) {
             out.text("mode", "shared").number("holderCount", holderCount);
         }
-        if (expiresInMillis != 0) {
-            out.number("expiresInMs", expiresInMillis);
-        }
-        LockView.describeNote(out, note);
+        out.optionalNumber("expiresInMs", expiresInMillis).optionalText("note", note);
         if (!holders.isEmpty()) {
             out.list("holders", holders);
         }

@@ -13,11 +13,6 @@ public record LockLimits(long maxHoldSeconds, long maxHolders) implements Descri
 
     @Override
     public void describe(FieldWriter out) {
-        if (maxHoldSeconds != 0) {
-            out.number("maxHoldSeconds", maxHoldSeconds);
-        }
-        if (maxHolders != 0) {
-            out.number("maxHolders", maxHolders);
-        }
+        out.optionalNumber("maxHoldSeconds", maxHoldSeconds).optionalNumber("maxHolders", maxHolders);
     }
 }

@@ -57,32 +57,16 @@ public record LockView(
                 .number("fencingToken", owner.fencingToken)
                 .number("since", owner.sinceUtcMillis)
                 .flag("ownerOnline", owner.online)
-                .number("waiters", waiters);
-        if (owner.expiresInMillis != 0) {
-            out.number("expiresInMs", owner.expiresInMillis);
-        }
-        limits.describe(out);
-        if (endsInMillis != 0) {
-            out.number("endsInMs", endsInMillis);
-        }
+                .number("waiters", waiters)
+                .optionalNumber("expiresInMs", owner.expiresInMillis)
+                .fieldsOf(limits)
+                .optionalNumber("endsInMs", endsInMillis);
         if (holderCount != 0) {
             out.text("mode", "shared").number("holderCount", holderCount).list("holders", holders);
         }
-        describeNote(out, owner.note);
+        out.optionalText("note", owner.note);
         if (queue != null) {
             out.list("queue", queue);
-        }
-    }
-
-    static void describeNote(FieldWriter out, String note) {
-        if (!note.isEmpty()) {
-            out.text("note", note);
-        }
-    }
-
-    static void describeKept(FieldWriter out, long keptMillis) {
-        if (keptMillis != 0) {
-            out.number("keptMs", keptMillis);
         }
     }
 
@@ -132,11 +116,9 @@ public record LockView(
             out.text("userId", userId)
                     .number("since", sinceUtcMillis)
                     .flag("online", online)
-                    .number("fencingToken", fencingToken);
-            if (expiresInMillis != 0) {
-                out.number("expiresInMs", expiresInMillis);
-            }
-            describeNote(out, note);
+                    .number("fencingToken", fencingToken)
+                    .optionalNumber("expiresInMs", expiresInMillis)
+                    .optionalText("note", note);
         }
     }
 
@@ -155,12 +137,7 @@ public record LockView(
             if (isShared) {
                 out.text("mode", "shared");
             }
-            if (isDeadlocked) {
-                out.flag("deadlock", true);
-            }
-            if (!message.isEmpty()) {
-                out.text("message", message);
-            }
+            out.optionalFlag("deadlock", isDeadlocked).optionalText("message", message);
         }
     }
 
@@ -176,8 +153,10 @@ public record LockView(
             @Since(13) long keptMillis) implements Described {
         @Override
         public void describe(FieldWriter out) {
-            out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
-            describeKept(out, keptMillis);
+            out.channel(channel)
+                    .text("lockName", lockName)
+                    .number("fencingToken", fencingToken)
+                    .optionalNumber("keptMs", keptMillis);
         }
     }
 

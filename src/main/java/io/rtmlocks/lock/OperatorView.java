@@ -83,8 +83,7 @@ public final class OperatorView {
 
         @Override
         public void describe(FieldWriter out) {
-            out.channel(channel);
-            lock.describe(out);
+            out.channel(channel).fieldsOf(lock);
         }
     }
 
@@ -103,10 +102,8 @@ public final class OperatorView {
                     .text("sessionId", sessionId)
                     .text("node", gateway)
                     .flag("online", online)
-                    .number("since", sinceUtcMillis);
-            if (!message.isEmpty()) {
-                out.text("message", message);
-            }
+                    .number("since", sinceUtcMillis)
+                    .optionalText("message", message);
         }
     }
 
@@ -122,7 +119,7 @@ public final class OperatorView {
             implements Described {
         @Override
         public void describe(FieldWriter out) {
-            lock.describe(out);
+            out.fieldsOf(lock);
             if (owner != null) {
                 out.object("heldBy", owner);
             }

@@ -93,10 +93,8 @@ public record QueueView(
                     .channel(channel)
                     .text("lockName", lockName)
                     .number("position", position)
-                    .number("waiters", waiters);
-            if (expectedWaitMillis != 0) {
-                out.number("expectedWaitMs", expectedWaitMillis);
-            }
+                    .number("waiters", waiters)
+                    .optionalNumber("expectedWaitMs", expectedWaitMillis);
         }
     }
 }

@@ -73,9 +73,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
             if (cause != null) {
                 out.text("cause", cause.name());
             }
-            if (currentOwner != null) {
-                currentOwner.describe(out);
-            }
+            out.fieldsOf(currentOwner);
             if (key != null) {
                 out.text("key", key);
             }

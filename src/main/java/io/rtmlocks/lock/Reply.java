@@ -31,11 +31,7 @@ public sealed interface Reply extends Described {
 
     @Override
     default void describe(FieldWriter out) {
-        out.channel(channel());
-        if (!lockName().isEmpty()) {
-            out.text("lockName", lockName());
-        }
-        describeResult(out);
+        describeResult(out.channel(channel()).optionalText("lockName", lockName()));
     }
 
     /** Writes the fields that only this reply has. */
@@ -67,11 +63,9 @@ public sealed interface Reply extends Described {
             out.text("owner", owner)
                     .number("ttl", ttlSeconds)
                     .number("fencingToken", fencingToken)
-                    .number("waitedMs", waitedMillis);
-            if (isWanted) {
-                out.flag("wanted", true);
-            }
-            LockView.describeKept(out, keptMillis);
+                    .number("waitedMs", waitedMillis)
+                    .optionalFlag("wanted", isWanted)
+                    .optionalNumber("keptMs", keptMillis);
         }
     }
 
@@ -96,8 +90,10 @@ public sealed interface Reply extends Described {
             @Since(13) long keptMillis) implements Described {
         @Override
         public void describe(FieldWriter out) {
-            out.text("lockName", lockName).number("fencingToken", fencingToken).number("ttl", ttlSeconds);
-            LockView.describeKept(out, keptMillis);
+            out.text("lockName", lockName)
+                    .number("fencingToken", fencingToken)
+                    .number("ttl", ttlSeconds)
+                    .optionalNumber("keptMs", keptMillis);
         }
     }
 

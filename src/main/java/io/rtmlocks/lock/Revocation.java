@@ -11,9 +11,6 @@ public record Revocation(String by, String reason) implements Described {
 
     @Override
     public void describe(FieldWriter out) {
-        out.text("revokedBy", by);
-        if (!reason.isEmpty()) {
-            out.text("reason", reason);
-        }
+        out.text("revokedBy", by).optionalText("reason", reason);
     }
 }

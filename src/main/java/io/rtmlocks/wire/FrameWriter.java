@@ -7,6 +7,7 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockView;
 import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.StampedReply;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,24 +20,16 @@ public final class FrameWriter {
 
     /** The reply of a shard to a request. */
     public static String reply(long id, StampedReply stampedReply) {
-        Rejection rejection = stampedReply.reply().rejection();
-        if (rejection == null) {
-            return success(id, stampedReply.utcMillis(), stampedReply.reply());
-        }
-        ErrorCode code = ErrorCode.of(rejection.kind());
-        return JsonText.of(out -> {
-            writeHeader(out, id, code.number(), stampedReply.utcMillis());
-            stampedReply.reply().describe(out);
-            out.flag("retryable", code.isRetryable());
-        });
+        Reply reply = stampedReply.reply();
+        Rejection rejection = reply.rejection();
+        return rejection == null
+                ? success(id, stampedReply.utcMillis(), reply)
+                : failure(id, stampedReply.utcMillis(), ErrorCode.of(rejection.kind()), reply);
     }
 
     /** A request succeeded. */
     public static String success(long id, long utcMillis, Described fields) {
-        return JsonText.of(out -> {
-            writeHeader(out, id, 0, utcMillis);
-            fields.describe(out);
-        });
+        return JsonText.of(out -> fields.describe(writeHeader(out, id, 0, utcMillis)));
     }
 
     /**
@@ -53,16 +46,18 @@ public final class FrameWriter {
             ErrorCode code,
             String reason,
             @Nullable String cause) {
-        ErrorCode operationCode = operation == null ? code : code.forOperation(operation);
-        return JsonText.of(out -> {
-            writeHeader(out, id, operationCode.number(), utcMillis);
+        return failure(id, utcMillis, operation == null ? code : code.forOperation(operation), out -> {
             out.text("operation", operation == null ? "RTMOperation" : operation.failureName())
                     .text("reason", reason);
             if (cause != null) {
                 out.object("detail", detail -> detail.text("cause", cause));
             }
-            out.flag("retryable", operationCode.isRetryable());
         });
+    }
+
+    private static String failure(long id, long utcMillis, ErrorCode code, Described fields) {
+        return JsonText.of(out ->
+                writeHeader(out, id, code.number(), utcMillis).fieldsOf(fields).flag("retryable", code.isRetryable()));
     }
 
     /** An event, which names all its fields itself. */
@@ -70,7 +65,7 @@ public final class FrameWriter {
         return JsonText.of(event);
     }
 
-    /** What a subscriber sees first, in this order. */
+    /** The first frames of a subscription, in order. */
     public static List<String> snapshots(Effect.SubscriptionStarted snapshot) {
         List<String> frames = new ArrayList<>();
         if (snapshot.locks() != null) {
@@ -95,10 +90,8 @@ public final class FrameWriter {
                 .number("timestamp", utcMillis));
     }
 
-    private static void writeHeader(Described.FieldWriter out, long id, int errorCode, long utcMillis) {
-        if (id != 0) {
-            out.number("id", id);
-        }
-        out.number("errorCode", errorCode).number("timestamp", utcMillis);
+    private static Described.FieldWriter writeHeader(
+            Described.FieldWriter out, long id, int errorCode, long utcMillis) {
+        return out.optionalNumber("id", id).number("errorCode", errorCode).number("timestamp", utcMillis);
     }
 }
