@@ -32,7 +32,7 @@ final class CommandHandler implements Command.Visitor {
         } else if (cachedReply != null) {
             context.send(session, caller.requestId(), cachedReply.stampedReply());
         } else {
-            request.accept(new RequestExecution(session, table, context));
+            new RequestExecution(session, table, context).execute(request);
         }
     }
 

@@ -10,9 +10,8 @@ public sealed interface Request {
 
     ChannelKey channel();
 
+    /** Each operation has one record, so a {@code switch} over the operation may cast the request. */
     Operation operation();
-
-    void accept(Visitor visitor);
 
     /** @return the lock that the request names, or an empty string */
     default String lockName() {
@@ -26,33 +25,6 @@ public sealed interface Request {
 
     default boolean names(String lock) {
         return lockName().equals(lock) || lockNames().contains(lock);
-    }
-
-    /** One method for each request. */
-    interface Visitor {
-        void setLock(SetLock request);
-
-        void acquireLock(AcquireLock request);
-
-        void askForLock(AskForLock request);
-
-        void cancelAcquire(CancelAcquire request);
-
-        void releaseLock(ReleaseLock request);
-
-        void revokeLock(RevokeLock request);
-
-        void removeLock(RemoveLock request);
-
-        void getLock(GetLock request);
-
-        void writeMetadata(WriteMetadata request);
-
-        void getMetadata(GetMetadata request);
-
-        void subscribe(Subscribe request);
-
-        void unsubscribe(Unsubscribe request);
     }
 
     /**
@@ -75,17 +47,12 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.SET_LOCK;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.setLock(this);
-        }
     }
 
     /**
      * @param lockNames the locks that the session gets in one step, or an empty list for {@code lockName} alone
-     * @param takeOver take the lock from its owner, before all who wait; null to leave it. Only for one lock that is not shared
-     * @param locksMax how many locks of the channel the user may have or wait for, these included; 0 for no limit. Says the login token
+     * @param takeOver takes the lock from its owner, before all waiters; null to leave it. Only for one lock that is not shared
+     * @param locksMax how many locks of the channel the user may have or wait for, these included; 0 for no limit. From the login token
      */
     record AcquireLock(
             ChannelKey channel,
@@ -123,15 +90,10 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.ACQUIRE_LOCK;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.acquireLock(this);
-        }
     }
 
     /**
-     * What a client asks for when it acquires a lock, and has as long as it owns the lock.
+     * The terms that a client asks for when it acquires a lock. They stay with the waiter and the owner.
      *
      * @param isShared whether others may own the lock at the same time
      * @param maxHoldSeconds how long the session may keep the lock; 0 for no other limit than that of the lock
@@ -148,12 +110,7 @@ public sealed interface Request {
             @Since(13) long minHoldSeconds,
             @Since(13) @Nullable String note) {
 
-        /** Terms of a lock that ends with its session. */
-        public GrantTerms(boolean isShared, long maxHoldSeconds, boolean withWaiters) {
-            this(isShared, maxHoldSeconds, withWaiters, 0, 0, null);
-        }
-
-        /** Those of a request that names none. */
+        /** The terms of a request that names none. */
         public static final GrantTerms DEFAULT = new GrantTerms(false, 0, false, 0, 0, null);
 
         /** The terms of an owner that acquires the lock again; while others wait, its times do not begin anew. */
@@ -173,14 +130,14 @@ public sealed interface Request {
             return keepSeconds > 0 || minHoldSeconds > 0;
         }
 
-        /** Nobody is there any more to be told who waits. */
+        /** The terms of a grant that its session has left: no client is there to get {@code LOCK_WANTED}. */
         GrantTerms withoutWaiters() {
             return new GrantTerms(isShared, maxHoldSeconds, false, keepSeconds, minHoldSeconds, note);
         }
     }
 
     /**
-     * What happens while the lock is busy.
+     * The terms for a lock that is busy.
      *
      * @param retry wait in the queue
      * @param timeoutMillis the longest wait, 0 for no limit
@@ -189,7 +146,7 @@ public sealed interface Request {
     record WaitTerms(boolean retry, long timeoutMillis, boolean withPosition) {}
 
     /**
-     * What happens if the lock does not exist.
+     * The terms for a lock that does not exist.
      *
      * @param create make a temporary lock
      * @param ttlSeconds as for {@link SetLock}
@@ -211,22 +168,12 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.ASK_FOR_LOCK;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.askForLock(this);
-        }
     }
 
     record CancelAcquire(ChannelKey channel, String lockName) implements Request {
         @Override
         public Operation operation() {
             return Operation.CANCEL_ACQUIRE;
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.cancelAcquire(this);
         }
     }
 
@@ -248,27 +195,17 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.RELEASE_LOCK;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.releaseLock(this);
-        }
     }
 
     /**
      * @param owner the user who must own the lock, null for any
-     * @param revocation says {@code by} whom only if that is not the user of the session
+     * @param revocation its {@code by} is empty for the user of the session
      */
     record RevokeLock(
             ChannelKey channel, String lockName, @Nullable String owner, Revocation revocation) implements Request {
         @Override
         public Operation operation() {
             return Operation.REVOKE_LOCK;
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.revokeLock(this);
         }
     }
 
@@ -278,23 +215,13 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.REMOVE_LOCK;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.removeLock(this);
-        }
     }
 
-    /** With a lock name only for the owner of that lock, with this token if not 0: what a ticket says. */
+    /** Reads all locks of the channel; with a lock name that lock alone, for a ticket. The caller must own it, with this token if not 0. */
     record GetLock(ChannelKey channel, boolean withQueue, String lockName, long fencingToken) implements Request {
         @Override
         public Operation operation() {
             return lockName.isEmpty() ? Operation.GET_LOCK : Operation.GET_TICKET;
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.getLock(this);
         }
     }
 
@@ -313,7 +240,7 @@ public sealed interface Request {
             LockGuard guard)
             implements Request {
 
-        /** The same write by the owner of a lock, of whom the caller has a ticket. */
+        /** The same write in the name of the owner whose ticket the caller has. */
         public WriteMetadata inNameOf(String userId, String lockName, long fencingToken) {
             LockGuard ticket = new LockGuard(lockName, fencingToken, false, userId);
             return new WriteMetadata(channel, operation, items, majorRevision, ticket);
@@ -323,15 +250,10 @@ public sealed interface Request {
         public String lockName() {
             return guard.lockName();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.writeMetadata(this);
-        }
     }
 
     /**
-     * The lock that somebody must own for a write.
+     * The lock that the author of a write must own.
      *
      * @param lockName an empty string for none
      * @param fencingToken the token of the owner, 0 for any
@@ -345,11 +267,6 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.GET_METADATA;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.getMetadata(this);
-        }
     }
 
     /** Subscribes the session to events of the channel. The session counts as online in the channel again. */
@@ -358,11 +275,6 @@ public sealed interface Request {
         public Operation operation() {
             return Operation.SUBSCRIBE;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.subscribe(this);
-        }
     }
 
     /** Ends a subscription: the waits of the session in the channel end, and the ttl of its locks there runs. */
@@ -370,11 +282,6 @@ public sealed interface Request {
         @Override
         public Operation operation() {
             return Operation.UNSUBSCRIBE;
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.unsubscribe(this);
         }
     }
 }

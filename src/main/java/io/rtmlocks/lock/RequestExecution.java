@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The checks follow PROTOCOL.md §4: does the lock exist, who owns it.
  */
-final class RequestExecution implements Request.Visitor {
+final class RequestExecution {
 
     private final Session session;
     private final LockTable table;
@@ -22,6 +22,25 @@ final class RequestExecution implements Request.Visitor {
         this.table = table;
         this.limits = table.limits;
         this.context = context;
+    }
+
+    void execute(Request request) {
+        switch (request.operation()) {
+            case SET_LOCK -> setLock((Request.SetLock) request);
+            case ACQUIRE_LOCK -> acquireLock((Request.AcquireLock) request);
+            case ASK_FOR_LOCK -> askForLock((Request.AskForLock) request);
+            case CANCEL_ACQUIRE -> cancelAcquire((Request.CancelAcquire) request);
+            case RELEASE_LOCK -> releaseLock((Request.ReleaseLock) request);
+            case REVOKE_LOCK -> revokeLock((Request.RevokeLock) request);
+            case REMOVE_LOCK -> removeLock((Request.RemoveLock) request);
+            case GET_LOCK, GET_TICKET -> getLock((Request.GetLock) request);
+            case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA -> writeMetadata((Request.WriteMetadata) request);
+            case GET_METADATA -> getMetadata((Request.GetMetadata) request);
+            case SUBSCRIBE -> subscribe((Request.Subscribe) request);
+            case UNSUBSCRIBE -> unsubscribe((Request.Unsubscribe) request);
+            case LOGIN, LOGOUT, RENEW_TOKEN, PING, HEARTBEAT ->
+                throw new IllegalArgumentException(request.operation() + " concerns no channel");
+        }
     }
 
     private void withLock(Request request, Consumer<Lock> action) {
@@ -38,8 +57,7 @@ final class RequestExecution implements Request.Visitor {
         return channel == null ? null : channel.locks.get(request.lockName());
     }
 
-    @Override
-    public void setLock(Request.SetLock request) {
+    private void setLock(Request.SetLock request) {
         Lock existing = findLock(request);
         Lock lock = existing == null
                 ? table.channels.createLock(session, request, request.ttlSeconds(), false, context)
@@ -65,8 +83,7 @@ final class RequestExecution implements Request.Visitor {
         return new Reply.LockSet(lock.channelKey(), lock.name(), lock.ttlSeconds);
     }
 
-    @Override
-    public void acquireLock(Request.AcquireLock request) {
+    private void acquireLock(Request.AcquireLock request) {
         Waiter waiter = session.waiterOf(context.requestId());
         boolean create = request.newLock().create();
         Lock lock = findLock(request);
@@ -112,8 +129,7 @@ final class RequestExecution implements Request.Visitor {
         }
     }
 
-    @Override
-    public void askForLock(Request.AskForLock request) {
+    private void askForLock(Request.AskForLock request) {
         withLock(request, lock -> {
             Waiter waiter = session.waiterFor(lock);
             if (waiter == null) {
@@ -126,8 +142,7 @@ final class RequestExecution implements Request.Visitor {
         });
     }
 
-    @Override
-    public void cancelAcquire(Request.CancelAcquire request) {
+    private void cancelAcquire(Request.CancelAcquire request) {
         withLock(request, lock -> {
             Waiter waiter = session.waiterFor(lock);
             if (waiter != null) {
@@ -137,8 +152,7 @@ final class RequestExecution implements Request.Visitor {
         });
     }
 
-    @Override
-    public void releaseLock(Request.ReleaseLock request) {
+    private void releaseLock(Request.ReleaseLock request) {
         if (request.lockNames().isEmpty()) {
             withLock(request, lock -> lock.release(session, request, context));
         } else {
@@ -147,13 +161,11 @@ final class RequestExecution implements Request.Visitor {
         }
     }
 
-    @Override
-    public void revokeLock(Request.RevokeLock request) {
+    private void revokeLock(Request.RevokeLock request) {
         withLock(request, lock -> lock.revoke(session, request, context));
     }
 
-    @Override
-    public void removeLock(Request.RemoveLock request) {
+    private void removeLock(Request.RemoveLock request) {
         withLock(request, lock -> {
             if (request.onlyIfFree() && (lock.owner() != null || context.holdsGrants)) {
                 context.reject(session, Rejection.busy(lock));
@@ -165,8 +177,7 @@ final class RequestExecution implements Request.Visitor {
         });
     }
 
-    @Override
-    public void getLock(Request.GetLock request) {
+    private void getLock(Request.GetLock request) {
         Channel channel = table.channels.getOrNew(request.channel());
         Request.LockGuard guard = new Request.LockGuard(request.lockName(), request.fencingToken(), false, "");
         Rejection rejection = channel.checkGuard(guard, session);
@@ -182,8 +193,7 @@ final class RequestExecution implements Request.Visitor {
         context.reply(session, new Reply.LockList(channel.key, channel.seq, views));
     }
 
-    @Override
-    public void writeMetadata(Request.WriteMetadata request) {
+    private void writeMetadata(Request.WriteMetadata request) {
         Rejection rejection = Metadata.validate(request.items());
         if (rejection == null) {
             rejection = table.channels.getOrNew(request.channel()).checkGuard(request.guard(), session);
@@ -210,8 +220,7 @@ final class RequestExecution implements Request.Visitor {
         }
     }
 
-    @Override
-    public void getMetadata(Request.GetMetadata request) {
+    private void getMetadata(Request.GetMetadata request) {
         Metadata metadata = table.channels.getOrNew(request.channel()).metadata;
         context.reply(
                 session,
@@ -219,8 +228,7 @@ final class RequestExecution implements Request.Visitor {
                         request.channel(), metadata.items().size(), metadata.majorRevision(), metadata.items()));
     }
 
-    @Override
-    public void subscribe(Request.Subscribe request) {
+    private void subscribe(Request.Subscribe request) {
         Channel channel = table.channels.getOrNew(request.channel());
         subscriptionChanged(channel.key, true);
         context.reply(session, new Reply.Subscribed(channel.key, channel.seq));
@@ -242,8 +250,7 @@ final class RequestExecution implements Request.Visitor {
                 context.moment.utcMillis());
     }
 
-    @Override
-    public void unsubscribe(Request.Unsubscribe request) {
+    private void unsubscribe(Request.Unsubscribe request) {
         for (Waiter waiter : List.copyOf(session.waiters.values())) {
             if (waiter.lock.channelKey().equals(request.channel())) {
                 waiter.reject(Rejection.Cause.UNSUBSCRIBED, "you unsubscribed from the channel", context);

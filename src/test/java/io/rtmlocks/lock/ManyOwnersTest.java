@@ -58,7 +58,7 @@ class ManyOwnersTest {
                         CHANNEL,
                         "l",
                         List.of(),
-                        new Request.GrantTerms(true, 0, false),
+                        new Request.GrantTerms(true, 0, false, 0, 0, null),
                         new Request.WaitTerms(false, 0, false),
                         new Request.NewLock(true, 0, 0),
                         null)));

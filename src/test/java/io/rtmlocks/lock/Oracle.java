@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It computes the effects that a {@link LockTable} must have, without the sentences in refusals. {@link
  * OracleStorage} models the storage.
  */
-final class Oracle implements Command.Visitor, Request.Visitor {
+final class Oracle implements Command.Visitor {
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -879,7 +879,23 @@ final class Oracle implements Command.Visitor, Request.Visitor {
 
     @Override
     public void clientRequest(Command.ClientRequest client) {
-        client.request().accept(this);
+        Request request = client.request();
+        switch (request.operation()) {
+            case SET_LOCK -> setLock((Request.SetLock) request);
+            case ACQUIRE_LOCK -> acquireLock((Request.AcquireLock) request);
+            case ASK_FOR_LOCK -> askForLock((Request.AskForLock) request);
+            case CANCEL_ACQUIRE -> cancelAcquire((Request.CancelAcquire) request);
+            case RELEASE_LOCK -> releaseLock((Request.ReleaseLock) request);
+            case REVOKE_LOCK -> revokeLock((Request.RevokeLock) request);
+            case REMOVE_LOCK -> removeLock((Request.RemoveLock) request);
+            case GET_LOCK, GET_TICKET -> getLock((Request.GetLock) request);
+            case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA -> writeMetadata((Request.WriteMetadata) request);
+            case GET_METADATA -> getMetadata((Request.GetMetadata) request);
+            case SUBSCRIBE -> subscribe((Request.Subscribe) request);
+            case UNSUBSCRIBE -> unsubscribe((Request.Unsubscribe) request);
+            case LOGIN, LOGOUT, RENEW_TOKEN, PING, HEARTBEAT ->
+                throw new IllegalArgumentException(request.operation() + " concerns no channel");
+        }
     }
 
     private Caller caller() {
@@ -964,8 +980,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         }
     }
 
-    @Override
-    public void setLock(Request.SetLock command) {
+    private void setLock(Request.SetLock command) {
         executeOnce(command, session -> {
             ModelLock lock = findLock(command.channel(), command.lockName());
             if (lock != null) {
@@ -997,8 +1012,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         });
     }
 
-    @Override
-    public void acquireLock(Request.AcquireLock command) {
+    private void acquireLock(Request.AcquireLock command) {
         executeOnce(command, session -> {
             ModelWaiter pending = findWaiter(session, caller().requestId());
             if (pending != null) {
@@ -1325,8 +1339,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         });
     }
 
-    @Override
-    public void askForLock(Request.AskForLock command) {
+    private void askForLock(Request.AskForLock command) {
         withLock(command, (session, lock) -> {
             ModelWaiter waiter = findWaiter(session, lock);
             if (waiter == null) {
@@ -1341,8 +1354,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         });
     }
 
-    @Override
-    public void cancelAcquire(Request.CancelAcquire command) {
+    private void cancelAcquire(Request.CancelAcquire command) {
         withLock(command, (session, lock) -> {
             ModelWaiter waiter = findWaiter(session, lock);
             if (waiter != null) {
@@ -1352,8 +1364,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         });
     }
 
-    @Override
-    public void releaseLock(Request.ReleaseLock command) {
+    private void releaseLock(Request.ReleaseLock command) {
         if (!command.lockNames().isEmpty()) {
             executeOnce(command, session -> releaseList(session, command));
             return;
@@ -1427,8 +1438,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
                 : LockEvent.Cause.RELEASED;
     }
 
-    @Override
-    public void revokeLock(Request.RevokeLock command) {
+    private void revokeLock(Request.RevokeLock command) {
         withLock(command, (session, lock) -> {
             List<ModelHolder> revoked = holdersOf(lock).stream()
                     .filter(holder -> command.owner() == null || command.owner().equals(holder.session.userId))
@@ -1445,8 +1455,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         });
     }
 
-    @Override
-    public void removeLock(Request.RemoveLock command) {
+    private void removeLock(Request.RemoveLock command) {
         withLock(command, (session, lock) -> {
             ModelHolder owner = owner(lock);
             if (owner != null && command.onlyIfFree()) {
@@ -1677,8 +1686,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
                 .toList();
     }
 
-    @Override
-    public void getLock(Request.GetLock command) {
+    private void getLock(Request.GetLock command) {
         executeOnce(command, session -> {
             ChannelKey channel = command.channel();
             List<LockView> views =
@@ -1711,8 +1719,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
                 && owners.get(0).session.userId.equals(command.guard().ticketUserId());
     }
 
-    @Override
-    public void writeMetadata(Request.WriteMetadata command) {
+    private void writeMetadata(Request.WriteMetadata command) {
         executeOnce(command, session -> {
             String guard = command.lockName();
             boolean hasTicket = !command.guard().ticketUserId().isEmpty();
@@ -1738,15 +1745,13 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         });
     }
 
-    @Override
-    public void getMetadata(Request.GetMetadata command) {
+    private void getMetadata(Request.GetMetadata command) {
         executeOnce(command, session -> reply(session, command, storage.read(command.channel())));
     }
 
     // Coming and going
 
-    @Override
-    public void subscribe(Request.Subscribe command) {
+    private void subscribe(Request.Subscribe command) {
         executeOnce(command, session -> {
             ChannelKey channel = command.channel();
             changeSubscription(session, channel, true);
@@ -1765,8 +1770,7 @@ final class Oracle implements Command.Visitor, Request.Visitor {
         });
     }
 
-    @Override
-    public void unsubscribe(Request.Unsubscribe command) {
+    private void unsubscribe(Request.Unsubscribe command) {
         executeOnce(command, session -> {
             for (ModelWaiter waiter : waitersOf(session)) {
                 if (waiter.isIn(command.channel())) {
