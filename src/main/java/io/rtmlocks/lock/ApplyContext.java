@@ -65,48 +65,35 @@ final class ApplyContext {
     /** Replies to the request that is being applied. */
     void reply(Session session, Reply reply) {
         Request request = clientRequest().request();
-        boolean isDeduplicated = clientRequest().isDeduplicated();
-        reply(session, requestId(), request.operation(), request.lockName(), isDeduplicated, reply);
+        StampedReply stamped = stamp(reply);
+        if (clientRequest().isDeduplicated()) {
+            cache(session, requestId(), request.operation(), request.lockName(), stamped);
+        }
+        send(session, requestId(), stamped);
     }
 
-    /** Replies to the request that a waiter stands for, or keeps the reply until an offline session comes back. */
+    /** Replies to the request of a waiter, or keeps the reply until an offline session comes back. */
     void reply(Waiter waiter, Reply reply) {
-        reply(waiter.session, waiter.requestId, Operation.ACQUIRE_LOCK, waiter.lock.name(), true, reply);
-    }
-
-    private void reply(
-            Session session,
-            long requestId,
-            Operation operation,
-            String lockName,
-            boolean isDeduplicated,
-            Reply reply) {
-        StampedReply stampedReply = new StampedReply(moment.utcMillis(), reply);
-        if (session.online) {
-            send(session, requestId, operation, lockName, isDeduplicated, stampedReply);
+        if (waiter.session.online) {
+            endWait(waiter.session, waiter.requestId, waiter.lock.name(), stamp(reply));
         } else {
-            session.pendingReplies.add(new Snapshot.PendingReply(requestId, stampedReply));
+            waiter.session.pendingReplies.add(new Snapshot.PendingReply(waiter.requestId, stamp(reply)));
         }
     }
 
-    /** Sends a reply that was kept while the session was offline. Its retention in the reply cache starts now. */
-    void send(Session session, Snapshot.PendingReply pendingReply) {
-        String lockName = pendingReply.stampedReply().reply().lockName();
-        send(session, pendingReply.requestId(), Operation.ACQUIRE_LOCK, lockName, true, pendingReply.stampedReply());
+    /** Sends the reply that ends a wait. Its retention in the reply cache starts now, however old it is. */
+    void endWait(Session session, long requestId, String lockName, StampedReply reply) {
+        cache(session, requestId, Operation.ACQUIRE_LOCK, lockName, reply);
+        send(session, requestId, reply);
     }
 
-    private void send(
-            Session session,
-            long requestId,
-            Operation operation,
-            String lockName,
-            boolean isDeduplicated,
-            StampedReply stampedReply) {
-        if (isDeduplicated) {
-            long nowMillis = moment.monotonicMillis();
-            session.replyCache.put(requestId, operation, lockName, nowMillis, stampedReply, limits);
-        }
-        send(session, requestId, stampedReply);
+    private void cache(Session session, long requestId, Operation operation, String lockName, StampedReply reply) {
+        long nowMillis = moment.monotonicMillis();
+        session.replyCache.put(new Snapshot.CachedReply(requestId, operation, lockName, nowMillis, reply), limits);
+    }
+
+    StampedReply stamp(Reply reply) {
+        return new StampedReply(moment.utcMillis(), reply);
     }
 
     /** Sends a reply without caching it. */

@@ -1,82 +1,85 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.AbstractList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies that one session got, by request id, so that a retried request takes effect once (PROTOCOL.md §4, rule
- * 6).
+ * The replies that one session got, by request id, so that a retried request takes effect once (PROTOCOL.md §4, rule 6). The cache is
+ * bounded by age and by weight; the oldest replies are dropped first.
  *
- * <p>The cache is bounded by age and by weight; the oldest replies are dropped first.
+ * <p>A busy client replaces its cached replies all the time, and the garbage collector copies objects that live for about a second again
+ * and again. So the replies are rows of two arrays that form a ring. A row has the fields of grants and releases, which nearly all replies
+ * are; other replies are kept as objects.
  *
- * <p>Clients number their requests in ascending order, so that a binary search over the replies finds an id. A map by
- * id exists only after a client has used a lower id than before.
+ * <p>Clients number their requests in ascending order, so a binary search over the rows finds an id. A map by id exists only after a client
+ * has used a lower id than before.
  */
 final class ReplyCache {
 
     private static final int ROWS_MIN = 8;
     private static final int SHRINK_DIVISOR = 4;
 
-    private final String userId;
-    private ReplyRows rows;
-    private @Nullable Map<Long, Integer> rowsById;
-    private long highestRequestId = Long.MIN_VALUE;
-    private int weight;
+    /** The columns of {@code numbers}; the last three belong to a grant. */
+    private static final int REQUEST_ID = 0;
 
-    /** @param userId the user of the session */
+    private static final int REPLIED_AT_MILLIS = 1;
+    private static final int UTC_MILLIS = 2;
+    private static final int TTL_SECONDS = 3;
+    private static final int FENCING_TOKEN = 4;
+    private static final int WAITED_MILLIS = 5;
+    private static final int NUMBERS_PER_ROW = 6;
+
+    /** The columns of {@code references}; the last one is a reply or an {@link InlineReply}. */
+    private static final int OPERATION = 0;
+
+    private static final int CHANNEL = 1;
+    private static final int LOCK_NAME = 2;
+    private static final int REPLY = 3;
+    private static final int REFERENCES_PER_ROW = 4;
+
+    /** Replies whose fields are stored in the row. */
+    private enum InlineReply {
+        GRANTED,
+        RELEASED
+    }
+
+    private final String userId;
+
+    /** The number of rows, a power of 2. */
+    private int capacity;
+
+    private long[] numbers = {};
+    private Object[] references = {};
+    private int oldestRow;
+    private int size;
+    private int weight;
+    private long highestRequestId = Long.MIN_VALUE;
+    private @Nullable Map<Long, Integer> rowsById;
+
+    /** Whether a snapshot has the same arrays. They are copied at the next write, so a snapshot costs nothing for an idle session. */
+    private boolean isShared;
+
+    /** Translates the times in the rows to the clock of the present leader. */
+    private long clockOffsetMillis;
+
+    /** @param userId the user of the session, who is the owner in every grant */
     ReplyCache(String userId) {
         this.userId = userId;
-        this.rows = new ReplyRows(userId, 0);
     }
 
-    /**
-     * @param requestId an id that has no cached reply
-     * @param lockName the lock that the request named
-     */
-    void put(
-            long requestId,
-            Operation operation,
-            String lockName,
-            long nowMillis,
-            StampedReply stampedReply,
-            TableLimits limits) {
-        add(requestId, operation, lockName, nowMillis, stampedReply);
-        while (rows.size() > 1 && shouldEvictOldest(nowMillis, limits)) {
+    /** @param cached the reply to an id that has no cached reply */
+    void put(Snapshot.CachedReply cached, TableLimits limits) {
+        add(cached);
+        long retainedFromMillis = cached.repliedAtMillis() - limits.replyRetentionMillis();
+        while (size > 1
+                && (weight > limits.cachedRepliesPerSessionMax() || repliedAtMillis(oldestRow) < retainedFromMillis)) {
             evictOldest();
-        }
-    }
-
-    private boolean shouldEvictOldest(long nowMillis, TableLimits limits) {
-        return weight > limits.cachedRepliesPerSessionMax()
-                || rows.oldestRepliedAtMillis() + limits.replyRetentionMillis() < nowMillis;
-    }
-
-    private void add(
-            long requestId, Operation operation, String lockName, long repliedAtMillis, StampedReply stampedReply) {
-        if (rows.size() == rows.capacity()) {
-            resize(Math.max(ROWS_MIN, 2 * rows.capacity()));
-        }
-        int row = rows.append(requestId, operation, lockName, repliedAtMillis, stampedReply);
-        if (rowsById != null) {
-            rowsById.put(requestId, row);
-        } else if (requestId < highestRequestId) {
-            rowsById = rows.rowsById();
-        }
-        highestRequestId = Math.max(highestRequestId, requestId);
-        weight += stampedReply.reply().cacheWeight();
-    }
-
-    private void evictOldest() {
-        weight -= rows.oldestWeight();
-        if (rowsById != null) {
-            rowsById.remove(rows.oldestRequestId());
-        }
-        rows.removeOldest();
-        if (rows.size() < rows.capacity() / SHRINK_DIVISOR && rows.capacity() > ROWS_MIN) {
-            resize(rows.capacity() / 2);
         }
     }
 
@@ -84,57 +87,212 @@ final class ReplyCache {
         if (requestId > highestRequestId) {
             return null;
         }
-        Integer row = rowsById == null ? rows.findRow(requestId) : rowsById.get(requestId);
-        return row == null ? null : rows.readRow(row);
+        Integer row = rowsById == null ? searchRow(requestId) : rowsById.get(requestId);
+        return row == null ? null : readRow(row);
     }
 
     /** @return the highest request id with a cached reply, 0 for none */
     long highestCachedRequestId() {
-        if (rows.size() == 0) {
+        if (size == 0) {
             return 0;
         }
-        return rowsById == null ? rows.newestRequestId() : Collections.max(rowsById.keySet());
+        return rowsById == null ? highestRequestId : Collections.max(rowsById.keySet());
     }
 
-    /** @return the cached replies, the oldest first, as an immutable view that creates its elements on access */
+    /** @return the cached replies, the oldest first, as an immutable list that creates its elements on access */
     List<Snapshot.CachedReply> entries() {
-        return rows.copy();
+        ReplyCache copy = new ReplyCache(userId);
+        copy.capacity = capacity;
+        copy.numbers = numbers;
+        copy.references = references;
+        copy.oldestRow = oldestRow;
+        copy.size = size;
+        copy.clockOffsetMillis = clockOffsetMillis;
+        isShared = true;
+        return copy.new Entries();
+    }
+
+    private final class Entries extends AbstractList<Snapshot.CachedReply> {
+        @Override
+        public int size() {
+            return size;
+        }
+
+        @Override
+        public Snapshot.CachedReply get(int index) {
+            return readRow(row(Objects.checkIndex(index, size)));
+        }
     }
 
     void restore(List<Snapshot.CachedReply> cachedReplies) {
-        for (Snapshot.CachedReply cachedReply : cachedReplies) {
-            add(
-                    cachedReply.requestId(),
-                    cachedReply.operation(),
-                    cachedReply.lockName(),
-                    cachedReply.repliedAtMillis(),
-                    cachedReply.stampedReply());
-        }
+        cachedReplies.forEach(this::add);
     }
 
-    /** @return how many replies it had */
+    /** @return how many replies the cache had */
     int clear() {
-        int count = rows.size();
+        int count = size;
         reset(0);
         return count;
     }
 
     /** Adds this offset to the times of all replies, because another clock counts their age from now on. */
     void shiftClock(long millis) {
-        rows.shiftClock(millis);
+        clockOffsetMillis += millis;
     }
 
-    /** @param newCapacity a power of 2 that is large enough for all entries */
+    // The ring
+
+    private void add(Snapshot.CachedReply cached) {
+        if (size == capacity) {
+            resize(Math.max(ROWS_MIN, 2 * capacity));
+        }
+        if (rowsById == null && cached.requestId() < highestRequestId) {
+            rowsById = indexRows();
+        }
+        int row = row(size++);
+        writeRow(row, cached);
+        if (rowsById != null) {
+            rowsById.put(cached.requestId(), row);
+        }
+        highestRequestId = Math.max(highestRequestId, cached.requestId());
+        weight += cached.stampedReply().reply().cacheWeight();
+    }
+
+    private void evictOldest() {
+        weight -= reference(oldestRow, REPLY) instanceof Reply reply ? reply.cacheWeight() : 1;
+        if (rowsById != null) {
+            rowsById.remove(number(oldestRow, REQUEST_ID));
+        }
+        oldestRow = row(1);
+        size--;
+        if (size < capacity / SHRINK_DIVISOR && capacity > ROWS_MIN) {
+            resize(capacity / 2);
+        }
+    }
+
     private void resize(int newCapacity) {
-        ReplyRows cachedReplies = rows;
+        List<Snapshot.CachedReply> cachedReplies = entries();
         reset(newCapacity);
         restore(cachedReplies);
     }
 
     private void reset(int newCapacity) {
-        rows = new ReplyRows(userId, newCapacity);
-        rowsById = null;
-        highestRequestId = Long.MIN_VALUE;
+        capacity = newCapacity;
+        numbers = new long[capacity * NUMBERS_PER_ROW];
+        references = new Object[capacity * REFERENCES_PER_ROW];
+        isShared = false;
+        oldestRow = 0;
+        size = 0;
         weight = 0;
+        highestRequestId = Long.MIN_VALUE;
+        rowsById = null;
+    }
+
+    /** @return the row of this request, null for none; only for ids in ascending order */
+    private @Nullable Integer searchRow(long requestId) {
+        int from = 0;
+        int to = size;
+        while (from < to) {
+            int middle = (from + to) >>> 1;
+            long id = number(row(middle), REQUEST_ID);
+            if (id == requestId) {
+                return row(middle);
+            } else if (id < requestId) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return null;
+    }
+
+    private Map<Long, Integer> indexRows() {
+        Map<Long, Integer> rows = new HashMap<>();
+        for (int index = 0; index < size; index++) {
+            rows.put(number(row(index), REQUEST_ID), row(index));
+        }
+        return rows;
+    }
+
+    /** @param index 0 for the oldest reply */
+    private int row(int index) {
+        return (oldestRow + index) & (capacity - 1);
+    }
+
+    // One row
+
+    private void writeRow(int row, Snapshot.CachedReply cached) {
+        if (isShared) {
+            numbers = numbers.clone();
+            references = references.clone();
+            isShared = false;
+        }
+        Reply reply = cached.stampedReply().reply();
+        int first = row * NUMBERS_PER_ROW;
+        numbers[first + REQUEST_ID] = cached.requestId();
+        numbers[first + REPLIED_AT_MILLIS] = cached.repliedAtMillis() - clockOffsetMillis;
+        numbers[first + UTC_MILLIS] = cached.stampedReply().utcMillis();
+        setReference(row, OPERATION, cached.operation());
+        setReference(row, CHANNEL, reply.channel());
+        setReference(row, LOCK_NAME, reply.lockName().isEmpty() ? cached.lockName() : reply.lockName());
+        if (reply instanceof Reply.Granted granted && fitsRow(granted)) {
+            numbers[first + TTL_SECONDS] = granted.ttlSeconds();
+            numbers[first + FENCING_TOKEN] = granted.fencingToken();
+            numbers[first + WAITED_MILLIS] = granted.waitedMillis();
+            setReference(row, REPLY, InlineReply.GRANTED);
+        } else {
+            setReference(row, REPLY, reply instanceof Reply.Released ? InlineReply.RELEASED : reply);
+        }
+    }
+
+    private boolean fitsRow(Reply.Granted granted) {
+        return granted.owner().equals(userId) && !granted.isWanted() && granted.keptMillis() == 0;
+    }
+
+    private Snapshot.CachedReply readRow(int row) {
+        return new Snapshot.CachedReply(
+                number(row, REQUEST_ID),
+                (Operation) reference(row, OPERATION),
+                (String) reference(row, LOCK_NAME),
+                repliedAtMillis(row),
+                new StampedReply(number(row, UTC_MILLIS), reply(row)));
+    }
+
+    private Reply reply(int row) {
+        if (reference(row, REPLY) instanceof Reply reply) {
+            return reply;
+        }
+        ChannelKey channel = (ChannelKey) reference(row, CHANNEL);
+        String lockName = (String) reference(row, LOCK_NAME);
+        return reference(row, REPLY) == InlineReply.RELEASED
+                ? new Reply.Released(channel, lockName)
+                : new Reply.Granted(
+                        channel,
+                        lockName,
+                        userId,
+                        (int) number(row, TTL_SECONDS),
+                        number(row, FENCING_TOKEN),
+                        number(row, WAITED_MILLIS),
+                        false,
+                        0);
+    }
+
+    private long repliedAtMillis(int row) {
+        return number(row, REPLIED_AT_MILLIS) + clockOffsetMillis;
+    }
+
+    private long number(int row, int column) {
+        return numbers[row * NUMBERS_PER_ROW + column];
+    }
+
+    private Object reference(int row, int column) {
+        return references[row * REFERENCES_PER_ROW + column];
+    }
+
+    /** Writing a reference costs the garbage collector a barrier, and mostly the same reference is there already. */
+    private void setReference(int row, int column, Object reference) {
+        if (reference(row, column) != reference) {
+            references[row * REFERENCES_PER_ROW + column] = reference;
+        }
     }
 }

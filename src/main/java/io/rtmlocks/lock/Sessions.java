@@ -226,7 +226,10 @@ final class Sessions {
     }
 
     private static void sendPendingReplies(Session session, ApplyContext context) {
-        session.pendingReplies.forEach(pendingReply -> context.send(session, pendingReply));
+        for (Snapshot.PendingReply pending : session.pendingReplies) {
+            StampedReply reply = pending.stampedReply();
+            context.endWait(session, pending.requestId(), reply.reply().lockName(), reply);
+        }
         session.pendingReplies.clear();
     }
 

@@ -97,8 +97,9 @@ class ReplyCacheTest {
     private void put(long id, long token) {
         StampedReply stampedReply = new StampedReply(nowMillis, reply(token));
         Operation operation = Operation.values()[(int) (token % 2)];
-        cache.put(id, operation, "l", nowMillis, stampedReply, LIMITS);
-        expected.put(id, new Snapshot.CachedReply(id, operation, "l", nowMillis, stampedReply));
+        Snapshot.CachedReply cached = new Snapshot.CachedReply(id, operation, "l", nowMillis, stampedReply);
+        cache.put(cached, LIMITS);
+        expected.put(id, cached);
         var oldestFirst = expected.values().iterator();
         while (expected.size() > 1) {
             boolean isExpired = oldestFirst.next().repliedAtMillis() + RETENTION_MILLIS < nowMillis;
