@@ -77,10 +77,11 @@ final class WaitCircle {
         Deque<Session> next = new ArrayDeque<>(List.of(start));
         while (!next.isEmpty()) {
             Session session = next.remove();
+            if (waits.containsKey(session)) {
+                continue;
+            }
             for (BlockedWait wait : waitsOf(session)) {
-                if (!waits.containsKey(wait.owner)) {
-                    next.add(wait.owner);
-                }
+                next.add(wait.owner);
                 waitingFor
                         .computeIfAbsent(wait.owner, owner -> new ArrayList<>())
                         .add(session);
