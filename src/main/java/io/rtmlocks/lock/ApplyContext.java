@@ -152,7 +152,7 @@ final class ApplyContext {
 
     void tellOfCircles() {
         if (circleCandidates != null) {
-            WaitCircle.tellSessions(circleCandidates, this);
+            Deadlocks.reportCircles(circleCandidates, this);
         }
     }
 

@@ -145,7 +145,7 @@ final class Channel {
      */
     List<LockView> lockViews(Session viewer, boolean withQueue, long nowMillis) {
         List<LockView> views = new ArrayList<>(locks.size());
-        Set<Session> deadlocked = withQueue ? Deadlocks.sessionsIn(this) : Set.of();
+        Set<Session> deadlocked = withQueue ? Deadlocks.ownersIn(this) : Set.of();
         for (Lock lock : locks.values()) {
             boolean isDeadlocked = lock.owner() != null && deadlocked.contains(lock.owner().session);
             views.add(LockView.of(

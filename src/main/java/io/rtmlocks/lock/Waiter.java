@@ -31,7 +31,7 @@ final class Waiter {
     long sinceMonotonicMillis;
     boolean withPosition;
 
-    /** Whether the session was told that the wait cannot end by itself, see {@link WaitCircle}. */
+    /** Whether the session was told that the wait cannot end by itself, see {@link Deadlocks}. */
     boolean isToldOfDeadlock;
 
     /** Ends the wait after the request's {@code timeoutMs}; null without one. */
