@@ -138,7 +138,7 @@ final class ApplyContext {
 
     void grantPending() {
         while (locksToGrant != null && !locksToGrant.isEmpty()) {
-            locksToGrant.remove().grantToWaiters(null, null, this);
+            locksToGrant.remove().grantToWaiters(this);
         }
     }
 

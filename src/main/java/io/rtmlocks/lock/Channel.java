@@ -40,51 +40,6 @@ final class Channel {
         return lastToken;
     }
 
-    /**
-     * Publishes a change of a lock under the next event number. The lock is in its new state already.
-     *
-     * @param changed the owner that came or left, null for none
-     */
-    void publish(
-            ApplyContext context,
-            LockEvent.Type type,
-            Lock lock,
-            @Nullable Owner changed,
-            String publisher,
-            @Nullable String previousOwner,
-            LockEvent.@Nullable Cause cause) {
-        seq = context.rules.nextSeq(seq);
-        Owner owner = lock.owner();
-        Owner described = changed == null ? owner : changed;
-        long nowMillis = context.moment.monotonicMillis();
-        context.effects.add(new Effect.LockEventPublished(new LockEvent(
-                type,
-                key,
-                lock.name(),
-                owner == null ? "" : owner.session.userId,
-                lock.ttlSeconds,
-                changed == null ? 0 : changed.fencingToken,
-                publisher,
-                previousOwner,
-                cause,
-                seq,
-                context.moment.utcMillis(),
-                described != null && described.terms.isShared(),
-                lock.owners.size(),
-                changed == null ? List.of() : shownOwners(lock, changed, nowMillis),
-                type == LockEvent.Type.RELEASED ? context.revocation : null,
-                type == LockEvent.Type.SET ? lock.limits : null,
-                owner != null && owner.hasLeft() ? owner.expiresInMillis(nowMillis) : 0,
-                type == LockEvent.Type.ACQUIRED && changed != null ? changed.note() : "")));
-    }
-
-    /** @param changed who came or left */
-    private static List<LockView.OwnerView> shownOwners(Lock lock, Owner changed, long nowMillis) {
-        return changed.terms.isShared() && changed.isShown
-                ? LockView.OwnerView.listOf(lock.owners.firstOnes(), nowMillis)
-                : List.of();
-    }
-
     /** @return why a write with this guard is rejected, null while its lock has the right owner */
     @Nullable
     Rejection checkGuard(Request.LockGuard guard, Session session) {
@@ -95,7 +50,7 @@ final class Channel {
         String reason = guard.ticketUserId().isEmpty()
                 ? problemOfOwner(lock == null ? null : lock.grantOf(session), guard)
                 : problemOfTicket(lock == null ? null : lock.owner(), guard);
-        return reason == null ? null : new Rejection(Rejection.Kind.LOCK_GUARD, reason, null);
+        return reason == null ? null : Rejection.of(Rejection.Kind.LOCK_GUARD, reason);
     }
 
     /** @param own the grant that the session has, null for none */
@@ -148,11 +103,9 @@ final class Channel {
         Set<Session> deadlocked = withQueue ? Deadlocks.ownersIn(this) : Set.of();
         for (Lock lock : locks.values()) {
             boolean isDeadlocked = lock.owner() != null && deadlocked.contains(lock.owner().session);
-            views.add(LockView.of(
-                    lock,
-                    viewer,
-                    withQueue ? lock.queue.waiterViews(LockView.QUEUE_SHOWN_MAX, isDeadlocked) : null,
-                    nowMillis));
+            List<LockView.WaiterView> queue =
+                    withQueue ? lock.queue.views(LockView.QUEUE_SHOWN_MAX, isDeadlocked) : null;
+            views.add(LockView.of(lock, viewer, queue, nowMillis));
         }
         return views;
     }

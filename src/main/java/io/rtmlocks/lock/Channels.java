@@ -41,15 +41,21 @@ final class Channels {
         return nonEmpty.get(key);
     }
 
-    /** @return the channel, or a new empty one that is not kept */
+    /** @return null when there is no such lock */
+    @Nullable
+    Lock findLock(ChannelKey key, String lockName) {
+        Channel channel = nonEmpty.get(key);
+        return channel == null ? null : channel.locks.get(lockName);
+    }
+
+    /** @return the channel, or a new empty one that is kept only after {@link #update} */
     Channel getOrNew(ChannelKey key) {
         Channel channel = nonEmpty.get(key);
         if (channel == null) {
             channel = empty.get(key);
         }
         return channel == null
-                ? new Channel(
-                        key, highestEvictedSeq, highestEvictedToken, new Metadata(key, highestEvictedSeq, Map.of()))
+                ? new Channel(key, highestEvictedSeq, highestEvictedToken, new Metadata(highestEvictedSeq, Map.of()))
                 : channel;
     }
 
@@ -75,52 +81,29 @@ final class Channels {
         }
     }
 
-    // Room for what a request adds
-
-    /** @return the channel, or a new one that is kept once it is written to; null when the request was rejected */
+    /** @return why nothing may be added to this channel, null if the table has room for it */
     @Nullable
-    Channel channelFor(Session session, Request request, ApplyContext context) {
-        if (getNonEmpty(request.channel()) == null && nonEmpty().size() >= context.limits.channelsMax()) {
-            reject(
-                    session,
-                    Rejection.Cause.TOO_MANY_CHANNELS,
-                    "the shard has as many channels as limits.channelsPerShard allows",
-                    context);
-            return null;
-        }
-        return getOrNew(request.channel());
+    Rejection checkRoomFor(ChannelKey key, TableLimits limits) {
+        return nonEmpty.containsKey(key) || nonEmpty.size() < limits.channelsMax() ? null : Rejection.tooManyChannels();
     }
 
-    /** @return the new lock, null when the request was rejected */
+    /**
+     * Adds new locks to the channel, in the place of unused ones if it is full.
+     *
+     * @return why there is no room for them, null when they were added
+     */
     @Nullable
-    Lock createLock(Session session, Request request, long ttlSeconds, boolean isTemporary, ApplyContext context) {
-        Channel channel = channelFor(session, request, context);
-        if (channel == null) {
-            return null;
+    Rejection addLocks(Channel channel, List<Lock> newLocks, Request request, ApplyContext context) {
+        Rejection noRoom = checkRoomFor(channel.key, context.limits);
+        if (noRoom != null) {
+            return noRoom;
         }
-        Lock lock = new Lock(channel, request.lockName(), context.limits.effectiveTtlSeconds(ttlSeconds), isTemporary);
-        return add(session, request, channel, List.of(lock), context) ? lock : null;
-    }
-
-    /** Adds new locks to the channel, in the place of unused ones if it is full. Returns false when the request was rejected. */
-    boolean add(Session session, Request request, Channel channel, List<Lock> newLocks, ApplyContext context) {
         int excess = channel.locks.size() + newLocks.size() - context.limits.locksPerChannelMax();
         if (excess > 0 && !channel.removeUnused(excess, request, context)) {
-            reject(
-                    session,
-                    Rejection.Cause.TOO_MANY_LOCKS,
-                    "the channel has " + channel.locks.size()
-                            + " locks, and limits.locksPerChannel allows " + context.limits.locksPerChannelMax()
-                            + ": remove one first",
-                    context);
-            return false;
+            return Rejection.tooManyLocks(channel, context.limits);
         }
         newLocks.forEach(lock -> channel.locks.put(lock.name(), lock));
         update(channel, context.limits);
-        return true;
-    }
-
-    private static void reject(Session session, Rejection.Cause cause, String reason, ApplyContext context) {
-        context.reject(session, new Rejection(Rejection.Kind.FAILED, reason, Rejection.Detail.of(cause)));
+        return null;
     }
 }

@@ -32,18 +32,14 @@ final class CommandHandler implements Command.Visitor {
         } else if (cachedReply != null) {
             context.send(session, caller.requestId(), cachedReply.stampedReply());
         } else {
-            new RequestExecution(session, table, context).execute(request);
+            new RequestExecution(session, context).execute(request);
         }
     }
 
     private void rejectReusedId(Session session, long requestId, Request request) {
         String reason = "id " + requestId + " was used for another request of this session";
-        Reply reply = new Reply.Rejected(
-                request.operation(),
-                request.channel(),
-                request.lockName(),
-                new Rejection(Rejection.Kind.ID_REUSED, reason, null));
-        context.send(session, requestId, new StampedReply(context.moment.utcMillis(), reply));
+        Reply reply = Reply.Rejected.of(request, Rejection.of(Rejection.Kind.ID_REUSED, reason));
+        context.send(session, requestId, context.stamp(reply));
     }
 
     @Override

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * EXPIRING behaves like OWNED in all rows that do not name it. It lasts for the ttl, or longer as {@link Sessions} says.
  * An acquire by the owner starts the time to hold anew, if nobody waits online.
  * A longer ttl holds at once, a shorter one from the next grant on.
- * Who takes the lock over waits at the head of the queue: {@link TakeOver} has the rules.
+ * {@link Acquisition} has the checks of an acquire, and the rules for a list of locks.
+ * The caller of a take over waits at the head of the queue: {@link TakeOver} has the rules.
  * A lock may stay with its owner after a release, a logout or an expiry: {@link Keep} says when.
  * </pre>
  *
@@ -64,13 +65,22 @@ final class Lock {
 
     final Owners owners = new Owners();
 
-    /** Who takes the lock over, null for nobody. */
+    /** The take over that is under way, null for none. */
     @Nullable
     TakeOver takeOver;
 
     /** When the lock is removed, if it is temporary and free. */
     @Nullable
     Deadline removal;
+
+    /** The user who had the lock before an event, and why that user lost it; see {@link LockEvent}. */
+    record FormerOwner(@Nullable String userId, LockEvent.@Nullable Cause cause) {
+        /** For an event that does not follow from the end of a grant. */
+        static final FormerOwner NONE = new FormerOwner(null, null);
+
+        /** For the removal of a free lock. */
+        private static final FormerOwner FREE = new FormerOwner("", null);
+    }
 
     Lock(Channel channel, String name, int ttlSeconds, boolean isTemporary) {
         this.channel = channel;
@@ -118,8 +128,8 @@ final class Lock {
         cancelRemoval(context);
     }
 
-    /** Changes what the request names. */
-    void update(Request.SetLock request, ApplyContext context) {
+    /** Changes the ttl and the limits that the request names. */
+    void set(Session session, Request.SetLock request, ApplyContext context) {
         if (request.ttlSeconds() != 0) {
             ttlSeconds = context.limits.effectiveTtlSeconds(request.ttlSeconds());
             owners.toList().forEach(owner -> owner.extendTtl(context));
@@ -131,34 +141,9 @@ final class Lock {
         if (request.maxHolders() != 0) {
             limits = new LockLimits(limits.maxHoldSeconds(), Math.max(0, request.maxHolders()));
         }
-    }
-
-    /**
-     * Grants the lock, queues the request, or rejects it: the lock is busy and {@code retry} is not set, the queue is full, or the user
-     * waits for too many locks. A queued request gets its reply when its wait ends (PROTOCOL.md §4, rules 3 and 4).
-     */
-    void acquire(Session session, Request.AcquireLock request, ApplyContext context) {
-        Owner own = grantOf(session);
-        if (own != null && own.terms.isShared() != request.terms().isShared()) {
-            context.reject(session, Rejection.otherMode(this, own));
-        } else if (own != null) {
-            own.renew(request.terms(), context);
-            context.reply(session, own.repeatedReply(context));
-        } else if (isAvailable(session, request.terms().isShared(), context)) {
-            Owner owner = grantTo(session, request.terms(), context);
-            context.reply(session, owner.grantedReply(0, context));
-            publishAcquired(owner, null, null, context);
-        } else if (request.takesOverAtOnce() && !context.holdsGrants) {
-            Waiter.begin(session, List.of(this), request, context);
-        } else if (!request.waiting().retry()) {
-            context.reject(session, Rejection.busy(this));
-        } else if (queue.size() >= context.limits.waitersPerLockMax()) {
-            context.reject(session, Rejection.queueFull(this));
-        } else if (session.usage.waiters >= context.limits.waitersPerUserMax()) {
-            context.reject(session, Rejection.tooManyWaits(this, session));
-        } else {
-            Waiter.begin(session, List.of(this), request, context);
-        }
+        context.reply(session, new Reply.LockSet(channel.key, name, ttlSeconds));
+        publishSet(session, context);
+        grantToWaiters(context);
     }
 
     /** Whether a new request gets the lock at once. */
@@ -183,7 +168,7 @@ final class Lock {
             context.reject(session, Rejection.noHeir(this, request.to()));
         } else {
             context.reply(session, new Reply.Released(channel.key, name));
-            endOwnership(own, heir, LockEvent.Type.RELEASED, own.causeOf(request, context), session.userId, context);
+            endOwnership(own, heir, own.causeOf(request, context), session.userId, context);
         }
     }
 
@@ -199,75 +184,58 @@ final class Lock {
                     revocation.by().isEmpty() ? new Revocation(session.userId, revocation.reason()) : revocation;
             revoked.forEach(owner -> owner.sendLoss(LockEvent.Cause.REVOKED, context));
             context.reply(session, new Reply.Revoked(channel.key, name, revoked.get(0).session.userId, revoked.size()));
-            for (Owner owner : revoked) {
-                endOwnership(owner, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, session.userId, context);
-            }
+            revoked.forEach(owner -> endOwnership(owner, null, LockEvent.Cause.REVOKED, session.userId, context));
         }
     }
 
-    void remove(Session session, Request.RemoveLock request, ApplyContext context) {
-        Owner previousOwner = owner();
-        cancelRemoval(context);
+    void remove(Session session, ApplyContext context) {
+        Owner last = owner();
+        leaveChannel(context);
         for (Owner owner : owners.toList()) {
             owner.sendLoss(LockEvent.Cause.REMOVED, context);
             removeOwner(owner, context);
         }
         context.reply(session, new Reply.Removed(channel.key, name));
         List<Waiter> waiters = queue.toList();
-        for (Waiter waiter : waiters) {
-            waiter.leaveQueues(context);
-            context.reject(waiter, this, Rejection.removed(session));
-            waiter.locks.stream().filter(each -> each != this).forEach(each -> {
-                each.queueChanged(context);
-                context.grantLater(each);
-            });
-        }
-        channel.publish(
-                context,
-                LockEvent.Type.REMOVED,
-                this,
-                previousOwner == null || previousOwner.hasLeft() ? null : previousOwner,
-                session.userId,
-                previousOwner == null ? "" : previousOwner.session.userId,
-                previousOwner == null ? null : LockEvent.Cause.REMOVED);
+        waiters.forEach(waiter -> waiter.rejectForRemoval(this, session, context));
+        FormerOwner former =
+                last == null ? FormerOwner.FREE : new FormerOwner(last.session.userId, LockEvent.Cause.REMOVED);
+        publish(LockEvent.Type.REMOVED, last == null || last.hasLeft() ? null : last, session.userId, former, context);
         if (!waiters.isEmpty()) {
             queueChanged(context);
         }
+        context.channels.update(channel, context.limits);
     }
 
     /** The time of the owner is over: its ttl while it was offline, or the longest time to hold the lock. */
     void expire(Owner owner, LockEvent.Cause cause, ApplyContext context) {
         owner.sendLoss(cause, context);
-        endOwnership(owner, LockEvent.Type.EXPIRED, cause, "", context);
+        endOwnership(owner, null, cause, "", context);
     }
 
-    /** An owner does not own the lock any more; others may have room now. */
-    void endOwnership(Owner owner, LockEvent.Type type, LockEvent.Cause cause, String publisher, ApplyContext context) {
-        endOwnership(owner, null, type, cause, publisher, context);
-    }
-
-    /** @param heir the waiter that comes before all others, null for none */
-    private void endOwnership(
-            Owner owner,
-            @Nullable Waiter heir,
-            LockEvent.Type type,
-            LockEvent.Cause cause,
-            String publisher,
-            ApplyContext context) {
+    /**
+     * The session of an owner loses the lock. Waiters may have room now, unless the lock is kept.
+     *
+     * @param heir the waiter that comes before all others, null for none
+     */
+    void endOwnership(
+            Owner owner, @Nullable Waiter heir, LockEvent.Cause cause, String publisher, ApplyContext context) {
+        boolean isExpiry = cause == LockEvent.Cause.OFFLINE || cause == LockEvent.Cause.MAX_HOLD;
+        LockEvent.Type type = isExpiry ? LockEvent.Type.EXPIRED : LockEvent.Type.RELEASED;
+        FormerOwner former = new FormerOwner(owner.session.userId, cause);
         if (heir == null && owner.outlasts(cause, context)) {
             owner.leave(context);
-            channel.publish(context, type, this, owner, publisher, owner.session.userId, cause);
+            publish(type, owner, publisher, former, context);
             ownersChanged(context);
-            grantToWaiters(null, null, context);
+            grantToWaiters(context);
             return;
         }
         removeOwner(owner, context);
-        Owner left = owner.hasLeft() ? null : owner;
-        channel.publish(context, type, this, left, publisher, owner.session.userId, cause);
+        publish(type, owner.hasLeft() ? null : owner, publisher, former, context);
         if (heir != null) {
-            grantTo(heir, owner.session.userId, cause, context);
+            heir.grant(this, former, context);
         }
-        grantToWaiters(owner.session.userId, cause, context);
+        grantToWaiters(former, context);
         removeWhenUnused(context);
     }
 
@@ -289,9 +257,13 @@ final class Lock {
 
     /** Removes the lock from its channel, which may be empty then. */
     void removeUnused(ApplyContext context) {
+        leaveChannel(context);
+        publish(LockEvent.Type.REMOVED, null, "", FormerOwner.FREE, context);
+    }
+
+    private void leaveChannel(ApplyContext context) {
         cancelRemoval(context);
         channel.locks.remove(name);
-        channel.publish(context, LockEvent.Type.REMOVED, this, null, "", "", null);
     }
 
     Deadline.Action removalAction() {
@@ -313,23 +285,14 @@ final class Lock {
     }
 
     /** Grants the lock to the online waiters that have waited longest, as long as they have room. */
-    void grantToWaiters(@Nullable String previousOwner, LockEvent.@Nullable Cause cause, ApplyContext context) {
-        for (Waiter next = nextWithRoom(context); next != null; next = nextWithRoom(context)) {
-            grantTo(next, previousOwner, cause, context);
-        }
+    void grantToWaiters(ApplyContext context) {
+        grantToWaiters(FormerOwner.NONE, context);
     }
 
-    private void grantTo(
-            Waiter next, @Nullable String previousOwner, LockEvent.@Nullable Cause cause, ApplyContext context) {
-        next.leaveQueues(context);
-        if (next.hasList) {
-            SeveralLocks.grantTo(next, this, previousOwner, cause, context);
-            return;
+    private void grantToWaiters(FormerOwner former, ApplyContext context) {
+        for (Waiter next = nextWithRoom(context); next != null; next = nextWithRoom(context)) {
+            next.grant(this, former, context);
         }
-        Owner owner = grantTo(next.session, next.terms, context);
-        context.reply(next, owner.grantedReply(next.waitedMillis(context), context));
-        publishAcquired(owner, previousOwner, cause, context);
-        queueChanged(context);
     }
 
     private @Nullable Waiter nextWithRoom(ApplyContext context) {
@@ -353,7 +316,6 @@ final class Lock {
         long fencingToken = channel.nextToken(context);
         Owner owner = new Owner(this, session, fencingToken, context.moment.utcMillis(), ttlSeconds, terms);
         addOwner(owner);
-        session.usage.locks++;
         if (!session.waiters.isEmpty()) {
             session.waiters.values().forEach(waiter -> waiter.locks.forEach(context::grantLater));
             context.findCirclesLater(session);
@@ -372,19 +334,26 @@ final class Lock {
     void addOwner(Owner owner) {
         owners.add(owner);
         owner.session.ownedLocks.put(this, owner);
+        owner.session.usage.locks++;
     }
 
     void publishSet(Session publisher, ApplyContext context) {
-        channel.publish(context, LockEvent.Type.SET, this, null, publisher.userId, null, null);
+        publish(LockEvent.Type.SET, null, publisher.userId, FormerOwner.NONE, context);
     }
 
-    void publishAcquired(
-            Owner owner, @Nullable String previousOwner, LockEvent.@Nullable Cause cause, ApplyContext context) {
-        channel.publish(context, LockEvent.Type.ACQUIRED, this, owner, owner.session.userId, previousOwner, cause);
+    void publishAcquired(Owner owner, FormerOwner former, ApplyContext context) {
+        publish(LockEvent.Type.ACQUIRED, owner, owner.session.userId, former, context);
         owner.warn(context);
     }
 
-    /** Subscribers see that an owner went or came back, or what it says. */
+    private void publish(
+            LockEvent.Type type, @Nullable Owner changed, String publisher, FormerOwner former, ApplyContext context) {
+        channel.seq = context.rules.nextSeq(channel.seq);
+        context.effects.add(
+                new Effect.LockEventPublished(LockEvent.of(type, this, changed, publisher, former, context)));
+    }
+
+    /** An owner went offline, came back or changed its note: subscribers of the queue see it. */
     void ownersChanged(ApplyContext context) {
         context.effects.add(new Effect.QueueChanged(channel.key, name, false));
     }

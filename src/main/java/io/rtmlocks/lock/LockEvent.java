@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param revocation null unless the lock was revoked
  * @param limits null unless the lock was set
  * @param expiresInMillis how long the lock is kept for an owner whose session has left it, else 0
- * @param note what the owner says who came, or an empty text
+ * @param note the note of the new owner, or an empty text
  * @param seq the event number: one more than that of the channel's previous lock event
  */
 public record LockEvent(
@@ -58,6 +58,43 @@ public record LockEvent(
         OFFLINE,
         REMOVED,
         MAX_HOLD
+    }
+
+    /**
+     * The event for a lock that is in its new state already, under the present event number of its channel.
+     *
+     * @param changed the owner that came or left, null for none
+     */
+    static LockEvent of(
+            Type type,
+            Lock lock,
+            @Nullable Owner changed,
+            String publisher,
+            Lock.FormerOwner former,
+            ApplyContext context) {
+        Owner owner = lock.owner();
+        Owner described = changed == null ? owner : changed;
+        boolean changesList = changed != null && changed.terms.isShared() && changed.isShown;
+        long nowMillis = context.moment.monotonicMillis();
+        return new LockEvent(
+                type,
+                lock.channelKey(),
+                lock.name(),
+                owner == null ? "" : owner.session.userId,
+                lock.ttlSeconds,
+                changed == null ? 0 : changed.fencingToken,
+                publisher,
+                former.userId(),
+                former.cause(),
+                lock.channel().seq,
+                context.moment.utcMillis(),
+                described != null && described.terms.isShared(),
+                lock.owners.size(),
+                changesList ? LockView.OwnerView.listOf(lock.owners.firstOnes(), nowMillis) : List.of(),
+                type == Type.RELEASED ? context.revocation : null,
+                type == Type.SET ? lock.limits : null,
+                owner != null && owner.hasLeft() ? owner.expiresInMillis(nowMillis) : 0,
+                type == Type.ACQUIRED && changed != null ? changed.note() : "");
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class LockTable {
         grantsFromMillis = monotonicMillis;
         deadlines.schedule(monotonicMillis, context -> {
             for (Channel channel : channels.nonEmpty()) {
-                channel.locks.values().forEach(lock -> lock.grantToWaiters(null, null, context));
+                channel.locks.values().forEach(lock -> lock.grantToWaiters(context));
             }
         });
     }

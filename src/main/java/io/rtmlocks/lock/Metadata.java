@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,12 +29,11 @@ public final class Metadata {
     /** The reply and every event carry all items, and a short item takes ten times its size there. This bounds them. */
     private static final int KEYS_MAX = 500;
 
-    private final ChannelKey channel;
     private long majorRevision;
-    private Map<String, Item> items = Map.of();
+    private Map<String, Item> items;
 
-    Metadata(ChannelKey channel, long majorRevision, Map<String, Item> items) {
-        this.channel = channel;
+    Metadata(long majorRevision, Map<String, Item> items) {
+
         this.majorRevision = majorRevision;
         this.items = items;
     }
@@ -50,25 +48,24 @@ public final class Metadata {
     }
 
     /**
-     * Rejects, before a command is sent to the shard, a write that no state of the storage could accept: what {@link
-     * #validate(List)} rejects, and items that alone are too large or too many (-12012).
+     * Rejects, before a command is sent to the shard, a write that no state of the storage could accept: one that {@link #checkKeys}
+     * rejects, or whose items alone are too large or too many (-12012).
      *
      * @param bytesMax of the items of a channel
      * @return the rejection, null for none
      */
     public static @Nullable Reply validate(Request.WriteMetadata request, int bytesMax) {
         List<Change> changes = request.items();
-        Rejection rejection = validate(changes);
+        Rejection rejection = checkKeys(changes);
         if (rejection == null && changes != null && request.operation() != Operation.REMOVE_METADATA) {
-            long bytes = 0;
-            for (Change change : changes) {
-                bytes += bytes(change.key, change.value);
-            }
+            long bytes = changes.stream()
+                    .mapToLong(change -> bytes(change.key, change.value))
+                    .sum();
             rejection = changes.size() > KEYS_MAX
                     ? tooManyKeys(changes.size())
                     : bytes > bytesMax ? tooLarge(bytes, bytesMax) : null;
         }
-        return rejection == null ? null : rejectedReply(request, rejection);
+        return rejection == null ? null : Reply.Rejected.of(request, rejection);
     }
 
     /**
@@ -77,64 +74,47 @@ public final class Metadata {
      *
      * @return the rejection, null for none
      */
-    static @Nullable Rejection validate(@Nullable List<Change> changes) {
+    static @Nullable Rejection checkKeys(@Nullable List<Change> changes) {
         Set<String> seenKeys = new HashSet<>();
         for (Change change : changes == null ? List.<Change>of() : changes) {
             if (!isLegalKey(change.key)) {
-                return rejection(
-                        Rejection.Kind.KEY_NOT_LEGAL,
-                        "key " + (seenKeys.size() + 1) + " of this write is not 1 to 32 printable ASCII characters",
-                        null);
+                String reason =
+                        "key " + (seenKeys.size() + 1) + " of this write is not 1 to 32 printable ASCII characters";
+                return Rejection.of(Rejection.Kind.KEY_NOT_LEGAL, reason);
             }
             if (!seenKeys.add(change.key)) {
-                return rejection(
-                        Rejection.Kind.DUPLICATE_KEY, "the key '" + change.key + "' is named twice", change.key);
+                return change.rejection(
+                        Rejection.Kind.DUPLICATE_KEY, null, "the key '" + change.key + "' is named twice");
             }
         }
         return null;
     }
 
-    /** Writes or removes items. The caller has checked the rights and the lock guard. */
+    /** Writes or removes items. The caller has checked the rights, the keys and the lock guard. */
     Reply write(Request.WriteMetadata request, String author, long utcMillis, int bytesMax) {
-        List<Change> changes = request.items() == null ? removeAllChanges() : request.items();
-        Rejection rejection = checkRevisions(request, changes);
-        if (rejection != null) {
-            return rejectedReply(request, rejection);
-        }
-        Map<String, Item> newItems = new LinkedHashMap<>(items);
+        Map<String, Item> newItems = request.items() == null ? Map.of() : new LinkedHashMap<>(items);
         Map<String, Revision> newRevisions = new LinkedHashMap<>();
-        boolean changed = false;
+        List<Change> changes = request.items() == null ? List.of() : request.items();
         Revision revision = new Revision(majorRevision + 1, utcMillis, author);
         for (Change change : changes) {
             if (request.operation() == Operation.REMOVE_METADATA) {
-                changed |= newItems.remove(change.key) != null;
+                newItems.remove(change.key);
             } else {
-                changed = true;
                 newItems.put(change.key, new Item(change.value, revision));
                 newRevisions.put(change.key, revision);
             }
         }
-        if (newItems.size() > KEYS_MAX && newItems.size() > items.size()) {
-            return rejectedReply(request, tooManyKeys(newItems.size()));
+        Rejection outdated = checkRevisions(request, changes);
+        Rejection rejection = outdated == null ? checkSize(newItems, bytesMax) : outdated;
+        if (rejection != null) {
+            return Reply.Rejected.of(request, rejection);
         }
-        long bytes = bytes(newItems);
-        if (bytes > bytesMax && bytes > bytes(items)) {
-            return rejectedReply(request, tooLarge(bytes, bytesMax));
-        }
-        if (changed) {
+        if (!newRevisions.isEmpty() || newItems.size() < items.size()) {
             majorRevision++;
             items = Collections.unmodifiableMap(newItems);
         }
         return new Reply.MetadataWritten(
-                channel, items.size(), majorRevision, Collections.unmodifiableMap(newRevisions));
-    }
-
-    private List<Change> removeAllChanges() {
-        List<Change> all = new ArrayList<>();
-        for (String key : items.keySet()) {
-            all.add(new Change(key, "", ANY_REVISION));
-        }
-        return all;
+                request.channel(), items.size(), majorRevision, Collections.unmodifiableMap(newRevisions));
     }
 
     private @Nullable Rejection checkRevisions(Request.WriteMetadata request, List<Change> changes) {
@@ -142,28 +122,31 @@ public final class Metadata {
                 ? !items.isEmpty()
                 : request.majorRevision() != ANY_REVISION && request.majorRevision() != majorRevision;
         if (isMajorOutdated) {
-            return rejection(
-                    Rejection.Kind.OUTDATED_REVISION,
-                    "the channel's metadata has revision " + majorRevision + ", not " + request.majorRevision(),
-                    null);
+            String reason = "the channel's metadata has revision " + majorRevision + ", not " + request.majorRevision();
+            return Rejection.of(Rejection.Kind.OUTDATED_REVISION, reason);
         }
         for (Change change : changes) {
             Item item = items.get(change.key);
             if (item == null && request.operation() == Operation.UPDATE_METADATA) {
-                return new Rejection(
-                        Rejection.Kind.OUTDATED_REVISION,
-                        "there is no key '" + change.key + "' to update",
-                        Rejection.Detail.ofKey(Rejection.Cause.NO_SUCH_KEY, change.key));
+                String reason = "there is no key '" + change.key + "' to update";
+                return change.rejection(Rejection.Kind.OUTDATED_REVISION, Rejection.Cause.NO_SUCH_KEY, reason);
             }
             long current = item == null ? CREATE_ONLY : item.revision.revision;
             if (change.revision != ANY_REVISION && change.revision != current) {
-                return rejection(
-                        Rejection.Kind.OUTDATED_REVISION,
-                        "the key '" + change.key + "' has revision " + current + ", not " + change.revision,
-                        change.key);
+                String reason = "the key '" + change.key + "' has revision " + current + ", not " + change.revision;
+                return change.rejection(Rejection.Kind.OUTDATED_REVISION, null, reason);
             }
         }
         return null;
+    }
+
+    /** A storage that is over a limit, because the limit was lowered, accepts every write that does not make it larger. */
+    private @Nullable Rejection checkSize(Map<String, Item> newItems, int bytesMax) {
+        if (newItems.size() > KEYS_MAX && newItems.size() > items.size()) {
+            return tooManyKeys(newItems.size());
+        }
+        long bytes = bytes(newItems);
+        return bytes > bytesMax && bytes > bytes(items) ? tooLarge(bytes, bytesMax) : null;
     }
 
     private static boolean isLegalKey(String key) {
@@ -171,11 +154,9 @@ public final class Metadata {
     }
 
     private static long bytes(Map<String, Item> items) {
-        long bytes = 0;
-        for (Map.Entry<String, Item> entry : items.entrySet()) {
-            bytes += bytes(entry.getKey(), entry.getValue().value);
-        }
-        return bytes;
+        return items.entrySet().stream()
+                .mapToLong(entry -> bytes(entry.getKey(), entry.getValue().value))
+                .sum();
     }
 
     private static long bytes(String key, String value) {
@@ -188,26 +169,15 @@ public final class Metadata {
                 .sum();
     }
 
-    private static Reply rejectedReply(Request.WriteMetadata request, Rejection rejection) {
-        return new Reply.Rejected(request.operation(), request.channel(), request.lockName(), rejection);
-    }
-
     private static Rejection tooManyKeys(int keys) {
-        return rejection(
-                Rejection.Kind.METADATA_TOO_LARGE,
-                "the channel's metadata would have " + keys + " keys, " + KEYS_MAX + " are allowed",
-                null);
+        String reason = "the channel's metadata would have " + keys + " keys, " + KEYS_MAX + " are allowed";
+        return Rejection.of(Rejection.Kind.METADATA_TOO_LARGE, reason);
     }
 
     private static Rejection tooLarge(long bytes, int bytesMax) {
-        return rejection(
-                Rejection.Kind.METADATA_TOO_LARGE,
-                "the channel's metadata would have " + bytes + " bytes, limits.metadataBytes allows " + bytesMax,
-                null);
-    }
-
-    private static Rejection rejection(Rejection.Kind kind, String reason, @Nullable String key) {
-        return new Rejection(kind, reason, key == null ? null : Rejection.Detail.ofKey(null, key));
+        String reason =
+                "the channel's metadata would have " + bytes + " bytes, limits.metadataBytes allows " + bytesMax;
+        return Rejection.of(Rejection.Kind.METADATA_TOO_LARGE, reason);
     }
 
     /**
@@ -216,7 +186,11 @@ public final class Metadata {
      * @param value the new value; ignored by a removal
      * @param revision {@link #ANY_REVISION}, {@link #CREATE_ONLY}, or the revision that the item must have
      */
-    public record Change(String key, String value, long revision) {}
+    public record Change(String key, String value, long revision) {
+        private Rejection rejection(Rejection.Kind kind, Rejection.@Nullable Cause cause, String reason) {
+            return new Rejection(kind, reason, new Rejection.Detail(cause, null, key));
+        }
+    }
 
     /** The write that an item comes from. */
     public record Revision(long revision, long updatedUtcMillis, String author) implements Described {

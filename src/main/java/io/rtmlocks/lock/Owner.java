@@ -58,11 +58,7 @@ final class Owner {
         this.terms = terms;
     }
 
-    Reply grantedReply(long waitedMillis, ApplyContext context) {
-        return grantedReply(Math.max(0, waitedMillis), false, context);
-    }
-
-    private Reply grantedReply(long waitedMillis, boolean isWanted, ApplyContext context) {
+    Reply grantedReply(long waitedMillis, boolean isWanted, ApplyContext context) {
         return new Reply.Granted(
                 lock.channelKey(),
                 lock.name(),

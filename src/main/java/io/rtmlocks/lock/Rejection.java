@@ -56,18 +56,6 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
             @Nullable CurrentOwner currentOwner,
             @Nullable String key) implements Described {
 
-        static Detail of(Cause cause) {
-            return new Detail(cause, null, null);
-        }
-
-        static Detail of(@Nullable Cause cause, CurrentOwner currentOwner) {
-            return new Detail(cause, currentOwner, null);
-        }
-
-        static Detail ofKey(@Nullable Cause cause, String key) {
-            return new Detail(cause, null, key);
-        }
-
         @Override
         public void describe(FieldWriter out) {
             if (cause != null) {
@@ -88,7 +76,55 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         }
     }
 
-    // What a lock rejects, with its present owner
+    static Rejection of(Kind kind, String reason) {
+        return new Rejection(kind, reason, null);
+    }
+
+    private static Rejection of(Kind kind, Cause cause, String reason) {
+        return new Rejection(kind, reason, new Detail(cause, null, null));
+    }
+
+    static Rejection alreadyWaiting() {
+        return of(Kind.ALREADY_WAITING, "you already wait for this lock");
+    }
+
+    static Rejection noSuchLock(String name) {
+        return of(Kind.NO_SUCH_LOCK, "there is no lock '" + name + "' in the channel");
+    }
+
+    static Rejection removedBy(Session session) {
+        return of(Kind.NO_SUCH_LOCK, Cause.REMOVED, "the lock was removed by '" + session.userId + "'");
+    }
+
+    // Limits
+
+    static Rejection tooManyChannels() {
+        return of(
+                Kind.FAILED,
+                Cause.TOO_MANY_CHANNELS,
+                "the shard has as many channels as limits.channelsPerShard allows");
+    }
+
+    static Rejection tooManyLocks(Channel channel, TableLimits limits) {
+        String reason = "the channel has " + channel.locks.size() + " locks, and limits.locksPerChannel allows "
+                + limits.locksPerChannelMax() + ": remove one first";
+        return of(Kind.FAILED, Cause.TOO_MANY_LOCKS, reason);
+    }
+
+    static Rejection tooManyHeld(Session session, TableLimits limits) {
+        String reason = "your sessions own " + session.usage.locks + " locks, and limits.locksPerUser allows "
+                + limits.locksPerUserMax() + ": release some first";
+        return of(Kind.FAILED, Cause.TOO_MANY_HELD, reason);
+    }
+
+    static Rejection tooManyInChannel(long locksMax, int others) {
+        String reason = "your login token allows " + locksMax
+                + " locks of the channel at a time, and your sessions have or wait for " + others
+                + " others: release some first";
+        return of(Kind.FAILED, Cause.TOO_MANY_IN_CHANNEL, reason);
+    }
+
+    // Rejections that name the present owner of a lock
 
     static Rejection busy(Lock lock) {
         String reason = lock.owner() == null && lock.queue.isEmpty()
@@ -97,58 +133,23 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         return notAcquired(lock, Cause.BUSY, reason);
     }
 
-    static Rejection alreadyWaiting() {
-        return new Rejection(Kind.ALREADY_WAITING, "you already wait for this lock", null);
-    }
-
-    static Rejection noSuchLock(String name) {
-        return new Rejection(Kind.NO_SUCH_LOCK, "there is no lock '" + name + "' in the channel", null);
-    }
-
-    /** @param session the one that removed the lock */
-    static Rejection removed(Session session) {
-        String reason = "the lock was removed by '" + session.userId + "'";
-        return new Rejection(Kind.NO_SUCH_LOCK, reason, Detail.of(Cause.REMOVED));
-    }
-
-    static Rejection tooManyHeld(Session session, TableLimits limits) {
-        String reason = "your sessions own " + session.usage.locks + " locks, and limits.locksPerUser allows "
-                + limits.locksPerUserMax() + ": release some first";
-        return new Rejection(Kind.FAILED, reason, Detail.of(Cause.TOO_MANY_HELD));
-    }
-
-    /** @return why the user may not have more locks of the channel, null if the request stays within the limit of the login token */
-    static @Nullable Rejection tooManyInChannel(Session session, Request.AcquireLock request) {
-        int others = request.locksMax() == 0 ? 0 : session.usage.countOthers(request);
-        int requested = Math.max(1, request.lockNames().size());
-        if (request.locksMax() == 0 || others + requested <= request.locksMax()) {
-            return null;
-        }
-        String reason = "your login token allows " + request.locksMax()
-                + " locks of the channel at a time, and your sessions have or wait for " + others
-                + " others: release some first";
-        return new Rejection(Kind.FAILED, reason, Detail.of(Cause.TOO_MANY_IN_CHANNEL));
-    }
-
     /** @param lock one that the session does not own */
     static Rejection partlyOwned(Lock lock) {
-        return notAcquired(
-                lock,
-                Cause.PARTLY_OWNED,
-                "you own some of these locks, but not this one: release them first, or name only the others");
+        String reason = "you own some of these locks, but not this one: release them first, or name only the others";
+        return notAcquired(lock, Cause.PARTLY_OWNED, reason);
     }
 
     /** @param own the grant that the session has */
-    static Rejection otherMode(Lock lock, Owner own) {
+    static Rejection otherMode(Owner own) {
         String mode = own.terms.isShared() ? "shared" : "exclusive";
-        return notAcquired(lock, Cause.OTHER_MODE, "you own the lock in '" + mode + "' mode: release it first");
+        return notAcquired(own.lock, Cause.OTHER_MODE, "you own the lock in '" + mode + "' mode: release it first");
     }
 
     static Rejection notWaiting(Lock lock) {
         return notAcquired(lock, Cause.NOT_WAITING, "you do not wait for this lock");
     }
 
-    /** @param userId whom the owner wants to have the lock */
+    /** @param userId the user to whom the owner wants to release the lock */
     static Rejection noHeir(Lock lock, String userId) {
         String reason = "you keep the lock: '" + userId + "' is not online, does not wait for it, or not for it alone";
         return notAcquired(lock, Cause.NOT_WAITING, reason);
@@ -167,23 +168,19 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     }
 
     static Rejection notAcquired(Lock lock, Cause cause, String reason) {
-        return new Rejection(Kind.NOT_ACQUIRED, reason, Detail.of(cause, currentOwner(lock)));
+        return new Rejection(Kind.NOT_ACQUIRED, reason, detailOf(lock, cause));
     }
 
     static Rejection notOwner(Lock lock, Session session) {
-        String reason = lock.owners.keptFor(session, false) != null
-                ? "none of your sessions has the lock, and it is kept for you already"
-                : notOwnerText(lock, session);
-        return notOwner(lock, reason);
-    }
-
-    private static String notOwnerText(Lock lock, Session session) {
-        return lock.owner() == null
-                ? "nobody owns the lock"
-                : lock.owner().session.userId.equals(session.userId)
-                                && !lock.owner().hasLeft()
-                        ? "another session of yours owns the lock"
-                        : ownerText(lock);
+        Owner owner = lock.owner();
+        if (owner == null) {
+            return notOwner(lock, "nobody owns the lock");
+        }
+        if (owner.isKeptFor(session.userId)) {
+            return notOwner(lock, "none of your sessions has the lock, and it is kept for you already");
+        }
+        boolean isOfSameUser = owner.session.userId.equals(session.userId) && !owner.hasLeft();
+        return notOwner(lock, isOfSameUser ? "another session of yours owns the lock" : ownerText(lock));
     }
 
     /** @param userId the user who should lose the lock, null for any */
@@ -193,7 +190,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     }
 
     static Rejection notOwner(Lock lock, String reason) {
-        return new Rejection(Kind.NOT_OWNER, reason, Detail.of(null, currentOwner(lock)));
+        return new Rejection(Kind.NOT_OWNER, reason, detailOf(lock, null));
     }
 
     static String ownerText(Lock lock) {
@@ -211,9 +208,11 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         return "the lock is owned by '" + owner.session.userId + "'" + (others == 0 ? "" : " and " + others + " more");
     }
 
-    private static CurrentOwner currentOwner(Lock lock) {
-        return lock.owner() == null
+    private static Detail detailOf(Lock lock, @Nullable Cause cause) {
+        Owner owner = lock.owner();
+        CurrentOwner current = owner == null
                 ? new CurrentOwner("", 0, lock.queue.size())
-                : new CurrentOwner(lock.owner().session.userId, lock.owner().sinceUtcMillis, lock.queue.size());
+                : new CurrentOwner(owner.session.userId, owner.sinceUtcMillis, lock.queue.size());
+        return new Detail(cause, current, null);
     }
 }

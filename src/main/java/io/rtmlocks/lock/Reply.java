@@ -107,7 +107,7 @@ public sealed interface Reply extends Described {
         }
     }
 
-    /** The owner of the lock is told what the waiter said. */
+    /** The owner of the lock gets the message of the waiter. */
     record Asked(ChannelKey channel, String lockName) implements Reply {}
 
     record Released(ChannelKey channel, String lockName) implements Reply {}
@@ -171,6 +171,11 @@ public sealed interface Reply extends Described {
 
     /** @param lockName the lock that the request named, or an empty string */
     record Rejected(Operation operation, ChannelKey channel, String lockName, Rejection rejection) implements Reply {
+
+        static Rejected of(Request request, Rejection rejection) {
+            return new Rejected(request.operation(), request.channel(), request.lockName(), rejection);
+        }
+
         @Override
         public void describe(FieldWriter out) {
             out.text("operation", operation.failureName()).text("reason", rejection.reason());

@@ -23,6 +23,11 @@ public sealed interface Request {
         return List.of();
     }
 
+    /** Whether the request names a list of locks, which may be one lock long. */
+    default boolean hasList() {
+        return !lockNames().isEmpty();
+    }
+
     default boolean names(String lock) {
         return lockName().equals(lock) || lockNames().contains(lock);
     }

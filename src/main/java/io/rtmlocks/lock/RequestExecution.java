@@ -1,26 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Executes a request of an online session: checks that concern several locks, then the transition of the lock that the request names.
- *
- * <p>The checks follow PROTOCOL.md §4: does the lock exist, who owns it.
- */
+/** Executes a request of an online session: finds the channel or the lock that it names, and starts the transition (PROTOCOL.md §4). */
 final class RequestExecution {
 
     private final Session session;
-    private final LockTable table;
-    private final TableLimits limits;
+    private final Channels channels;
     private final ApplyContext context;
 
-    RequestExecution(Session session, LockTable table, ApplyContext context) {
+    RequestExecution(Session session, ApplyContext context) {
         this.session = session;
-        this.table = table;
-        this.limits = table.limits;
+        this.channels = context.channels;
         this.context = context;
     }
 
@@ -44,7 +39,7 @@ final class RequestExecution {
     }
 
     private void withLock(Request request, Consumer<Lock> action) {
-        Lock lock = findLock(request);
+        Lock lock = channels.findLock(request.channel(), request.lockName());
         if (lock == null) {
             context.reject(session, Rejection.noSuchLock(request.lockName()));
         } else {
@@ -52,80 +47,41 @@ final class RequestExecution {
         }
     }
 
-    private @Nullable Lock findLock(Request request) {
-        Channel channel = table.channels.getNonEmpty(request.channel());
-        return channel == null ? null : channel.locks.get(request.lockName());
-    }
-
     private void setLock(Request.SetLock request) {
-        Lock existing = findLock(request);
-        Lock lock = existing == null
-                ? table.channels.createLock(session, request, request.ttlSeconds(), false, context)
-                : existing;
+        Lock lock = channels.findLock(request.channel(), request.lockName());
         if (lock == null) {
+            createLock(request);
             return;
         }
         lock.makeLasting(context);
-        if (existing == null || request.updateExisting()) {
-            lock.update(request, context);
-            context.reply(session, lockSetReply(lock));
-            lock.publishSet(session, context);
-            lock.grantToWaiters(null, null, context);
+        if (request.updateExisting()) {
+            lock.set(session, request, context);
         } else if (request.keepExisting()) {
-            context.reply(session, lockSetReply(lock));
+            context.reply(session, new Reply.LockSet(lock.channelKey(), lock.name(), lock.ttlSeconds));
         } else {
             String reason = "the lock '" + request.lockName() + "' is already set";
-            context.reject(session, new Rejection(Rejection.Kind.LOCK_EXISTS, reason, null));
+            context.reject(session, Rejection.of(Rejection.Kind.LOCK_EXISTS, reason));
         }
     }
 
-    private Reply lockSetReply(Lock lock) {
-        return new Reply.LockSet(lock.channelKey(), lock.name(), lock.ttlSeconds);
+    private void createLock(Request.SetLock request) {
+        Channel channel = channels.getOrNew(request.channel());
+        int ttlSeconds = context.limits.effectiveTtlSeconds(request.ttlSeconds());
+        Lock lock = new Lock(channel, request.lockName(), ttlSeconds, false);
+        Rejection noRoom = channels.addLocks(channel, List.of(lock), request, context);
+        if (noRoom == null) {
+            lock.set(session, request, context);
+        } else {
+            context.reject(session, noRoom);
+        }
     }
 
     private void acquireLock(Request.AcquireLock request) {
-        Waiter waiter = session.waiterOf(context.requestId());
-        boolean create = request.newLock().create();
-        Lock lock = findLock(request);
-        boolean isOwner = lock != null && lock.grantOf(session) != null;
-        Rejection tooMany = isOwner ? null : Rejection.tooManyInChannel(session, request);
-        if (waiter != null) {
-            waiter.resume(request, context);
-        } else if (!request.lockNames().isEmpty()) {
-            new SeveralLocks(session, request, table.channels.getOrNew(request.channel()), context).acquire();
-        } else if (lock != null && session.waiterFor(lock) != null) {
-            context.reject(session, Rejection.alreadyWaiting());
-        } else if ((lock != null || create) && isAtLockLimit(lock)) {
-            context.reject(session, Rejection.tooManyHeld(session, limits));
-        } else if ((lock != null || create) && tooMany != null) {
-            context.reject(session, tooMany);
-        } else if (lock != null) {
-            if (!create) {
-                lock.makeLasting(context);
-            }
-            lock.acquire(session, request, context);
-        } else if (create) {
-            createAndAcquire(request);
+        Waiter retried = session.waiterOf(context.requestId());
+        if (retried == null) {
+            new Acquisition(session, request, context).execute();
         } else {
-            context.reject(session, Rejection.noSuchLock(request.lockName()));
-        }
-    }
-
-    /** Whether the user owns as many locks as allowed. A wait that was admitted is granted all the same. */
-    private boolean isAtLockLimit(@Nullable Lock requested) {
-        boolean isOwner = requested != null
-                && (requested.grantOf(session) != null || requested.owners.keptFor(session, false) != null);
-        return !isOwner && session.usage.locks >= limits.locksPerUserMax();
-    }
-
-    private void createAndAcquire(Request.AcquireLock request) {
-        Request.NewLock newLock = request.newLock();
-        Lock created = table.channels.createLock(session, request, newLock.ttlSeconds(), true, context);
-        if (created != null) {
-            created.limits = new LockLimits(0, newLock.maxHolders());
-            created.publishSet(session, context);
-            created.acquire(session, request, context);
-            created.removeWhenUnused(context);
+            retried.resume(request, context);
         }
     }
 
@@ -153,12 +109,28 @@ final class RequestExecution {
     }
 
     private void releaseLock(Request.ReleaseLock request) {
-        if (request.lockNames().isEmpty()) {
-            withLock(request, lock -> lock.release(session, request, context));
+        if (request.hasList()) {
+            releaseAll(request);
         } else {
-            Channel channel = table.channels.getOrNew(request.channel());
-            SeveralLocks.release(session, request, channel, context);
+            withLock(request, lock -> lock.release(session, request, context));
         }
+    }
+
+    /** Releases all locks of a list, or none because the session does not own one of them. */
+    private void releaseAll(Request.ReleaseLock request) {
+        List<Owner> owners = new ArrayList<>();
+        for (String name : request.lockNames()) {
+            Lock lock = channels.findLock(request.channel(), name);
+            Owner own = lock == null ? null : lock.owners.releasedBy(session, request);
+            if (own == null) {
+                context.reject(
+                        session, name, lock == null ? Rejection.noSuchLock(name) : Rejection.notOwner(lock, session));
+                return;
+            }
+            owners.add(own);
+        }
+        context.reply(session, new Reply.LocksReleased(request.channel()));
+        owners.forEach(own -> own.lock.endOwnership(own, null, own.causeOf(request, context), session.userId, context));
     }
 
     private void revokeLock(Request.RevokeLock request) {
@@ -169,16 +141,14 @@ final class RequestExecution {
         withLock(request, lock -> {
             if (request.onlyIfFree() && (lock.owner() != null || context.holdsGrants)) {
                 context.reject(session, Rejection.busy(lock));
-                return;
+            } else {
+                lock.remove(session, context);
             }
-            lock.channel().locks.remove(lock.name());
-            lock.remove(session, request, context);
-            table.channels.update(lock.channel(), limits);
         });
     }
 
     private void getLock(Request.GetLock request) {
-        Channel channel = table.channels.getOrNew(request.channel());
+        Channel channel = channels.getOrNew(request.channel());
         Request.LockGuard guard = new Request.LockGuard(request.lockName(), request.fencingToken(), false, "");
         Rejection rejection = channel.checkGuard(guard, session);
         if (rejection != null) {
@@ -186,7 +156,7 @@ final class RequestExecution {
             return;
         }
         long nowMillis = context.moment.monotonicMillis();
-        Lock lock = findLock(request);
+        Lock lock = channels.findLock(request.channel(), request.lockName());
         List<LockView> views = lock == null
                 ? channel.lockViews(session, request.withQueue(), nowMillis)
                 : List.of(LockView.of(lock, session, null, nowMillis));
@@ -194,17 +164,18 @@ final class RequestExecution {
     }
 
     private void writeMetadata(Request.WriteMetadata request) {
-        Rejection rejection = Metadata.validate(request.items());
+        Channel channel = channels.getOrNew(request.channel());
+        Rejection rejection = Metadata.checkKeys(request.items());
         if (rejection == null) {
-            rejection = table.channels.getOrNew(request.channel()).checkGuard(request.guard(), session);
+            rejection = channel.checkGuard(request.guard(), session);
         }
-        if (rejection != null) {
-            context.reject(session, rejection);
-            return;
+        if (rejection == null) {
+            rejection = channels.checkRoomFor(channel.key, context.limits);
         }
-        Channel channel = table.channels.channelFor(session, request, context);
-        if (channel != null) {
+        if (rejection == null) {
             write(request, channel);
+        } else {
+            context.reject(session, rejection);
         }
     }
 
@@ -212,24 +183,23 @@ final class RequestExecution {
         long previousRevision = channel.metadata.majorRevision();
         String ticketUserId = request.guard().ticketUserId();
         String author = ticketUserId.isEmpty() ? session.userId : ticketUserId;
-        Reply reply = channel.metadata.write(request, author, context.moment.utcMillis(), limits.metadataBytesMax());
-        context.reply(session, reply);
+        int bytesMax = context.limits.metadataBytesMax();
+        context.reply(session, channel.metadata.write(request, author, context.moment.utcMillis(), bytesMax));
         if (channel.metadata.majorRevision() != previousRevision) {
-            table.channels.update(channel, limits);
+            channels.update(channel, context.limits);
             context.effects.add(new Effect.StorageEventPublished(channel.storageEvent(false, author, context)));
         }
     }
 
     private void getMetadata(Request.GetMetadata request) {
-        Metadata metadata = table.channels.getOrNew(request.channel()).metadata;
+        Metadata metadata = channels.getOrNew(request.channel()).metadata;
+        Map<String, Metadata.Item> items = metadata.items();
         context.reply(
-                session,
-                new Reply.MetadataItems(
-                        request.channel(), metadata.items().size(), metadata.majorRevision(), metadata.items()));
+                session, new Reply.MetadataItems(request.channel(), items.size(), metadata.majorRevision(), items));
     }
 
     private void subscribe(Request.Subscribe request) {
-        Channel channel = table.channels.getOrNew(request.channel());
+        Channel channel = channels.getOrNew(request.channel());
         subscriptionChanged(channel.key, true);
         context.reply(session, new Reply.Subscribed(channel.key, channel.seq));
         context.effects.add(subscriptionStarted(request, channel));

@@ -184,7 +184,7 @@ final class Sessions {
             session.replyEnd = context.scheduleAfter(context.limits.replyRetentionMillis(), replyEndAction(session));
         }
         for (Owner owner : session.presentGrants()) {
-            owner.lock.endOwnership(owner, LockEvent.Type.RELEASED, LockEvent.Cause.LOGOUT, session.userId, context);
+            owner.lock.endOwnership(owner, null, LockEvent.Cause.LOGOUT, session.userId, context);
         }
         context.effects.add(new Effect.SessionLoggedOut(session.gateway, session.id, session.epoch));
     }

@@ -50,7 +50,7 @@ final class SnapshotRestorer {
     }
 
     private void restoreChannel(Snapshot.ChannelState state) {
-        Metadata metadata = new Metadata(state.key(), state.majorRevision(), state.items());
+        Metadata metadata = new Metadata(state.majorRevision(), state.items());
         Channel channel = new Channel(state.key(), state.seq(), state.lastToken(), metadata);
         for (Snapshot.LockState lockState : state.locks()) {
             Lock lock = restoreLock(channel, lockState);
@@ -131,7 +131,6 @@ final class SnapshotRestorer {
         for (Snapshot.LockRef lockRef : state.ownedLocks()) {
             Lock lock = require(locks, lockRef);
             session.ownedLocks.put(lock, require(owners, lock));
-            session.usage.locks++;
         }
         Map<Long, Waiter> waitersById = new LinkedHashMap<>(session.waiters);
         session.waiters.clear();

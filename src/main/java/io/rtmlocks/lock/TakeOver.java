@@ -70,12 +70,10 @@ final class TakeOver {
         List<Owner> owners = lock.owners.toList();
         context.revocation = revocation();
         owners.forEach(owner -> owner.sendLoss(LockEvent.Cause.REVOKED, context));
-        for (Owner owner : owners) {
-            String publisher = caller.session.userId;
-            lock.endOwnership(owner, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, publisher, context);
-        }
+        owners.forEach(
+                owner -> lock.endOwnership(owner, null, LockEvent.Cause.REVOKED, caller.session.userId, context));
         context.revocation = null;
-        lock.grantToWaiters(null, null, context);
+        lock.grantToWaiters(context);
     }
 
     /** The caller does not wait any more: owners that are left keep the lock. */

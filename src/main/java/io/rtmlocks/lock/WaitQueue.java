@@ -50,6 +50,7 @@ final class WaitQueue implements Iterable<Waiter> {
         return null;
     }
 
+    /** @return the first online waiter that meets the condition, null for none */
     @Nullable
     Waiter firstThat(Predicate<Waiter> condition) {
         return waiters.stream()
@@ -70,15 +71,11 @@ final class WaitQueue implements Iterable<Waiter> {
         throw new IllegalArgumentException("not in this queue");
     }
 
-    List<LockView.WaiterView> waiterViews(int waitersMax, boolean isDeadlocked) {
-        List<LockView.WaiterView> views = new ArrayList<>();
-        for (Waiter waiter : waiters) {
-            if (views.size() == waitersMax) {
-                break;
-            }
-            views.add(waiter.view(isDeadlocked));
-        }
-        return views;
+    List<LockView.WaiterView> views(int waitersMax, boolean isDeadlocked) {
+        return waiters.stream()
+                .limit(waitersMax)
+                .map(waiter -> waiter.view(isDeadlocked))
+                .toList();
     }
 
     /**

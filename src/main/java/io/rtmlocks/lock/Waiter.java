@@ -66,7 +66,7 @@ final class Waiter {
         Waiter waiter = new Waiter(
                 session,
                 locks,
-                !request.lockNames().isEmpty(),
+                request.hasList(),
                 context.requestId(),
                 context.moment,
                 request.waiting().withPosition(),
@@ -99,8 +99,23 @@ final class Waiter {
         lock.queueChanged(context);
     }
 
-    long waitedMillis(ApplyContext context) {
-        return Math.max(0, context.moment.monotonicMillis() - sinceMonotonicMillis);
+    /**
+     * Ends the wait with a grant of all its locks.
+     *
+     * @param freed the lock that has room now, and whose event names the former owner
+     */
+    void grant(Lock freed, Lock.FormerOwner former, ApplyContext context) {
+        leaveQueues(context);
+        List<Owner> owners = Acquisition.grantAll(session, locks, terms, context);
+        long waitedMillis = Math.max(0, context.moment.monotonicMillis() - sinceMonotonicMillis);
+        context.reply(this, Acquisition.grantedReply(owners, hasList, waitedMillis, context));
+        for (Owner owner : owners) {
+            owner.lock.publishAcquired(owner, owner.lock == freed ? former : Lock.FormerOwner.NONE, context);
+            owner.lock.queueChanged(context);
+            if (terms.isShared() && owner.lock != freed) {
+                context.grantLater(owner.lock);
+            }
+        }
     }
 
     boolean canBegin(ApplyContext context) {
@@ -153,7 +168,7 @@ final class Waiter {
                 ? null
                 : context.scheduleAfter(session.absenceMillis(ttlSeconds(), context), offlineTimeoutAction());
         locks.forEach(each -> each.queueChanged(context));
-        locks.forEach(each -> each.grantToWaiters(null, null, context));
+        locks.forEach(each -> each.grantToWaiters(context));
         TakeOver takeOver = takeOver();
         if (takeOver != null) {
             takeOver.complete(context);
@@ -181,7 +196,19 @@ final class Waiter {
         Lock busy = busyLock();
         context.reject(this, busy, Rejection.notAcquired(busy, cause, reason));
         locks.forEach(each -> each.queueChanged(context));
-        locks.forEach(each -> each.grantToWaiters(null, null, context));
+        locks.forEach(each -> each.grantToWaiters(context));
+    }
+
+    /** Ends the wait because a session removed one of its locks. The others may have room for those behind it. */
+    void rejectForRemoval(Lock removed, Session remover, ApplyContext context) {
+        leaveQueues(context);
+        context.reject(this, removed, Rejection.removedBy(remover));
+        for (Lock each : locks) {
+            if (each != removed) {
+                each.queueChanged(context);
+                context.grantLater(each);
+            }
+        }
     }
 
     /** @return the first of its locks that has an owner, else the first */
@@ -189,7 +216,7 @@ final class Waiter {
         return locks.stream().filter(each -> each.owner() != null).findFirst().orElse(lock);
     }
 
-    void leaveQueues(ApplyContext context) {
+    private void leaveQueues(ApplyContext context) {
         for (Lock each : locks) {
             each.queue.remove(this);
         }

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes one {@code acquireLock}, for a lock or for a list of locks: the session gets all of them in one step, or none (PROTOCOL.md §4).
+ *
+ * <pre>
+ * the locks                             | acquire                | effects, in order
+ * --------------------------------------+------------------------+-----------------------------------------------
+ * all have room, nobody waits           | all OWNED              | SET of new ones, reply, ACQUIRED for each
+ * the session owns all                  | the same               | reply with the same tokens
+ * the session owns some                 | the same               | rejected: partly owned
+ * one is busy, or somebody waits for it | the same               | rejected: busy
+ *   the same, with retry                | one more waiter in all | SET of new ones, queues changed
+ *   the same, take over of one lock     | see TakeOver           |
+ * </pre>
+ *
+ * <p>A request for a list waits in the queues of all its locks, and is granted when it is the first online waiter in each of them and each
+ * has room. Until then a free lock stays free for it. Requests join all their queues in one step, so any two have the same order in every
+ * queue and cannot deadlock.
+ *
+ * <p>Only a session that owns one of those locks may pass such a request: the request cannot be granted before that session releases, and
+ * the session may need another lock first.
+ */
+final class Acquisition {
+
+    private final Session session;
+    private final Request.AcquireLock request;
+    private final ApplyContext context;
+    private final Channel channel;
+
+    /** In the order of the request. */
+    private final List<Lock> locks;
+
+    /** The locks that did not exist before the request. */
+    private final List<Lock> newLocks = new ArrayList<>();
+
+    Acquisition(Session session, Request.AcquireLock request, ApplyContext context) {
+        this.session = session;
+        this.request = request;
+        this.context = context;
+        this.channel = context.channels.getOrNew(request.channel());
+        this.locks = request.hasList()
+                ? request.lockNames().stream().map(this::getOrNew).toList()
+                : List.of(getOrNew(request.lockName()));
+    }
+
+    private Lock getOrNew(String name) {
+        Lock lock = channel.locks.get(name);
+        if (lock == null) {
+            lock = new Lock(
+                    channel,
+                    name,
+                    context.limits.effectiveTtlSeconds(request.newLock().ttlSeconds()),
+                    true);
+            lock.limits = new LockLimits(0, request.newLock().maxHolders());
+            newLocks.add(lock);
+        }
+        return lock;
+    }
+
+    /** Grants the locks, queues the request, or rejects it and names the lock that stands in the way. */
+    void execute() {
+        boolean isOwner = false;
+        for (Lock lock : locks) {
+            if (session.waiterFor(lock) != null) {
+                reject(lock, Rejection.alreadyWaiting());
+                return;
+            }
+            isOwner |= lock.grantOf(session) != null;
+        }
+        Rejection overLimit = isOwner ? null : checkLimitsOfUser();
+        if (!newLocks.isEmpty() && !request.newLock().create()) {
+            reject(newLocks.get(0), Rejection.noSuchLock(newLocks.get(0).name()));
+        } else if (overLimit != null) {
+            context.reject(session, overLimit);
+        } else if (request.hasList() || setLocks()) {
+            if (isOwner) {
+                renew();
+            } else {
+                grantOrWait();
+            }
+        }
+    }
+
+    /** Only new requests are checked: a waiter gets its locks even if its user has reached a limit meanwhile. */
+    private @Nullable Rejection checkLimitsOfUser() {
+        boolean isKept = !request.hasList() && locks.get(0).owners.keptFor(session, false) != null;
+        if (!isKept && session.usage.locks + locks.size() > context.limits.locksPerUserMax()) {
+            return Rejection.tooManyHeld(session, context.limits);
+        }
+        if (request.locksMax() == 0) {
+            return null;
+        }
+        int others = session.usage.countOthers(request);
+        return others + locks.size() > request.locksMax()
+                ? Rejection.tooManyInChannel(request.locksMax(), others)
+                : null;
+    }
+
+    /**
+     * Adds the new locks to the channel; a request without {@code create} makes its locks lasting. A request for one lock does so even if
+     * the lock is busy, a request for a list only when it is granted or queued.
+     *
+     * @return false when the request was rejected
+     */
+    private boolean setLocks() {
+        if (!request.newLock().create()) {
+            locks.forEach(lock -> lock.makeLasting(context));
+        }
+        if (newLocks.isEmpty()) {
+            return true;
+        }
+        Rejection noRoom = context.channels.addLocks(channel, newLocks, request, context);
+        if (noRoom != null) {
+            context.reject(session, noRoom);
+            return false;
+        }
+        newLocks.forEach(lock -> lock.publishSet(session, context));
+        return true;
+    }
+
+    /** The session owns one of the locks already. */
+    private void renew() {
+        List<Owner> owners = locks.stream()
+                .map(lock -> lock.grantOf(session))
+                .filter(Objects::nonNull)
+                .toList();
+        for (Owner owner : owners) {
+            if (owner.terms.isShared() != request.terms().isShared()) {
+                reject(owner.lock, Rejection.otherMode(owner));
+                return;
+            }
+        }
+        Lock notOwned = find(lock -> lock.grantOf(session) == null);
+        if (notOwned != null) {
+            reject(notOwned, Rejection.partlyOwned(notOwned));
+        } else {
+            owners.forEach(owner -> owner.renew(request.terms(), context));
+            context.reply(
+                    session,
+                    request.hasList()
+                            ? grantedReply(owners, true, 0, context)
+                            : owners.get(0).repeatedReply(context));
+        }
+    }
+
+    private void grantOrWait() {
+        Lock busy = find(lock -> !lock.isAvailable(session, request.terms().isShared(), context));
+        boolean isAdmitted = busy == null || (request.takesOverAtOnce() && !context.holdsGrants) || admitWaiter(busy);
+        if (isAdmitted && (!request.hasList() || setLocks())) {
+            if (busy == null) {
+                grant();
+            } else {
+                Waiter.begin(session, locks, request, context);
+            }
+        }
+        for (Lock lock : newLocks) {
+            if (channel.locks.containsKey(lock.name())) {
+                lock.removeWhenUnused(context);
+            }
+        }
+    }
+
+    /** @return false when the request was rejected */
+    private boolean admitWaiter(Lock busy) {
+        Lock full = find(lock -> lock.queue.size() >= context.limits.waitersPerLockMax());
+        if (!request.waiting().retry()) {
+            reject(busy, Rejection.busy(busy));
+        } else if (full != null) {
+            reject(full, Rejection.queueFull(full));
+        } else if (session.usage.waiters + locks.size() > context.limits.waitersPerUserMax()) {
+            reject(busy, Rejection.tooManyWaits(busy, session));
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private void grant() {
+        List<Owner> owners = grantAll(session, locks, request.terms(), context);
+        context.reply(session, grantedReply(owners, request.hasList(), 0, context));
+        for (Owner owner : owners) {
+            owner.lock.publishAcquired(owner, Lock.FormerOwner.NONE, context);
+        }
+    }
+
+    static List<Owner> grantAll(Session session, List<Lock> locks, Request.GrantTerms terms, ApplyContext context) {
+        List<Owner> owners = new ArrayList<>(locks.size());
+        for (Lock lock : locks) {
+            owners.add(lock.grantTo(session, terms, context));
+        }
+        return owners;
+    }
+
+    static Reply grantedReply(List<Owner> owners, boolean hasList, long waitedMillis, ApplyContext context) {
+        Owner first = owners.get(0);
+        if (!hasList) {
+            return first.grantedReply(waitedMillis, false, context);
+        }
+        List<Reply.GrantedLock> granted = owners.stream()
+                .map(owner -> new Reply.GrantedLock(
+                        owner.lock.name(), owner.fencingToken, owner.ttlSeconds, owner.keptMillis(context)))
+                .toList();
+        return new Reply.LocksGranted(first.lock.channelKey(), first.session.userId, granted, waitedMillis);
+    }
+
+    private @Nullable Lock find(Predicate<Lock> condition) {
+        for (int i = 0; i < locks.size(); i++) {
+            if (condition.test(locks.get(i))) {
+                return locks.get(i);
+            }
+        }
+        return null;
+    }
+
+    private void reject(Lock lock, Rejection rejection) {
+        context.reject(session, lock.name(), rejection);
+    }
+}
