@@ -221,6 +221,6 @@ final class Acquisition {
     }
 
     private void reject(Lock lock, Rejection rejection) {
-        context.reject(session, lock.name(), rejection);
+        context.reply(session, new Reply.Rejected(Operation.ACQUIRE_LOCK, channel.key, lock.name(), rejection));
     }
 }

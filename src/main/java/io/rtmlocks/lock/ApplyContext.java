@@ -16,13 +16,13 @@ final class ApplyContext {
     final Moment moment;
     final TableLimits limits;
     final LockRules rules;
-    final Deadlines deadlines;
+    final Deadline.Queue deadlines;
     final Channels channels;
 
     /** Whether no lock may be granted yet, see {@link LockTable#holdGrantsUntil}. */
     final boolean holdsGrants;
 
-    /** Who takes the lock from its owner, while that is what the command does. */
+    /** Set while the command revokes a lock, for the losses and events that follow. */
     @Nullable
     Revocation revocation;
 
@@ -106,28 +106,7 @@ final class ApplyContext {
 
     /** Rejects the request that is being applied. */
     void reject(Session session, Rejection rejection) {
-        reject(session, clientRequest().request().lockName(), rejection);
-    }
-
-    /** @param lockName the one of several that stands in the way */
-    void reject(Session session, String lockName, Rejection rejection) {
-        Request request = clientRequest().request();
-        reply(session, new Reply.Rejected(request.operation(), request.channel(), lockName, rejection));
-    }
-
-    /** @param lock the one of the waiter's that stands in the way */
-    void reject(Waiter waiter, Lock lock, Rejection rejection) {
-        reply(waiter, new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channelKey(), lock.name(), rejection));
-    }
-
-    /** Sends LOCK_LOST, or keeps the loss until an offline session comes back. */
-    void sendLoss(Session session, Effect.Loss loss) {
-        if (session.online) {
-            effects.add(new Effect.LockLost(session.gateway, session.id, loss));
-            session.addSentLoss(loss);
-        } else {
-            session.pendingLosses.add(loss);
-        }
+        reply(session, Reply.Rejected.of(clientRequest().request(), rejection));
     }
 
     /** A lock may have room for waiters because of a step that concerns another lock. They are granted at the end of the command. */
@@ -136,13 +115,7 @@ final class ApplyContext {
         locksToGrant.add(lock);
     }
 
-    void grantPending() {
-        while (locksToGrant != null && !locksToGrant.isEmpty()) {
-            locksToGrant.remove().grantToWaiters(this);
-        }
-    }
-
-    /** The session owns or waits for more than before. At the end of the command, sessions are told of waits that cannot end now. */
+    /** The session owns or waits for more than before. Circles of waits through it are reported at the end of the command. */
     void findCirclesLater(Session session) {
         if (knows(13) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
             circleCandidates = circleCandidates == null ? new LinkedHashSet<>() : circleCandidates;
@@ -150,13 +123,17 @@ final class ApplyContext {
         }
     }
 
-    void tellOfCircles() {
+    /** Runs the steps that wait for the end of the command. */
+    void finish() {
+        while (locksToGrant != null && !locksToGrant.isEmpty()) {
+            locksToGrant.remove().grantToWaiters(this);
+        }
         if (circleCandidates != null) {
             Deadlocks.reportCircles(circleCandidates, this);
         }
     }
 
-    /** @return the deadline, not before this time has passed */
+    /** @return the deadline, moved so that it is at least this far away */
     @Nullable
     Deadline extend(@Nullable Deadline deadline, long millisMin) {
         long earliestMillis = moment.monotonicMillis() + millisMin;

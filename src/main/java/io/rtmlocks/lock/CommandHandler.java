@@ -73,7 +73,7 @@ final class CommandHandler implements Command.Visitor {
     @Override
     public void leaderChanged(Command.LeaderChanged command) {
         setLimits(command.limits());
-        new LeaderClockChange(table, context).apply();
+        new LeaderClockChange(table, context.moment.monotonicMillis()).apply();
     }
 
     @Override

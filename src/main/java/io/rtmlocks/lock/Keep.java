@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Keep {
 
-    private static final long MILLIS_PER_SECOND = 1_000;
-
     private final Owner owner;
 
     /** Whether the next session of the user has the lock before all others; else nobody has it. */
@@ -54,7 +54,7 @@ final class Keep {
             return null;
         }
         Keep keep = new Keep(owner, terms.keepSeconds() > 0);
-        keep.end = context.scheduleAfter(seconds * MILLIS_PER_SECOND, keep.endAction());
+        keep.end = context.scheduleAfter(SECONDS.toMillis(seconds), keep.endAction());
         return keep;
     }
 

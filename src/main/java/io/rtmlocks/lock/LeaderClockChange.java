@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,24 +11,22 @@ import org.jspecify.annotations.Nullable;
  * <p>Times of both clocks are never compared. Each time keeps its distance to the last command of the former leader, so that an absence, a
  * wait or the age of a reply may seem shorter than it was, but never longer. {@link LockTable#nextTickMillis} keeps the difference small.
  *
- * <p>An absence ends {@link #ANNOUNCEMENT_MILLIS} after the change at the earliest: the new leader must first hear from the gateways who is
- * back.
+ * <p>An absence ends {@link #ANNOUNCEMENT_MILLIS} after the change at the earliest: the gateways must first announce to the new leader which
+ * sessions are back.
  */
 final class LeaderClockChange {
 
     static final long ANNOUNCEMENT_MILLIS = 5_000;
 
-    private static final long MILLIS_PER_SECOND = 1_000;
-
     private final LockTable table;
-    private final ApplyContext context;
+
     private final long nowMillis;
     private final long shiftMillis;
 
-    LeaderClockChange(LockTable table, ApplyContext context) {
+    LeaderClockChange(LockTable table, long nowMillis) {
         this.table = table;
-        this.context = context;
-        this.nowMillis = context.moment.monotonicMillis();
+
+        this.nowMillis = nowMillis;
         this.shiftMillis = nowMillis - table.lastMonotonicMillis;
     }
 
@@ -58,19 +58,19 @@ final class LeaderClockChange {
     }
 
     private void shiftWaiter(Waiter waiter) {
-        waiter.sinceMonotonicMillis += shiftMillis;
+        waiter.since = new Moment(waiter.since.utcMillis(), waiter.since.monotonicMillis() + shiftMillis);
         waiter.offlineTimeout = shift(waiter.offlineTimeout, announcementMillis(waiter.ttlSeconds()));
         waiter.timeout = shift(waiter.timeout, 0);
     }
 
     private static long announcementMillis(int ttlSeconds) {
-        return Math.min(ANNOUNCEMENT_MILLIS, ttlSeconds * MILLIS_PER_SECOND);
+        return Math.min(ANNOUNCEMENT_MILLIS, SECONDS.toMillis(ttlSeconds));
     }
 
     private @Nullable Deadline shift(@Nullable Deadline deadline, long remainingMillisMin) {
         return deadline == null
                 ? null
-                : context.deadlines.reschedule(
+                : table.deadlines.reschedule(
                         deadline, Math.max(deadline.dueMillis() + shiftMillis, nowMillis + remainingMillisMin));
     }
 }

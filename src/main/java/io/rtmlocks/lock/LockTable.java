@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,17 +20,17 @@ public final class LockTable {
     private static final int TICKS_PER_COUNTDOWN = 10;
 
     final Channels channels = new Channels();
-    final Deadlines deadlines = new Deadlines();
+    final Deadline.Queue deadlines;
     final LockRules rules;
     final Sessions sessions;
 
     /** The limits in force, set by the {@link Command.LeaderChanged} of the current leader. */
     TableLimits limits;
 
-    /** What the table may use, see {@link Command.VersionRaised}. */
+    /** The format version that the table may use, see {@link Command.VersionRaised}. */
     private int version;
 
-    long lastIndex;
+    private long lastIndex;
 
     /** The monotonic time of the last command, on the clock of the leader that proposed it. */
     long lastMonotonicMillis;
@@ -37,9 +38,23 @@ public final class LockTable {
     /** No lock is granted before this time. */
     long grantsFromMillis = Long.MIN_VALUE;
 
-    /** How much a table has: non-empty channels, locks, owned locks, and waiters. */
+    /** The size of a table: non-empty channels, locks, owned locks, and waiters. */
     public record Counts(int channels, int locks, int held, int waiters) {
         public static final Counts NONE = new Counts(0, 0, 0, 0);
+
+        static Counts of(Collection<Channel> channels) {
+            int locks = 0;
+            int held = 0;
+            int waiters = 0;
+            for (Channel channel : channels) {
+                for (Lock lock : channel.locks.values()) {
+                    locks++;
+                    held += lock.owner() == null ? 0 : 1;
+                    waiters += lock.queue.size();
+                }
+            }
+            return new Counts(channels.size(), locks, held, waiters);
+        }
     }
 
     /** @param limits in force until a leader sets its own */
@@ -47,17 +62,21 @@ public final class LockTable {
         this(limits, new LockRules());
     }
 
-    /** A table without other replicas, which may use at once all that this release knows. */
-    public static LockTable alone(TableLimits limits) {
-        LockTable table = new LockTable(limits);
-        table.raiseVersion(FormatVersion.OWN);
-        return table;
+    LockTable(TableLimits limits, LockRules rules) {
+        this(new Snapshot.Header(0, 0, 0, 0, 0, limits, 0), rules);
     }
 
-    LockTable(TableLimits limits, LockRules rules) {
-        this.limits = limits;
+    /** A table without channels and sessions that goes on from this header. */
+    LockTable(Snapshot.Header header, LockRules rules) {
         this.rules = rules;
         this.sessions = new Sessions(rules);
+        this.deadlines = new Deadline.Queue(header.lastDeadlineSerial());
+        this.limits = header.limits();
+        this.lastIndex = header.lastIndex();
+        this.lastMonotonicMillis = header.lastMonotonicMillis();
+        channels.highestEvictedSeq = header.highestEvictedSeq();
+        channels.highestEvictedToken = header.highestEvictedToken();
+        raiseVersion(header.version());
     }
 
     /**
@@ -75,8 +94,7 @@ public final class LockTable {
         lastIndex = index;
         ApplyContext context = new ApplyContext(command, moment, this);
         command.accept(new CommandHandler(this, context));
-        context.grantPending();
-        context.tellOfCircles();
+        context.finish();
         lastMonotonicMillis = moment.monotonicMillis();
         return context.effects;
     }
@@ -121,24 +139,14 @@ public final class LockTable {
         return Snapshot.of(this);
     }
 
-    /** How many cached replies went with their sessions since this table began. Until the next snapshot the last one still has them. */
+    /** How many cached replies of ended sessions this table has dropped. The last snapshot keeps them in memory until the next one. */
     public long forgottenReplies() {
         return sessions.forgottenReplies();
     }
 
     /** @return counts for metrics; visits every lock */
     public Counts counts() {
-        int locks = 0;
-        int held = 0;
-        int waiters = 0;
-        for (Channel channel : channels.nonEmpty()) {
-            for (Lock lock : channel.locks.values()) {
-                locks++;
-                held += lock.owner() == null ? 0 : 1;
-                waiters += lock.queue.size();
-            }
-        }
-        return new Counts(channels.nonEmpty().size(), locks, held, waiters);
+        return Counts.of(channels.nonEmpty());
     }
 
     /** The {@link io.rtmlocks.version.FormatVersion} that every node of the cluster knows, 0 before a leader has said so. */
@@ -186,22 +194,22 @@ public final class LockTable {
 
     /**
      * @param nowMillis the time of the clock that the table's deadlines use
-     * @return the owners of a lock and its queue, the first of them; null when there is no such lock
+     * @return the first owners and waiters of a lock; null when there is no such lock
      */
     public @Nullable QueueView queue(ChannelKey channelKey, String lockName, int waitersMax, long nowMillis) {
-        Lock lock = findLock(channelKey, lockName);
+        Lock lock = channels.findLock(channelKey, lockName);
         return lock == null ? null : QueueView.of(lock, waitersMax, nowMillis);
     }
 
     /** @return the positions of the online waiters that asked for them */
     public List<QueueView.WaiterPosition> waiterPositions(ChannelKey channelKey, String lockName) {
-        Lock lock = findLock(channelKey, lockName);
+        Lock lock = channels.findLock(channelKey, lockName);
         return lock == null ? List.of() : lock.queue.requestedPositions(lock);
     }
 
-    /** @return what the online owners of a lock are told that asked who waits for it */
+    /** @return {@code LOCK_WANTED} for each online owner of a lock that asked for it */
     public List<Effect.LockWanted> lockWanted(ChannelKey channelKey, String lockName) {
-        Lock lock = findLock(channelKey, lockName);
+        Lock lock = channels.findLock(channelKey, lockName);
         if (lock == null || !lock.owners.areToldOfWaiters()) {
             return List.of();
         }
@@ -216,10 +224,5 @@ public final class LockTable {
                         next == null ? "" : next.session.userId,
                         queue))
                 .toList();
-    }
-
-    private @Nullable Lock findLock(ChannelKey channelKey, String lockName) {
-        Channel channel = channels.getNonEmpty(channelKey);
-        return channel == null ? null : channel.locks.get(lockName);
     }
 }

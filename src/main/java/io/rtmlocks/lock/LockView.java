@@ -26,6 +26,9 @@ public record LockView(
         List<OwnerView> holders)
         implements Described {
 
+    /** How many waiters {@code queue} shows at most. */
+    static final int QUEUE_SHOWN_MAX = 100;
+
     /**
      * @param viewer the session that sees the view, null for an operator
      * @param nowMillis the monotonic time, null to leave out countdowns
@@ -45,9 +48,6 @@ public record LockView(
                 isShared ? lock.owners.size() : 0,
                 isShared ? OwnerView.listOf(lock, viewer, nowMillis) : List.of());
     }
-
-    /** How many waiters {@code queue} shows at most. */
-    static final int QUEUE_SHOWN_MAX = 100;
 
     @Override
     public void describe(FieldWriter out) {
@@ -74,7 +74,7 @@ public record LockView(
      * An owner of a lock.
      *
      * @param expiresInMillis how long the lock stays with an owner that is away, else 0
-     * @param note what the owner says, or an empty text
+     * @param note the note of the owner, or an empty text
      */
     public record OwnerView(
             String userId,
@@ -126,7 +126,7 @@ public record LockView(
      * A waiter as other clients see it.
      *
      * @param isDeadlocked whether the wait cannot end, see {@link Deadlocks}; looked for by {@code getLock} only
-     * @param message what the waiter says to the owner, or an empty text
+     * @param message the message of the waiter to the owner, or an empty text
      */
     public record WaiterView(
             String userId, long sinceUtcMillis, boolean online, boolean isDeadlocked, boolean isShared, String message)

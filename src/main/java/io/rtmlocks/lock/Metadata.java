@@ -202,6 +202,10 @@ public final class Metadata {
 
     /** One stored item. */
     public record Item(String value, Revision revision) implements Described {
+        Item skipRevisions(long count) {
+            return new Item(value, new Revision(revision.revision + count, revision.updatedUtcMillis, revision.author));
+        }
+
         @Override
         public void describe(FieldWriter out) {
             revision.describe(out.text("value", value));

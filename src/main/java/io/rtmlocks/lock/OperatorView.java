@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * entries but returns a bounded number.
  */
 public final class OperatorView {
-
-    private static final Comparator<ChannelSummary> BY_CHANNEL = Comparator.comparing(ChannelSummary::cursor);
-    private static final Comparator<LockSummary> BY_LOCK = Comparator.comparing(LockSummary::cursor);
 
     private final LockTable table;
 
@@ -52,18 +47,10 @@ public final class OperatorView {
             String text,
             boolean heldOnly,
             @Nullable Cursor after,
-            int entriesMax) {
-
-        private boolean isAfterCursor(Cursor cursor) {
-            return after == null || cursor.compareTo(after) > 0;
-        }
-    }
+            int entriesMax) {}
 
     /** A channel in a list; {@code seq} is the number of its last lock event. */
     public record ChannelSummary(ChannelKey channel, int locks, int held, int waiters, long seq) implements Described {
-        Cursor cursor() {
-            return new Cursor(channel, "");
-        }
 
         @Override
         public void describe(FieldWriter out) {
@@ -77,9 +64,6 @@ public final class OperatorView {
 
     /** A lock in a list. */
     public record LockSummary(ChannelKey channel, LockView lock) implements Described {
-        Cursor cursor() {
-            return new Cursor(channel, lock.lockName());
-        }
 
         @Override
         public void describe(FieldWriter out) {
@@ -91,7 +75,7 @@ public final class OperatorView {
      * The owner or a waiter of a lock.
      *
      * @param gateway the address of the node that has the session's connection
-     * @param message what a waiter says to the owner, or an empty text
+     * @param message the message of a waiter to the owner, or an empty text
      */
     public record SessionSummary(
             String userId, String sessionId, String gateway, boolean online, long sinceUtcMillis, String message)
@@ -135,40 +119,44 @@ public final class OperatorView {
     }
 
     public int sessions() {
-        return table.sessions.size();
+        return table.sessions.all().size();
     }
 
     public List<ChannelSummary> channels(ListQuery query) {
-        FirstEntries<ChannelSummary> page = new FirstEntries<>(BY_CHANNEL, query.entriesMax);
-        for (Channel channel : candidates(query)) {
-            if (channel.key.name().contains(query.text) && query.isAfterCursor(new Cursor(channel.key, ""))) {
-                page.add(summary(channel));
-            }
-        }
-        return page.sorted();
+        Stream<Channel> matching =
+                candidates(query).filter(channel -> channel.key.name().contains(query.text));
+        return page(matching, channel -> new Cursor(channel.key, ""), query)
+                .map(OperatorView::summary)
+                .toList();
     }
 
     private static ChannelSummary summary(Channel channel) {
-        int held = 0;
-        int waiters = 0;
-        for (Lock lock : channel.locks.values()) {
-            held += lock.owner() == null ? 0 : 1;
-            waiters += lock.queue.size();
-        }
-        return new ChannelSummary(channel.key, channel.locks.size(), held, waiters, channel.seq);
+        LockTable.Counts counts = LockTable.Counts.of(List.of(channel));
+        return new ChannelSummary(channel.key, counts.locks(), counts.held(), counts.waiters(), channel.seq);
     }
 
     public List<LockSummary> locks(ListQuery query) {
-        FirstEntries<LockSummary> page = new FirstEntries<>(BY_LOCK, query.entriesMax);
-        Predicate<Lock> matches = lock -> (lock.owner() != null || !query.heldOnly) && matchesText(lock, query.text);
-        for (Channel channel : candidates(query)) {
-            for (Lock lock : channel.locks.values()) {
-                if (matches.test(lock) && query.isAfterCursor(new Cursor(channel.key, lock.name()))) {
-                    page.add(new LockSummary(channel.key, LockView.of(lock, null, null, null)));
-                }
+        Stream<Lock> matching = candidates(query)
+                .flatMap(channel -> channel.locks.values().stream())
+                .filter(lock -> (lock.owner() != null || !query.heldOnly) && matchesText(lock, query.text));
+        return page(matching, lock -> new Cursor(lock.channelKey(), lock.name()), query)
+                .map(lock -> new LockSummary(lock.channelKey(), LockView.of(lock, null, null, null)))
+                .toList();
+    }
+
+    /** The first entries after the cursor of the query, in order. Does not sort all entries. */
+    private static <T> Stream<T> page(Stream<T> entries, Function<T, Cursor> cursorOf, ListQuery query) {
+        TreeMap<Cursor, T> first = new TreeMap<>();
+        entries.forEach(entry -> {
+            Cursor cursor = cursorOf.apply(entry);
+            if (query.after == null || cursor.compareTo(query.after) > 0) {
+                first.put(cursor, entry);
             }
-        }
-        return page.sorted();
+            if (first.size() > query.entriesMax) {
+                first.pollLastEntry();
+            }
+        });
+        return first.values().stream();
     }
 
     private static boolean matchesText(Lock lock, String text) {
@@ -178,12 +166,10 @@ public final class OperatorView {
                 || lock.owners.toList().stream().anyMatch(owner -> owner.session.userId.contains(text));
     }
 
-    private Collection<Channel> candidates(ListQuery query) {
-        if (query.channel == null) {
-            return table.channels.nonEmpty();
-        }
-        Channel channel = table.channels.getNonEmpty(query.channel);
-        return channel == null ? List.of() : List.of(channel);
+    private Stream<Channel> candidates(ListQuery query) {
+        return query.channel == null
+                ? table.channels.nonEmpty().stream()
+                : Stream.ofNullable(table.channels.getNonEmpty(query.channel));
     }
 
     /**
@@ -191,23 +177,18 @@ public final class OperatorView {
      * @return null when there is no such lock
      */
     public @Nullable LockDetail lock(ChannelKey key, String lockName, long nowMillis) {
-        Channel channel = table.channels.getNonEmpty(key);
-        Lock lock = channel == null ? null : channel.locks.get(lockName);
+        Lock lock = table.channels.findLock(key, lockName);
         if (lock == null) {
             return null;
         }
-        List<SessionSummary> queue = new ArrayList<>();
-        for (Waiter waiter : lock.queue) {
-            if (queue.size() == LockView.QUEUE_SHOWN_MAX) {
-                break;
-            }
-            queue.add(sessionSummary(waiter.session, waiter.session.online, waiter.sinceUtcMillis, waiter.message));
-        }
-        LockView view = LockView.of(lock, null, null, nowMillis);
+        List<SessionSummary> queue = lock.queue.stream()
+                .limit(LockView.QUEUE_SHOWN_MAX)
+                .map(each -> sessionSummary(each.session, each.session.online, each.since.utcMillis(), each.message))
+                .toList();
         Owner owner = lock.owner();
         Deadline removal = owner == null ? lock.removal : null;
         return new LockDetail(
-                new LockSummary(key, view),
+                new LockSummary(key, LockView.of(lock, null, null, nowMillis)),
                 owner == null ? null : sessionSummary(owner.session, owner.isOnline(), owner.sinceUtcMillis, ""),
                 removal == null ? -1 : Math.max(0, removal.dueMillis() - nowMillis),
                 queue);
@@ -215,29 +196,5 @@ public final class OperatorView {
 
     private static SessionSummary sessionSummary(Session session, boolean online, long sinceUtcMillis, String message) {
         return new SessionSummary(session.userId, session.id, session.gateway, online, sinceUtcMillis, message);
-    }
-
-    /** Keeps the first entries of an order without sorting all. */
-    private static final class FirstEntries<T> {
-        private final Comparator<T> order;
-        private final int entriesMax;
-        private final PriorityQueue<T> entries;
-
-        FirstEntries(Comparator<T> order, int entriesMax) {
-            this.order = order;
-            this.entriesMax = entriesMax;
-            this.entries = new PriorityQueue<>(order.reversed());
-        }
-
-        void add(T entry) {
-            entries.add(entry);
-            if (entries.size() > entriesMax) {
-                entries.remove();
-            }
-        }
-
-        List<T> sorted() {
-            return entries.stream().sorted(order).toList();
-        }
     }
 }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A session that owns a lock, with its grant, and what ends it: the ttl while the session is offline, and the longest time to hold. */
 final class Owner {
 
-    private static final long MILLIS_PER_SECOND = 1_000;
     private static final int WARNING_PART_OF_HOLD = 10;
     private static final long WARNING_MILLIS_MIN = 10_000;
 
@@ -16,7 +17,7 @@ final class Owner {
     final long fencingToken;
     final long sinceUtcMillis;
 
-    /** What the session asked for. */
+    /** The terms that the session asked for. */
     Request.GrantTerms terms;
 
     /** Whether the owner is among the first that clients see. */
@@ -75,7 +76,7 @@ final class Owner {
         return keep != null ? keep.leftMillis(context.moment.monotonicMillis()) : 0;
     }
 
-    /** The reply to the owner, which asks again. */
+    /** The reply to an owner that acquires the lock again. */
     Reply repeatedReply(ApplyContext context) {
         return grantedReply(0, context.rules.nextWaiter(lock.queue) != null, context);
     }
@@ -95,14 +96,14 @@ final class Owner {
         return keep != null && keep.outlasts(cause, context);
     }
 
-    /** A session that leaves the lock to its user does what a logout does. */
+    /** A release that leaves the lock to the user counts as a logout. */
     LockEvent.Cause causeOf(Request.ReleaseLock request, ApplyContext context) {
         return request.keep() && request.to().isEmpty() && outlasts(LockEvent.Cause.LOGOUT, context)
                 ? LockEvent.Cause.LOGOUT
                 : LockEvent.Cause.RELEASED;
     }
 
-    /** No session has the lock any more. */
+    /** The session leaves the lock, which is kept. */
     void leave(ApplyContext context) {
         Objects.requireNonNull(keep).isLeft = true;
         context.deadlines.cancel(expiry);
@@ -121,18 +122,12 @@ final class Owner {
 
     /** Tells the session that it does not own the lock any more. */
     void sendLoss(LockEvent.Cause cause, ApplyContext context) {
-        if (hasLeft()) {
-            return;
+        if (!hasLeft()) {
+            long utcMillis = context.moment.utcMillis();
+            session.sendLoss(
+                    new Effect.Loss(lock.channelKey(), lock.name(), fencingToken, cause, utcMillis, context.revocation),
+                    context);
         }
-        context.sendLoss(
-                session,
-                new Effect.Loss(
-                        lock.channelKey(),
-                        lock.name(),
-                        fencingToken,
-                        cause,
-                        context.moment.utcMillis(),
-                        context.revocation));
     }
 
     boolean isOnline() {
@@ -179,7 +174,7 @@ final class Owner {
             ttlSeconds = lock.ttlSeconds;
             expiry = expiry == null
                     ? null
-                    : context.deadlines.reschedule(expiry, expiry.dueMillis() + addedSeconds * MILLIS_PER_SECOND);
+                    : context.deadlines.reschedule(expiry, expiry.dueMillis() + SECONDS.toMillis(addedSeconds));
         }
     }
 
@@ -200,16 +195,14 @@ final class Owner {
         }
     }
 
-    /** @return what the owner says to all who see the lock, or an empty text */
+    /** @return the note for all who see the lock, or an empty text */
     String note() {
         return terms.note() == null ? "" : terms.note();
     }
 
     /** Starts the time anew for which the session may keep the lock. */
     void restartHold(ApplyContext context) {
-        if (holdEnd == null && lock.limits.maxHoldSeconds() == 0 && terms.maxHoldSeconds() == 0) {
-            return;
-        }
+
         context.deadlines.cancel(holdEnd);
         isEnding = false;
         long millis = holdMillis();
@@ -231,7 +224,6 @@ final class Owner {
         }
     }
 
-    /** The owner does not own the lock any more. */
     void cancelDeadlines(ApplyContext context) {
         context.deadlines.cancel(expiry);
         context.deadlines.cancel(holdEnd);
@@ -242,8 +234,7 @@ final class Owner {
     private long holdMillis() {
         long ofLock = lock.limits.maxHoldSeconds();
         long ofGrant = terms.maxHoldSeconds();
-        return MILLIS_PER_SECOND
-                * (ofLock == 0 || ofGrant == 0 ? Math.max(ofLock, ofGrant) : Math.min(ofLock, ofGrant));
+        return SECONDS.toMillis(ofLock == 0 || ofGrant == 0 ? Math.max(ofLock, ofGrant) : Math.min(ofLock, ofGrant));
     }
 
     /** How long before the end the session is warned. */
@@ -264,7 +255,7 @@ final class Owner {
         };
     }
 
-    /** Tells a session that came back what it may have missed. */
+    /** Repeats the events that a session may have missed while it was offline. */
     void resumed(ApplyContext context) {
         warn(context);
         if (terms.withWaiters()) {

@@ -2,6 +2,7 @@
 package io.rtmlocks.lock;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,7 @@ final class Owners {
     /** All but the first. Empty for a lock that is not shared, which is nearly every lock. */
     private Set<Owner> others = Set.of();
 
-    /** @return the one that has owned the lock longest, null while the lock is free */
+    /** @return the owner that has owned the lock longest, null while the lock is free */
     @Nullable
     Owner first() {
         return first;
@@ -98,22 +99,12 @@ final class Owners {
         }
     }
 
-    /** @return those that clients see */
+    /** @return the owners that clients see */
     List<Owner> firstOnes() {
-        List<Owner> owners = new ArrayList<>(Math.min(size(), SHOWN_MAX));
-        if (first != null) {
-            owners.add(first);
-        }
-        for (Owner owner : others) {
-            if (owners.size() == SHOWN_MAX) {
-                break;
-            }
-            owners.add(owner);
-        }
-        return owners;
+        return copy(SHOWN_MAX);
     }
 
-    /** Whether one of those that clients see is told who waits for the lock. */
+    /** Whether one of the owners that clients see asked for {@code LOCK_WANTED}. */
     boolean areToldOfWaiters() {
         return first != null
                 && (first.terms.withWaiters()
@@ -122,10 +113,16 @@ final class Owners {
 
     /** @return a copy, for loops that remove owners */
     List<Owner> toList() {
-        List<Owner> owners = new ArrayList<>(size());
+        return copy(Integer.MAX_VALUE);
+    }
+
+    private List<Owner> copy(int countMax) {
+        List<Owner> owners = new ArrayList<>(Math.min(size(), countMax));
         if (first != null) {
             owners.add(first);
-            owners.addAll(others);
+        }
+        for (Iterator<Owner> rest = others.iterator(); rest.hasNext() && owners.size() < countMax; ) {
+            owners.add(rest.next());
         }
         return owners;
     }

@@ -123,8 +123,8 @@ final class RequestExecution {
             Lock lock = channels.findLock(request.channel(), name);
             Owner own = lock == null ? null : lock.owners.releasedBy(session, request);
             if (own == null) {
-                context.reject(
-                        session, name, lock == null ? Rejection.noSuchLock(name) : Rejection.notOwner(lock, session));
+                Rejection rejection = lock == null ? Rejection.noSuchLock(name) : Rejection.notOwner(lock, session);
+                context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }
             owners.add(own);

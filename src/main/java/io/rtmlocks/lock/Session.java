@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Session {
 
     private static final int SENT_LOSSES_MAX = 20;
-    private static final long MILLIS_PER_SECOND = 1_000;
+
     private static final long NOT_KEPT = Long.MIN_VALUE;
 
     final String id;
@@ -34,10 +36,7 @@ final class Session {
     /** The waits of the session by request id, in the order in which they began. */
     final Map<Long, Waiter> waiters = new LinkedHashMap<>();
 
-    /**
-     * Losses that were sent lately. They are sent again with each takeover, because the gateway that had them may have
-     * died.
-     */
+    /** The latest losses. They are sent again with each announcement, because the gateway that had them may have died. */
     final Deque<Effect.Loss> sentLosses = new ArrayDeque<>();
 
     final List<Effect.Loss> pendingLosses = new ArrayList<>();
@@ -50,10 +49,11 @@ final class Session {
     /** Until when its locks and places wait for the session at least, whatever takes it offline meanwhile. */
     private long keptUntilMillis = NOT_KEPT;
 
+    /** When the table forgets the offline session. */
     @Nullable
     Deadline eviction;
 
-    /** When the replies of a session go that has logged out. */
+    /** When the cached replies are dropped after a logout. */
     @Nullable
     Deadline replyEnd;
 
@@ -66,7 +66,7 @@ final class Session {
         this.gateway = gateway;
     }
 
-    /** What the session has stays for this time at least. */
+    /** The locks and waits of the session stay for this time at least. */
     void keepFor(long millis, long nowMillis) {
         if (millis > keptMillis(nowMillis)) {
             keptUntilMillis = nowMillis + millis;
@@ -80,7 +80,7 @@ final class Session {
 
     /** @return for how long a lock with this ttl waits for the session if it goes offline now */
     long absenceMillis(int ttlSeconds, ApplyContext context) {
-        return Math.max(ttlSeconds * MILLIS_PER_SECOND, keptMillis(context.moment.monotonicMillis()));
+        return Math.max(SECONDS.toMillis(ttlSeconds), keptMillis(context.moment.monotonicMillis()));
     }
 
     void shiftClock(long millis) {
@@ -120,11 +120,29 @@ final class Session {
         usage.waiters -= waiter.locks.size();
     }
 
-    void addSentLoss(Effect.Loss loss) {
+    /** Sends {@code LOCK_LOST}, or keeps the loss until the session comes back. */
+    void sendLoss(Effect.Loss loss, ApplyContext context) {
+        if (!online) {
+            pendingLosses.add(loss);
+            return;
+        }
+        context.effects.add(new Effect.LockLost(gateway, id, loss));
         if (sentLosses.size() == SENT_LOSSES_MAX) {
             sentLosses.removeFirst();
         }
         sentLosses.add(loss);
+    }
+
+    /** Sends the recent losses again, then the losses and replies that were kept. The client must learn of losses first. */
+    void sendMissed(ApplyContext context) {
+        sentLosses.forEach(loss -> context.effects.add(new Effect.LockLost(gateway, id, loss)));
+        pendingLosses.forEach(loss -> sendLoss(loss, context));
+        pendingLosses.clear();
+        for (Snapshot.PendingReply pending : pendingReplies) {
+            StampedReply reply = pending.stampedReply();
+            context.endWait(this, pending.requestId(), reply.reply().lockName(), reply);
+        }
+        pendingReplies.clear();
     }
 
     /** The sessions of one user in this table, and how many locks and waits they have, for the limits per user. */

@@ -2,6 +2,7 @@
 package io.rtmlocks.lock;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,18 +58,22 @@ final class Sessions {
         this.rules = rules;
     }
 
-    Iterable<Session> all() {
+    Collection<Session> all() {
         return byId.values();
     }
 
-    /** @return the usage of this user, for a session that is about to be added */
-    Session.Usage usageOf(String userId) {
-        return usageByUser.computeIfAbsent(userId, Session.Usage::new);
+    @Nullable
+    Session get(String sessionId) {
+        return byId.get(sessionId);
     }
 
-    void add(Session session) {
-        byId.put(session.id, session);
+    /** @return a new session, which is offline */
+    Session add(String sessionId, String userId, long epoch, String gateway) {
+        Session session =
+                new Session(sessionId, usageByUser.computeIfAbsent(userId, Session.Usage::new), epoch, gateway);
+        byId.put(sessionId, session);
         session.usage.sessions.add(session);
+        return session;
     }
 
     /** @return the session if it may send requests in this epoch, else null */
@@ -103,20 +108,30 @@ final class Sessions {
     }
 
     void online(Command.SessionOnline command, ApplyContext context) {
-        Session session = byId.get(command.sessionId());
-        boolean wasKnown = session != null;
-        if (session == null) {
-            session = new Session(command.sessionId(), usageOf(command.userId()), command.epoch(), command.gateway());
-            add(session);
-        } else if (isStale(command, session)) {
+        Session known = byId.get(command.sessionId());
+        if (known != null && isStale(command, known)) {
             context.effects.add(sessionNotOnline(new Caller(command.sessionId(), command.epoch(), 0)));
             return;
         }
+        Session session =
+                known == null ? add(command.sessionId(), command.userId(), command.epoch(), command.gateway()) : known;
+        boolean wasOnline = session.online;
+        connect(session, command, context);
+        session.sendMissed(context);
+        context.effects.add(resumed(session, known != null, context));
+        session.ownedLocks.values().forEach(owner -> owner.resumed(context));
+        if (!wasOnline) {
+            presenceChanged(session, context);
+        }
+        context.findCirclesLater(session);
+    }
+
+    /** Moves the session to the epoch and the gateway of an announcement. */
+    private static void connect(Session session, Command.SessionOnline command, ApplyContext context) {
         if (command.epoch() > session.epoch) {
             session.waiters.values().forEach(waiter -> waiter.isToldOfDeadlock = false);
         }
-        boolean wasOnline = session.online;
-        if (wasOnline && !session.gateway.equals(command.gateway())) {
+        if (session.online && !session.gateway.equals(command.gateway())) {
             context.effects.add(
                     new Effect.SessionTakenOver(session.gateway, session.id, session.epoch, command.epoch()));
             keepFor(Times.RETURN_MILLIS, session, context);
@@ -128,20 +143,9 @@ final class Sessions {
         session.eviction = null;
         context.deadlines.cancel(session.replyEnd);
         session.replyEnd = null;
-        sendLosses(session, context);
-        sendPendingReplies(session, context);
-        context.effects.add(resumed(session, wasKnown, context));
-        session.ownedLocks.values().forEach(owner -> owner.resumed(context));
-        if (!wasOnline) {
-            presenceChanged(session, context);
-        }
-        context.findCirclesLater(session);
     }
 
-    /**
-     * A late or repeated announcement: of an epoch that has ended, or by a gateway that lost the session to another
-     * one.
-     */
+    /** A late or repeated announcement: of an epoch that has ended, or by a gateway that lost the session to another one. */
     private static boolean isStale(Command.SessionOnline command, Session session) {
         boolean isEndedOrMoved = !session.online || !command.gateway().equals(session.gateway);
         return command.epoch() < session.epoch || (command.epoch() == session.epoch && isEndedOrMoved);
@@ -202,44 +206,14 @@ final class Sessions {
                         lock.channelKey(), lock.name(), waiter.requestId, lock.queue.positionOf(waiter)));
             }
         }
-        long highestCachedRequestId = session.replyCache.highestCachedRequestId();
+        long highestId = session.replyCache.highestCachedRequestId();
         return new Effect.Resumed(
-                session.gateway,
-                session.id,
-                session.epoch,
-                wasKnown,
-                highestCachedRequestId,
-                heldLocks,
-                queuedRequests);
-    }
-
-    /**
-     * Sends recent losses again and pending ones for the first time, before anything else, so that the client learns of
-     * them first.
-     */
-    private static void sendLosses(Session session, ApplyContext context) {
-        List<Effect.Loss> losses = new ArrayList<>(session.sentLosses);
-        losses.addAll(session.pendingLosses);
-        losses.forEach(loss -> context.effects.add(new Effect.LockLost(session.gateway, session.id, loss)));
-        session.pendingLosses.forEach(session::addSentLoss);
-        session.pendingLosses.clear();
-    }
-
-    private static void sendPendingReplies(Session session, ApplyContext context) {
-        for (Snapshot.PendingReply pending : session.pendingReplies) {
-            StampedReply reply = pending.stampedReply();
-            context.endWait(session, pending.requestId(), reply.reply().lockName(), reply);
-        }
-        session.pendingReplies.clear();
+                session.gateway, session.id, session.epoch, wasKnown, highestId, heldLocks, queuedRequests);
     }
 
     private static void presenceChanged(Session session, ApplyContext context) {
-        for (Owner owner : session.ownedLocks.values()) {
-            owner.presenceChanged(context);
-        }
-        for (Waiter waiter : List.copyOf(session.waiters.values())) {
-            waiter.presenceChanged(context);
-        }
+        session.ownedLocks.values().forEach(owner -> owner.presenceChanged(context));
+        List.copyOf(session.waiters.values()).forEach(waiter -> waiter.presenceChanged(context));
     }
 
     private void scheduleEviction(Session session, ApplyContext context) {
@@ -280,9 +254,5 @@ final class Sessions {
     /** How many replies this table has forgotten because their session was gone. No snapshot contains the number. */
     long forgottenReplies() {
         return forgottenReplies;
-    }
-
-    int size() {
-        return byId.size();
     }
 }

@@ -19,7 +19,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
     private static final long NUMBERS_SINCE_BACKUP_MAX = 1L << 40;
 
     /**
-     * What concerns the whole table.
+     * The numbers and limits of the whole table.
      *
      * @param lastIndex of the last command that was applied
      * @param limits those in force
@@ -35,7 +35,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
             int version) {}
 
     /**
-     * How a table begins that is restored from a backup. Since then clients may have seen later event numbers and revisions, so all of
+     * The state after a restore from a backup. Since the backup clients may have seen later event numbers and revisions, so all of
      * them jump ahead. Fencing tokens follow the clock. Sessions are gone, and with them owners, waiters, and locks that lasted only for
      * them.
      */
@@ -68,17 +68,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
 
         private ChannelState afterRestore() {
             Map<String, Metadata.Item> newItems = new LinkedHashMap<>();
-            items.forEach((name, item) -> {
-                Metadata.Revision old = item.revision();
-                newItems.put(
-                        name,
-                        new Metadata.Item(
-                                item.value(),
-                                new Metadata.Revision(
-                                        old.revision() + NUMBERS_SINCE_BACKUP_MAX,
-                                        old.updatedUtcMillis(),
-                                        old.author())));
-            });
+            items.forEach((name, item) -> newItems.put(name, item.skipRevisions(NUMBERS_SINCE_BACKUP_MAX)));
             return new ChannelState(
                     key,
                     seq + NUMBERS_SINCE_BACKUP_MAX,
@@ -120,7 +110,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
             boolean isEnding,
             @Since(13) @Nullable KeepState keep) {}
 
-    /** What becomes of the lock when its session leaves it, see {@link Keep}. */
+    /** How the lock outlives its session, see {@link Keep}. */
     public record KeepState(
             boolean isForUser, boolean isLeft, @Nullable DeadlineState end) {}
 
@@ -187,7 +177,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
         }
     }
 
-    /** The identity of a lock. */
+    /** The identity of a lock. It has its own {@code equals} and {@code hashCode} for the same reason as {@link ChannelKey}. */
     public record LockRef(ChannelKey channel, String lockName) {
 
         @Override
@@ -223,7 +213,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
         channels.addAll(map(table.channels.empty(), Snapshot::stateOf));
         List<SessionState> sessions = map(table.sessions.all(), session -> stateOf(session, table.lastMonotonicMillis));
         Header header = new Header(
-                table.lastIndex,
+                table.lastIndex(),
                 table.lastMonotonicMillis,
                 table.deadlines.lastSerial(),
                 table.channels.highestEvictedSeq,
@@ -273,7 +263,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
         return new WaiterState(
                 waiter.session.id,
                 waiter.requestId,
-                new Moment(waiter.sinceUtcMillis, waiter.sinceMonotonicMillis),
+                waiter.since,
                 waiter.withPosition,
                 deadlineState(waiter.timeout),
                 deadlineState(waiter.offlineTimeout),
@@ -312,7 +302,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
     }
 
     LockTable toTable(LockRules rules) {
-        return new SnapshotRestorer(this, rules).restore();
+        return SnapshotRestorer.restore(this, rules);
     }
 
     private static @Nullable DeadlineState deadlineState(@Nullable Deadline deadline) {

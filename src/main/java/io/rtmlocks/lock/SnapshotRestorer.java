@@ -1,50 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a table that continues exactly as the one of the snapshot would. */
 final class SnapshotRestorer {
 
-    private final Snapshot snapshot;
     private final LockTable table;
-    private final Map<String, Session> sessionsById = new LinkedHashMap<>();
-    private final Map<Snapshot.LockRef, Lock> locks = new LinkedHashMap<>();
 
-    SnapshotRestorer(Snapshot snapshot, LockRules rules) {
-        this.snapshot = snapshot;
-        this.table = new LockTable(snapshot.header().limits(), rules);
+    private SnapshotRestorer(LockTable table) {
+        this.table = table;
     }
 
-    LockTable restore() {
-        Snapshot.Header header = snapshot.header();
-        table.lastIndex = header.lastIndex();
-        table.raiseVersion(header.version());
-        table.lastMonotonicMillis = header.lastMonotonicMillis();
-        table.channels.highestEvictedSeq = header.highestEvictedSeq();
-        table.channels.highestEvictedToken = header.highestEvictedToken();
-        snapshot.sessions().forEach(this::restoreSession);
-        snapshot.channels().forEach(this::restoreChannel);
-        snapshot.sessions().forEach(this::restoreOrder);
-        table.deadlines.raiseLastSerial(header.lastDeadlineSerial());
-        return table;
+    static LockTable restore(Snapshot snapshot, LockRules rules) {
+        SnapshotRestorer restorer = new SnapshotRestorer(new LockTable(snapshot.header(), rules));
+        snapshot.sessions().forEach(restorer::restoreSession);
+        snapshot.channels().forEach(restorer::restoreChannel);
+        snapshot.sessions().forEach(restorer::restoreOrder);
+        return restorer.table;
     }
 
     private void restoreSession(Snapshot.SessionState state) {
-        Session session =
-                new Session(state.id(), table.sessions.usageOf(state.userId()), state.epoch(), state.gateway());
+        Session session = table.sessions.add(state.id(), state.userId(), state.epoch(), state.gateway());
         session.online = state.online();
         session.keepFor(state.keptMillis(), table.lastMonotonicMillis);
         session.replyCache.restore(state.cachedReplies());
         session.sentLosses.addAll(state.sentLosses());
         session.pendingLosses.addAll(state.pendingLosses());
         session.pendingReplies.addAll(state.pendingReplies());
-        sessionsById.put(session.id, session);
-        table.sessions.add(session);
+
         session.eviction = restoreDeadline(state.eviction(), table.sessions.evictionAction(session));
         session.replyEnd = restoreDeadline(state.replyEnd(), table.sessions.replyEndAction(session));
     }
@@ -52,13 +39,9 @@ final class SnapshotRestorer {
     private void restoreChannel(Snapshot.ChannelState state) {
         Metadata metadata = new Metadata(state.majorRevision(), state.items());
         Channel channel = new Channel(state.key(), state.seq(), state.lastToken(), metadata);
+        state.locks().forEach(lock -> channel.locks.put(lock.name(), restoreLock(channel, lock)));
         for (Snapshot.LockState lockState : state.locks()) {
-            Lock lock = restoreLock(channel, lockState);
-            channel.locks.put(lock.name(), lock);
-            locks.put(new Snapshot.LockRef(channel.key, lock.name()), lock);
-        }
-        for (Snapshot.LockState lockState : state.locks()) {
-            Lock lock = require(channel.locks, lockState.name());
+            Lock lock = require(channel.locks::get, lockState.name());
             lockState.waiters().forEach(waiter -> lock.queue.add(restoreWaiter(lock, waiter)));
         }
         table.channels.update(channel, table.limits);
@@ -68,14 +51,12 @@ final class SnapshotRestorer {
         Lock lock = new Lock(channel, state.name(), state.ttlSeconds(), state.isTemporary());
         lock.limits = state.limits();
         lock.removal = restoreDeadline(state.removal(), lock.removalAction());
-        for (Snapshot.OwnerState ownerState : state.owners()) {
-            lock.addOwner(restoreOwner(lock, ownerState));
-        }
+        state.owners().forEach(owner -> lock.addOwner(restoreOwner(lock, owner)));
         return lock;
     }
 
     private Owner restoreOwner(Lock lock, Snapshot.OwnerState state) {
-        Session session = require(sessionsById, state.sessionId());
+        Session session = require(table.sessions::get, state.sessionId());
         Owner owner = new Owner(
                 lock, session, state.fencingToken(), state.sinceUtcMillis(), state.ttlSeconds(), state.terms());
         owner.leftChannel = state.leftChannel();
@@ -92,25 +73,18 @@ final class SnapshotRestorer {
 
     /** @return the waiter, which the queue of another lock may have already */
     private Waiter restoreWaiter(Lock lock, Snapshot.WaiterState state) {
-        Session session = require(sessionsById, state.sessionId());
+        Session session = require(table.sessions::get, state.sessionId());
         Waiter known = session.waiterOf(state.requestId());
         if (known != null) {
             return known;
         }
-        Map<String, Lock> locksOfChannel = lock.channel().locks;
-        boolean hasList = !state.lockNames().isEmpty();
+        List<Lock> listed = state.lockNames().stream()
+                .map(name -> require(lock.channel().locks::get, name))
+                .toList();
+        boolean hasList = !listed.isEmpty();
         Waiter waiter = new Waiter(
-                session,
-                hasList
-                        ? state.lockNames().stream()
-                                .map(name -> require(locksOfChannel, name))
-                                .toList()
-                        : List.of(lock),
-                hasList,
-                state.requestId(),
-                state.since(),
-                state.withPosition(),
-                state.terms());
+                session, hasList ? listed : List.of(lock), hasList, state.requestId(), state.since(), state.terms());
+        waiter.withPosition = state.withPosition();
         waiter.message = state.message();
         waiter.isToldOfDeadlock = state.isToldOfDeadlock();
         session.addWaiter(waiter);
@@ -125,25 +99,21 @@ final class SnapshotRestorer {
 
     /** Restores the order in which a session got its locks and waits, which spans channels. */
     private void restoreOrder(Snapshot.SessionState state) {
-        Session session = require(sessionsById, state.id());
-        Map<Lock, Owner> owners = new LinkedHashMap<>(session.ownedLocks);
-        session.ownedLocks.clear();
-        for (Snapshot.LockRef lockRef : state.ownedLocks()) {
-            Lock lock = require(locks, lockRef);
-            session.ownedLocks.put(lock, require(owners, lock));
+        Session session = require(table.sessions::get, state.id());
+        for (Snapshot.LockRef owned : state.ownedLocks()) {
+            Lock lock = require(ref -> table.channels.findLock(ref.channel(), ref.lockName()), owned);
+            session.ownedLocks.put(lock, require(session.ownedLocks::remove, lock));
         }
-        Map<Long, Waiter> waitersById = new LinkedHashMap<>(session.waiters);
-        session.waiters.clear();
         for (Long requestId : state.waiterRequestIds()) {
-            session.waiters.put(requestId, require(waitersById, requestId));
+            session.waiters.put(requestId, require(session.waiters::remove, requestId));
         }
     }
 
-    private static <K, V> V require(Map<K, V> values, K key) {
-        return Objects.requireNonNull(values.get(key), () -> "the snapshot has no " + key);
+    private static <K, V> V require(Function<K, @Nullable V> lookup, K key) {
+        return Objects.requireNonNull(lookup.apply(key), () -> "the snapshot has no " + key);
     }
 
-    private @Nullable Deadline restoreDeadline(Snapshot.@Nullable DeadlineState deadline, Deadline.Action action) {
-        return deadline == null ? null : table.deadlines.add(deadline.dueMillis(), deadline.serial(), action);
+    private @Nullable Deadline restoreDeadline(Snapshot.@Nullable DeadlineState state, Deadline.Action action) {
+        return state == null ? null : table.deadlines.add(new Deadline(state.dueMillis(), state.serial(), action));
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TakeOver {
-
-    private static final long MILLIS_PER_SECOND = 1_000;
 
     final Waiter caller;
     final String reason;
@@ -49,7 +49,7 @@ final class TakeOver {
             takeOver.complete(context);
         } else {
             takeOver.noticeEnd =
-                    context.scheduleAfter(terms.noticeSeconds() * MILLIS_PER_SECOND, takeOver.noticeEndAction());
+                    context.scheduleAfter(SECONDS.toMillis(terms.noticeSeconds()), takeOver.noticeEndAction());
             lock.owners.toList().forEach(owner -> owner.reportEnd(context));
         }
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The waiters of one lock in the order of their requests, but the latest take over first. An offline waiter keeps its place. */
@@ -92,6 +93,10 @@ final class WaitQueue implements Iterable<Waiter> {
             }
         }
         return positions;
+    }
+
+    Stream<Waiter> stream() {
+        return waiters.stream();
     }
 
     /** @return a copy, for loops that remove waiters */

@@ -21,17 +21,18 @@ final class Waiter {
     final boolean hasList;
 
     final long requestId;
-    final long sinceUtcMillis;
 
     final Request.GrantTerms terms;
 
-    /** What the session says to the owner, or an empty text. */
+    /** The message of the session to the owner, or an empty text. */
     String message = "";
 
-    long sinceMonotonicMillis;
+    /** When the wait began; the monotonic time is on the clock of the present leader. */
+    Moment since;
+
     boolean withPosition;
 
-    /** Whether the session was told that the wait cannot end by itself, see {@link Deadlocks}. */
+    /** Whether the session got {@code DEADLOCK} for this wait, see {@link Deadlocks}. */
     boolean isToldOfDeadlock;
 
     /** Ends the wait after the request's {@code timeoutMs}; null without one. */
@@ -42,53 +43,36 @@ final class Waiter {
     @Nullable
     Deadline offlineTimeout;
 
-    Waiter(
-            Session session,
-            List<Lock> locks,
-            boolean hasList,
-            long requestId,
-            Moment since,
-            boolean withPosition,
-            Request.GrantTerms terms) {
+    Waiter(Session session, List<Lock> locks, boolean hasList, long requestId, Moment since, Request.GrantTerms terms) {
         this.session = session;
         this.lock = locks.get(0);
         this.locks = locks;
         this.hasList = hasList;
         this.requestId = requestId;
-        this.sinceUtcMillis = since.utcMillis();
-        this.sinceMonotonicMillis = since.monotonicMillis();
-        this.withPosition = withPosition;
+        this.since = since;
         this.terms = terms;
     }
 
     /** Begins the wait of a request: behind all others, or before them when it takes the lock over. */
     static void begin(Session session, List<Lock> locks, Request.AcquireLock request, ApplyContext context) {
-        Waiter waiter = new Waiter(
-                session,
-                locks,
-                request.hasList(),
-                context.requestId(),
-                context.moment,
-                request.waiting().withPosition(),
-                request.terms());
+        Waiter waiter =
+                new Waiter(session, locks, request.hasList(), context.requestId(), context.moment, request.terms());
+        waiter.withPosition = request.waiting().withPosition();
         session.addWaiter(waiter);
-        Request.TakeOverTerms takeOver = request.takeOver();
-        for (Lock lock : locks) {
-            if (takeOver == null) {
-                lock.queue.add(waiter);
-            } else {
-                lock.queue.addFirst(waiter);
-            }
-        }
+
         context.findCirclesLater(session);
         if (request.waiting().timeoutMillis() > 0) {
             waiter.timeout = context.scheduleAfter(request.waiting().timeoutMillis(), waiter.timeoutAction());
         }
-        for (Lock lock : locks) {
-            waiter.reportPosition(lock, takeOver == null ? lock.queue.size() : 1, context);
-        }
-        if (takeOver != null) {
-            TakeOver.begin(waiter, takeOver, context);
+        if (request.takeOver() == null) {
+            for (Lock lock : locks) {
+                lock.queue.add(waiter);
+                waiter.reportPosition(lock, lock.queue.size(), context);
+            }
+        } else {
+            waiter.lock.queue.addFirst(waiter);
+            waiter.reportPosition(waiter.lock, 1, context);
+            TakeOver.begin(waiter, request.takeOver(), context);
         }
     }
 
@@ -107,7 +91,7 @@ final class Waiter {
     void grant(Lock freed, Lock.FormerOwner former, ApplyContext context) {
         leaveQueues(context);
         List<Owner> owners = Acquisition.grantAll(session, locks, terms, context);
-        long waitedMillis = Math.max(0, context.moment.monotonicMillis() - sinceMonotonicMillis);
+        long waitedMillis = Math.max(0, context.moment.monotonicMillis() - since.monotonicMillis());
         context.reply(this, Acquisition.grantedReply(owners, hasList, waitedMillis, context));
         for (Owner owner : owners) {
             owner.lock.publishAcquired(owner, owner.lock == freed ? former : Lock.FormerOwner.NONE, context);
@@ -118,6 +102,7 @@ final class Waiter {
         }
     }
 
+    /** Whether the session could have all its locks now. */
     boolean canBegin(ApplyContext context) {
         for (Lock each : locks) {
             if (!context.rules.isAvailable(each, session, terms.isShared())) {
@@ -144,8 +129,7 @@ final class Waiter {
         return request.operation() == Operation.ACQUIRE_LOCK
                 && request.channel().equals(lock.channelKey())
                 && request.lockName().equals(lock.name())
-                && request.lockNames()
-                        .equals(request.lockNames().isEmpty() && locks.size() == 1 ? List.of() : listedNames());
+                && (request.hasList() ? request.lockNames().equals(listedNames()) : locks.size() == 1);
     }
 
     /** @return the names of the list in the request, empty when it names one lock alone */
@@ -194,7 +178,7 @@ final class Waiter {
     void reject(Rejection.Cause cause, String reason, ApplyContext context) {
         leaveQueues(context);
         Lock busy = busyLock();
-        context.reject(this, busy, Rejection.notAcquired(busy, cause, reason));
+        replyRejected(busy, Rejection.notAcquired(busy, cause, reason), context);
         locks.forEach(each -> each.queueChanged(context));
         locks.forEach(each -> each.grantToWaiters(context));
     }
@@ -202,13 +186,17 @@ final class Waiter {
     /** Ends the wait because a session removed one of its locks. The others may have room for those behind it. */
     void rejectForRemoval(Lock removed, Session remover, ApplyContext context) {
         leaveQueues(context);
-        context.reject(this, removed, Rejection.removedBy(remover));
+        replyRejected(removed, Rejection.removedBy(remover), context);
         for (Lock each : locks) {
             if (each != removed) {
                 each.queueChanged(context);
                 context.grantLater(each);
             }
         }
+    }
+
+    private void replyRejected(Lock inTheWay, Rejection rejection, ApplyContext context) {
+        context.reply(this, new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channelKey(), inTheWay.name(), rejection));
     }
 
     /** @return the first of its locks that has an owner, else the first */
@@ -240,6 +228,6 @@ final class Waiter {
 
     LockView.WaiterView view(boolean isDeadlocked) {
         return new LockView.WaiterView(
-                session.userId, sinceUtcMillis, session.online, isDeadlocked, terms.isShared(), message);
+                session.userId, since.utcMillis(), session.online, isDeadlocked, terms.isShared(), message);
     }
 }

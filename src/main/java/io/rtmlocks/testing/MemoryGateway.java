@@ -42,7 +42,7 @@ final class MemoryGateway implements Transport {
     private static final int BROKEN = 1006;
 
     private final TestClock clock;
-    private final LockTable table = LockTable.alone(TableLimits.STANDARD);
+    private final LockTable table = new LockTable(TableLimits.STANDARD);
     private final Map<String, MemorySession> sessions = new LinkedHashMap<>();
     private final EffectSender sender;
     private final Set<String> disconnectedUsers = new HashSet<>();
