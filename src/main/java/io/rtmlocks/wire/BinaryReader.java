@@ -15,10 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BinaryReader {
 
-    private static final int VARINT_BITS = 7;
-    private static final int VARINT_MASK = 0x7f;
-    private static final int CONTINUATION_BIT = 0x80;
-
     private final byte[] bytes;
     private final int end;
     private int position;
@@ -63,10 +59,10 @@ public final class BinaryReader {
 
     public long number() throws BadMessageException {
         long result = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += VARINT_BITS) {
+        for (int shift = 0; shift < Long.SIZE; shift += BinaryWriter.VARINT_BITS) {
             int next = readByte();
-            result |= (long) (next & VARINT_MASK) << shift;
-            if ((next & CONTINUATION_BIT) == 0) {
+            result |= (long) (next & BinaryWriter.VARINT_MASK) << shift;
+            if ((next & BinaryWriter.CONTINUATION_BIT) == 0) {
                 return (result >>> 1) ^ -(result & 1);
             }
         }
@@ -104,7 +100,7 @@ public final class BinaryReader {
     }
 
     public String text() throws BadMessageException {
-        int length = number(Integer.MIN_VALUE, Integer.MAX_VALUE);
+        int length = integer();
         if (length < 0) {
             return utf16Text(checkCount(~length));
         }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class BinaryWriter {
 
     private static final int INITIAL_BYTES = 256;
-    private static final int VARINT_BITS = 7;
-    private static final int VARINT_MASK = 0x7f;
-    private static final int CONTINUATION_BIT = 0x80;
+    static final int VARINT_BITS = 7;
+    static final int VARINT_MASK = 0x7f;
+    static final int CONTINUATION_BIT = 0x80;
     private static final char LATIN1_MAX = 0xff;
 
     private static final int REUSED_BYTES_MAX = 256 * 1024;
@@ -65,19 +65,14 @@ public final class BinaryWriter {
         return isLossy;
     }
 
-    void markLossy() {
-        isLossy = true;
+    /** The value needs a reader of this version or a later one. */
+    void requireVersion(int since) {
+        isLossy |= since > version;
     }
 
     private void put(int value) {
         ensureCapacity(1);
         bytes[size++] = (byte) value;
-    }
-
-    private void put(byte[] value) {
-        ensureCapacity(value.length);
-        System.arraycopy(value, 0, bytes, size, value.length);
-        size += value.length;
     }
 
     private void ensureCapacity(int extraBytes) {
@@ -141,7 +136,9 @@ public final class BinaryWriter {
 
     public BinaryWriter bytes(byte[] value) {
         number(value.length);
-        put(value);
+        ensureCapacity(value.length);
+        System.arraycopy(value, 0, bytes, size, value.length);
+        size += value.length;
         return this;
     }
 

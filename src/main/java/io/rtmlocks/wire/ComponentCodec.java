@@ -2,6 +2,7 @@
 package io.rtmlocks.wire;
 
 import static java.lang.invoke.MethodType.methodType;
+import static java.util.Map.entry;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -25,20 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ComponentCodec<T> implements BinaryCodec<T> {
 
-    private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
-
     /** The methods of {@link BinaryWriter} and {@link BinaryReader} for values that need no codec of their own. */
-    private static final Map<Type, String> METHODS = Map.of(
-            int.class,
-            "integer",
-            long.class,
-            "number",
-            boolean.class,
-            "flag",
-            String.class,
-            "text",
-            byte[].class,
-            "bytes");
+    private static final Map<Type, String> METHODS = Map.ofEntries(
+            entry(int.class, "integer"),
+            entry(long.class, "number"),
+            entry(boolean.class, "flag"),
+            entry(String.class, "text"),
+            entry(byte[].class, "bytes"));
 
     private final Class<?> type;
     private final MethodHandle constructor;
@@ -56,9 +50,8 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
         this.constructor = layout.constructor();
         this.type = constructor.type().returnType();
         this.components = layout.components().stream().map(this::componentOf).toList();
-        this.version = components.isEmpty()
-                ? 0
-                : components.get(components.size() - 1).layout.since();
+        this.version =
+                components.stream().mapToInt(each -> each.layout.since()).max().orElse(0);
         this.writer = createWriter();
         this.readers = new MethodHandle[components.size() + 1];
         this.readers[components.size()] = createReader(components.size());
@@ -121,7 +114,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
         }
         for (Component component : components.subList(count, components.size())) {
             if (!Objects.deepEquals(component.layout.accessor().invoke(value), component.layout.defaultValue())) {
-                out.markLossy();
+                out.requireVersion(component.layout.since());
             }
         }
     }
@@ -173,7 +166,8 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
             MethodHandle writer;
             MethodHandle reader;
             if (method == null) {
-                BinaryCodec<?> codec = codecOf(layout);
+                BinaryCodec<Object> plain = ValueCodecs.of(layout.type());
+                BinaryCodec<?> codec = layout.isNullable() ? ValueCodecs.nullable(plain) : plain;
                 writer = find(BinaryCodec.class, "encode", methodType(void.class, BinaryWriter.class, Object.class))
                         .bindTo(codec);
                 reader = find(BinaryCodec.class, "decode", methodType(Object.class, BinaryReader.class))
@@ -191,15 +185,10 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
 
         private static MethodHandle find(Class<?> owner, String method, MethodType type) {
             try {
-                return LOOKUP.findVirtual(owner, method, type);
+                return MethodHandles.lookup().findVirtual(owner, method, type);
             } catch (ReflectiveOperationException e) {
                 throw new IllegalArgumentException(e);
             }
-        }
-
-        private static BinaryCodec<?> codecOf(RecordLayout.Component layout) {
-            BinaryCodec<Object> codec = ValueCodecs.of(layout.type());
-            return layout.isNullable() ? ValueCodecs.nullable(codec) : codec;
         }
     }
 }

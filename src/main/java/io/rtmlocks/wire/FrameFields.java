@@ -5,26 +5,26 @@ import io.rtmlocks.lock.Operation;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a request, or of an object in it. Each is checked when it is asked for; others are ignored. */
-final class FrameFields {
-
-    private final Map<String, Object> values;
-    private final long id;
-    private final @Nullable Operation operation;
+/**
+ * The fields of a request, or of an object in it. Each is checked when it is asked for; others are ignored.
+ *
+ * @param id of the request, for errors; 0 when there is none that can be read
+ * @param operation null when there is none that can be read
+ */
+record FrameFields(
+        Map<String, Object> values, long id, @Nullable Operation operation) {
 
     /**
-     * @param id of the request, for errors; 0 when there is none that can be read
-     * @param operation null when there is none that can be read
+     * The fields of an object in this request.
+     *
+     * @param expected the reason of the error for a value that is no object
      */
-    FrameFields(Map<String, Object> values, long id, @Nullable Operation operation) {
-        this.values = values;
-        this.id = id;
-        this.operation = operation;
-    }
-
-    /** The fields of an object in this request. */
-    FrameFields of(Map<String, Object> object) {
-        return new FrameFields(object, id, operation);
+    @SuppressWarnings("unchecked") // the reader makes no other maps
+    FrameFields object(@Nullable Object value, String expected) throws BadFrameException {
+        if (value instanceof Map<?, ?> object) {
+            return new FrameFields((Map<String, Object>) object, id, operation);
+        }
+        throw malformed(expected);
     }
 
     boolean has(String field) {

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Fields as members of a JSON object, in ASCII: what is not is escaped.
  *
- * <p>A generator for every kind of document takes twice as long for these small ones, see PERFORMANCE.md.
+ * <p>A general JSON generator takes twice as long for these small ones, see PERFORMANCE.md.
  */
 final class JsonText implements Described.FieldWriter {
 
@@ -30,7 +30,7 @@ final class JsonText implements Described.FieldWriter {
         return PER_THREAD.get().writeNested(value);
     }
 
-    /** There are others when one of them is being written, and needs this text for that. */
+    /** Appends to the buffer, because a value may need the text of another one while it is being written. */
     private String writeNested(Described value) {
         int start = out.length();
         try {
@@ -50,14 +50,15 @@ final class JsonText implements Described.FieldWriter {
         out.append('}');
     }
 
-    /** The comma before it, if it is not the first, and its name, which is one of the protocol's. */
+    /** Begins a member whose name is from the protocol and needs no escapes. */
     private StringBuilder memberName(String name) {
         comma();
         return out.append('"').append(name).append("\":");
     }
 
     private void comma() {
-        if (out.charAt(out.length() - 1) != '{') {
+        char last = out.charAt(out.length() - 1);
+        if (last != '{' && last != '[') {
             out.append(',');
         }
     }
@@ -91,12 +92,9 @@ final class JsonText implements Described.FieldWriter {
     @Override
     public Described.FieldWriter list(String name, Collection<? extends Described> values) {
         memberName(name).append('[');
-        boolean isFirst = true;
+
         for (Described value : values) {
-            if (!isFirst) {
-                out.append(',');
-            }
-            isFirst = false;
+            comma();
             object(value);
         }
         out.append(']');
@@ -108,7 +106,7 @@ final class JsonText implements Described.FieldWriter {
         return object(name, fields -> values.forEach(this::entry));
     }
 
-    /** A member whose name is anybody's. */
+    /** Writes a member whose name a client chose. */
     private void entry(String name, Described value) {
         comma();
         string(name);

@@ -66,11 +66,6 @@ public final class LockPath {
     }
 
     private static String unescape(String part) {
-        StringBuilder name = new StringBuilder(part.length());
-        for (int i = 0; i < part.length(); i++) {
-            boolean isEscape = part.charAt(i) == ESCAPE && i + 1 < part.length();
-            name.append(part.charAt(isEscape ? ++i : i));
-        }
-        return name.toString();
+        return part.replaceAll("(?s)\\\\(.)", "$1");
     }
 }

@@ -12,10 +12,6 @@ public final class NameRules {
     /** The longest legal name, in bytes of UTF-8 and therefore in characters too. */
     public static final int BYTES_MAX = 256;
 
-    /** Completes the sentence "the name must be …". */
-    public static final String DESCRIPTION =
-            "1 to " + BYTES_MAX + " bytes of text without control characters, not beginning with _";
-
     private NameRules() {}
 
     public static boolean isLegal(String name) {

@@ -2,6 +2,7 @@
 package io.rtmlocks.wire;
 
 import static java.lang.invoke.MethodType.methodType;
+import static java.util.Map.entry;
 
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.version.FormatVersion;
@@ -25,23 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 record RecordLayout(List<Component> components, MethodHandle constructor) {
 
-    private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
-
-    private static final Map<Class<?>, Object> DEFAULTS = Map.of(
-            int.class,
-            0,
-            long.class,
-            0L,
-            boolean.class,
-            false,
-            String.class,
-            "",
-            byte[].class,
-            new byte[0],
-            List.class,
-            List.of(),
-            Map.class,
-            Map.of());
+    private static final Map<Class<?>, Object> DEFAULTS = Map.ofEntries(
+            entry(int.class, 0),
+            entry(long.class, 0L),
+            entry(boolean.class, false),
+            entry(String.class, ""),
+            entry(byte[].class, new byte[0]),
+            entry(List.class, List.of()),
+            entry(Map.class, Map.of()));
 
     /**
      * @param name with those of the components that it belongs to
@@ -72,20 +64,19 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
                     component.getGenericType(),
                     isNullable,
                     FormatVersion.of(component),
-                    accessorOf(component),
+                    lookupIn(component.getDeclaringRecord()).unreflect(component.getAccessor()),
                     isNullable ? null : DEFAULTS.get(component.getType()));
         }
 
         /** The same component, of a record that has this one as its component {@code outer}. */
         private Component within(Component outer, Class<?> outerType) {
-            MethodHandle outerAccessor =
-                    outer.accessor.asType(outer.accessor.type().changeReturnType(outerType));
+
             return new Component(
                     outer.name + '.' + name,
                     type,
                     isNullable,
                     Math.max(since, outer.since),
-                    MethodHandles.filterArguments(accessor, 0, outerAccessor),
+                    MethodHandles.filterArguments(accessor, 0, returning(outerType, outer.accessor)),
                     defaultValue);
         }
 
@@ -105,12 +96,12 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
         }
     }
 
-    static MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {
-        return MethodHandles.privateLookupIn(type, LOOKUP);
+    private static MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {
+        return MethodHandles.privateLookupIn(type, MethodHandles.lookup());
     }
 
-    private static MethodHandle accessorOf(RecordComponent component) throws IllegalAccessException {
-        return lookupIn(component.getDeclaringRecord()).unreflect(component.getAccessor());
+    private static MethodHandle returning(Class<?> type, MethodHandle handle) {
+        return handle.asType(handle.type().changeReturnType(type));
     }
 
     static RecordLayout of(Class<?> type) {
@@ -137,15 +128,12 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
                     components.add(0, component);
                 } else {
                     RecordLayout inner = of(inlined);
-                    components.addAll(
-                            0,
-                            inner.components.stream()
-                                    .map(each -> each.within(component, inlined))
-                                    .toList());
-                    constructor = MethodHandles.collectArguments(
-                            constructor,
-                            i,
-                            inner.constructor.asType(inner.constructor.type().changeReturnType(types[i])));
+                    List<Component> parts = inner.components.stream()
+                            .map(each -> each.within(component, inlined))
+                            .toList();
+                    components.addAll(0, parts);
+                    constructor =
+                            MethodHandles.collectArguments(constructor, i, returning(types[i], inner.constructor));
                 }
             }
             return new RecordLayout(components, constructor);
@@ -165,6 +153,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
 
     /** @param names of the first components */
     private RecordLayout ordered(List<String> names) {
+        Class<?> type = constructor.type().returnType();
         List<Component> present = components.stream()
                 .map(each -> names.contains(each.name) ? each.released() : each)
                 .toList();
@@ -173,7 +162,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
             ordered.add(present.stream()
                     .filter(each -> each.name.equals(name))
                     .findFirst()
-                    .orElseGet(() -> Component.constant(constructor.type().returnType(), name)));
+                    .orElseGet(() -> Component.constant(type, name)));
         }
         present.stream()
                 .filter(each -> !ordered.contains(each))
@@ -182,8 +171,6 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
         Class<?>[] types = ordered.stream().map(Component::plainType).toArray(Class<?>[]::new);
         int[] positions = present.stream().mapToInt(ordered::indexOf).toArray();
         return new RecordLayout(
-                ordered,
-                MethodHandles.permuteArguments(
-                        constructor, methodType(constructor.type().returnType(), types), positions));
+                ordered, MethodHandles.permuteArguments(constructor, methodType(type, types), positions));
     }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a client, as its frame says it.
+ * The frame with one request of a client.
  *
  * <p>{@link #read} checks the shape (an object, {@code op}, {@code id}); the rest is checked when it is asked for, in the
  * order of PROTOCOL.md §4: channel type, channel, lock name, other parameters.
@@ -25,7 +25,7 @@ public final class RequestFrame {
     /** The largest integer that every client can hold exactly. */
     public static final long SAFE_INTEGER_MAX = (1L << 53) - 1;
 
-    /** The most characters that one person says to another. */
+    /** The most characters of a message, a note or a reason, which one person writes for another. */
     public static final int MESSAGE_LENGTH_MAX = 200;
 
     private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
@@ -38,12 +38,12 @@ public final class RequestFrame {
     private static final int TOKEN_LENGTH_MAX = 8 * 1024;
 
     private final FrameFields fields;
-    private final long id;
+
     private final Operation operation;
 
-    private RequestFrame(FrameFields fields, long id, Operation operation) {
+    private RequestFrame(FrameFields fields, Operation operation) {
         this.fields = fields;
-        this.id = id;
+
         this.operation = operation;
     }
 
@@ -67,12 +67,12 @@ public final class RequestFrame {
         if (id == 0 && operation != Operation.HEARTBEAT) {
             throw fields.malformed("'id' is an integer from 1 to 2^53-1");
         }
-        return new RequestFrame(fields, id, operation);
+        return new RequestFrame(fields, operation);
     }
 
     /** @return the number of the request; 0 for a heartbeat, which has none */
     public long id() {
-        return id;
+        return fields.id();
     }
 
     public Operation operation() {
@@ -141,7 +141,7 @@ public final class RequestFrame {
     }
 
     /**
-     * What this frame asks the channel's shard for.
+     * The request for the shard of the channel.
      *
      * @throws BadFrameException for the first thing that is wrong with it
      * @throws IllegalStateException for an operation that concerns no channel
@@ -220,7 +220,8 @@ public final class RequestFrame {
         if (!fields.has("takeOver")) {
             return null;
         }
-        FrameFields takeOver = object(fields.get("takeOver"), "'takeOver' is an object {noticeSeconds?, reason?}");
+        FrameFields takeOver =
+                fields.object(fields.get("takeOver"), "'takeOver' is an object {noticeSeconds?, reason?}");
         long noticeSeconds = takeOver.number("noticeSeconds", 0, NOTICE_SECONDS_MAX);
         String reason = takeOver.message("reason");
         if (isShared() || !lockNames().isEmpty()) {
@@ -232,15 +233,7 @@ public final class RequestFrame {
         return new Request.TakeOverTerms(noticeSeconds, reason);
     }
 
-    @SuppressWarnings("unchecked") // the reader makes no other maps
-    private FrameFields object(@Nullable Object value, String expected) throws BadFrameException {
-        if (value instanceof Map<?, ?> object) {
-            return fields.of((Map<String, Object>) object);
-        }
-        throw fields.malformed(expected);
-    }
-
-    /** A lock outlives its session for one reason, and for one owner. */
+    /** Only an exclusive lock can outlive its session, and only for one of the two reasons. */
     private Request.GrantTerms grantTerms() throws BadFrameException {
         boolean isShared = isShared();
         long maxHoldSeconds = fields.number("maxHoldSeconds", 1, HOLD_SECONDS_MAX);
@@ -317,7 +310,7 @@ public final class RequestFrame {
                 new Request.LockGuard(guardLockName, fencingToken(), isShared(), ""));
     }
 
-    /** @return what a write to a storage changes, null for a removal of all keys */
+    /** @return the items of a write to a storage, null for a removal of all keys */
     private @Nullable List<Metadata.Change> changes() throws BadFrameException {
         boolean isRemoval = operation == Operation.REMOVE_METADATA;
         String expected = "'data' is a list of at least one item {key, value, revision?}";
@@ -332,7 +325,7 @@ public final class RequestFrame {
         }
         List<Metadata.Change> changes = new ArrayList<>(items.size());
         for (Object item : items) {
-            changes.add(change(object(item, expected), isRemoval));
+            changes.add(change(fields.object(item, expected), isRemoval));
         }
         return changes;
     }

@@ -2,17 +2,17 @@
 package io.rtmlocks.wire;
 
 import io.rtmlocks.lock.Snapshot;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.ToIntFunction;
 
 /**
- * Writes a snapshot in parts: its header, its channels, its sessions, and at the end the cached replies of each
- * session.
+ * Writes a snapshot: its header, its channels, its sessions, and at the end the cached replies of each session. A single array would be too
+ * large, so the bytes come in parts, which end between two values if possible.
  *
- * <p>The replies are most of a snapshot. They are immutable, so they are written only when the bytes are needed. Stored
- * snapshots are read by later releases, see {@link ComponentCodec}.
+ * <p>The replies are most of a snapshot. They are immutable, so they are written only when the bytes of their part are needed. Later
+ * releases read stored snapshots, see {@link ComponentCodec}.
  */
 public final class SnapshotCodec {
 
@@ -21,31 +21,37 @@ public final class SnapshotCodec {
     private static final BinaryCodec<Snapshot.SessionState> SESSION = BinaryCodec.of(Snapshot.SessionState.class);
     private static final BinaryCodec<Snapshot.CachedReply> CACHED_REPLY = BinaryCodec.of(Snapshot.CachedReply.class);
 
-    /** About the size of one. */
+    /** The approximate size of a cached reply. */
     private static final int CACHED_REPLY_BYTES = 64;
 
-    private SnapshotCodec() {}
+    private final List<SnapshotPart> parts = new ArrayList<>();
+    private final BinaryWriter out;
+    private final int targetPartBytes;
+
+    private SnapshotCodec(int version, int targetPartBytes) {
+        this.out = new BinaryWriter(version);
+        this.targetPartBytes = targetPartBytes;
+    }
 
     /**
      * Writes the snapshot in the version of its table, which every node of the cluster knows.
      *
      * @param targetPartBytes the size at which a part ends
-     * @return at least one part
+     * @return at least one part; exactly one for a small snapshot
      */
     public static List<SnapshotPart> encode(Snapshot snapshot, int targetPartBytes) {
-        Splitter splitter = new Splitter(new BinaryWriter(snapshot.header().version()), targetPartBytes);
-        HEADER.encode(splitter.out(), snapshot.header());
-        splitter.list(snapshot.channels(), CHANNEL);
-        splitter.list(snapshot.sessions(), (out, session) -> SESSION.encode(out, session.withCachedReplies(List.of())));
-        return splitter.finishWith(
-                snapshot.sessions(),
-                (out, session) -> out.list(session.cachedReplies(), CACHED_REPLY),
-                session -> 1 + session.cachedReplies().size() * CACHED_REPLY_BYTES);
+        SnapshotCodec codec = new SnapshotCodec(snapshot.header().version(), targetPartBytes);
+        HEADER.encode(codec.out, snapshot.header());
+        codec.writeList(snapshot.channels(), CHANNEL);
+        codec.writeList(snapshot.sessions(), (out, each) -> SESSION.encode(out, each.withCachedReplies(List.of())));
+        codec.addReplies(snapshot.sessions());
+        return codec.parts;
     }
 
     /** @param parts all parts in order */
     public static Snapshot decode(List<SnapshotPart> parts) throws BadMessageException {
-        BinaryReader in = new BinaryReader(join(parts));
+        BinaryReader in =
+                new BinaryReader(join(parts.stream().map(SnapshotPart::bytes).toList()));
         Snapshot.Header header = HEADER.decode(in);
         List<Snapshot.ChannelState> channels = in.list(CHANNEL);
         List<Snapshot.SessionState> sessions = new ArrayList<>();
@@ -56,93 +62,58 @@ public final class SnapshotCodec {
         return new Snapshot(header, channels, sessions);
     }
 
-    private static byte[] join(List<SnapshotPart> parts) {
-        List<byte[]> chunks = parts.stream().map(SnapshotPart::bytes).toList();
-        byte[] joined = new byte[chunks.stream().mapToInt(part -> part.length).reduce(0, Math::addExact)];
-        int offset = 0;
-        for (byte[] part : chunks) {
-            System.arraycopy(part, 0, joined, offset, part.length);
-            offset += part.length;
-        }
-        return joined;
+    private static byte[] join(List<byte[]> chunks) {
+        int length = chunks.stream().mapToInt(chunk -> chunk.length).reduce(0, Math::addExact);
+        ByteBuffer joined = ByteBuffer.allocate(length);
+        chunks.forEach(joined::put);
+        return joined.array();
     }
 
-    /** Splits a snapshot into parts of limited size, between two values if possible. A single array would be too large. */
-    private static final class Splitter {
-
-        private final int targetPartBytes;
-        private final List<SnapshotPart> parts = new ArrayList<>();
-        private final BinaryWriter out;
-
-        /** @param out contains the beginning of the first part */
-        Splitter(BinaryWriter out, int targetPartBytes) {
-            this.out = out;
-            this.targetPartBytes = targetPartBytes;
-        }
-
-        BinaryWriter out() {
-            return out;
-        }
-
-        /** Writes the same bytes as {@link BinaryWriter#list}. */
-        <T> void list(List<T> values, BinaryWriter.Encoder<T> encoder) {
-            out.number(values.size());
-            for (T value : values) {
-                encoder.encode(out, value);
-                if (out.size() >= targetPartBytes) {
-                    finishPart();
-                }
+    /** Writes the same bytes as {@link BinaryWriter#list}. */
+    private <T> void writeList(List<T> values, BinaryWriter.Encoder<T> encoder) {
+        out.number(values.size());
+        for (T value : values) {
+            encoder.encode(out, value);
+            if (out.size() >= targetPartBytes) {
+                addWrittenParts();
             }
         }
+    }
 
-        private void finishPart() {
-            byte[] bytes = out.toBytes();
-            for (int from = 0; from < bytes.length; from += targetPartBytes) {
-                byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + targetPartBytes));
-                parts.add(() -> part);
+    private void addWrittenParts() {
+        byte[] bytes = out.toBytes();
+        for (int from = 0; from < bytes.length; from += targetPartBytes) {
+            byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + targetPartBytes));
+            parts.add(() -> part);
+        }
+    }
+
+    private void addReplies(List<Snapshot.SessionState> sessions) {
+        int from = 0;
+        int bytes = out.size();
+        for (int i = 0; i < sessions.size(); i++) {
+            bytes += 1 + sessions.get(i).cachedReplies().size() * CACHED_REPLY_BYTES;
+            if (bytes >= targetPartBytes) {
+                addLazyPart(sessions.subList(from, i + 1));
+                from = i + 1;
+                bytes = 0;
             }
         }
+        addLazyPart(sessions.subList(from, sessions.size()));
+    }
 
-        /**
-         * Ends the snapshot with these values, which are written only when the bytes of their part are needed. A small
-         * snapshot becomes a single part.
-         *
-         * @param values immutable
-         * @param estimatedBytes the approximate size of a value in bytes
-         * @return all parts
-         */
-        <T> List<SnapshotPart> finishWith(
-                List<T> values, BinaryWriter.Encoder<T> encoder, ToIntFunction<T> estimatedBytes) {
-            int from = 0;
-            int bytes = out.size();
-            for (int i = 0; i < values.size(); i++) {
-                bytes += estimatedBytes.applyAsInt(values.get(i));
-                if (bytes >= targetPartBytes) {
-                    addLazyPart(values.subList(from, i + 1), encoder);
-                    from = i + 1;
-                    bytes = 0;
-                }
-            }
-            addLazyPart(values.subList(from, values.size()), encoder);
-            return parts;
+    /** Adds a part with the bytes written since the last one, followed by the replies of these sessions. */
+    private void addLazyPart(List<Snapshot.SessionState> sessions) {
+        byte[] written = out.toBytes();
+        int version = out.version();
+        if (written.length > 0 || !sessions.isEmpty()) {
+            parts.add(() -> join(List.of(written, encodeReplies(sessions, version))));
         }
+    }
 
-        private <T> void addLazyPart(List<T> values, BinaryWriter.Encoder<T> encoder) {
-            byte[] prefix = out.toBytes();
-            if (prefix.length > 0 || !values.isEmpty()) {
-                int version = out.version();
-                parts.add(() -> encodePart(prefix, values, encoder, version));
-            }
-        }
-
-        private static <T> byte[] encodePart(
-                byte[] prefix, List<T> values, BinaryWriter.Encoder<T> encoder, int version) {
-            BinaryWriter out = new BinaryWriter(version);
-            values.forEach(value -> encoder.encode(out, value));
-            byte[] suffix = out.toBytes();
-            byte[] part = Arrays.copyOf(prefix, prefix.length + suffix.length);
-            System.arraycopy(suffix, 0, part, prefix.length, suffix.length);
-            return part;
-        }
+    private static byte[] encodeReplies(List<Snapshot.SessionState> sessions, int version) {
+        BinaryWriter replies = new BinaryWriter(version);
+        sessions.forEach(session -> replies.list(session.cachedReplies(), CACHED_REPLY));
+        return replies.toBytes();
     }
 }

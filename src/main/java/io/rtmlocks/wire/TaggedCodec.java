@@ -22,8 +22,7 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
     private final Map<Integer, Variant<T>> byTag = new HashMap<>();
 
     /** @param since the version that added it */
-    private record Variant<T>(
-            int tag, Class<?> type, int since, BinaryWriter.Encoder<T> encoder, BinaryReader.Decoder<T> decoder) {}
+    private record Variant<T>(int tag, Class<?> type, int since, BinaryCodec<T> codec) {}
 
     /** @param records record classes by their numbers */
     public static <T> TaggedCodec<T> ofRecords(Map<Integer, ? extends Class<?>> records) {
@@ -32,7 +31,7 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
             BinaryCodec<T> record = Request.class.isAssignableFrom(type)
                     ? new ComponentCodec<>(RecordLayout.ofRequest(type))
                     : ValueCodecs.of(type);
-            codec.byTag.put(tag, new Variant<>(tag, type, FormatVersion.of(type), record, record));
+            codec.byTag.put(tag, new Variant<>(tag, type, FormatVersion.of(type), record));
         });
         return codec;
     }
@@ -41,11 +40,8 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
     @SuppressWarnings("unchecked") // a variant encodes only values of its type
     public <K extends T> TaggedCodec<T> with(
             int tag, Class<K> type, BinaryWriter.Encoder<K> encoder, BinaryReader.Decoder<? extends K> decoder) {
-        byTag.put(
-                tag,
-                new Variant<>(
-                        tag, type, FormatVersion.of(type), (BinaryWriter.Encoder<T>) encoder, (BinaryReader.Decoder<T>)
-                                decoder));
+        BinaryCodec<T> codec = (BinaryCodec<T>) new ValueCodecs.Pair<>(encoder, decoder);
+        byTag.put(tag, new Variant<>(tag, type, FormatVersion.of(type), codec));
         return this;
     }
 
@@ -53,11 +49,9 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
     @Override
     public void encode(BinaryWriter out, T value) {
         Variant<T> variant = variantOf(value);
-        if (variant.since > out.version()) {
-            out.markLossy();
-        }
+        out.requireVersion(variant.since);
         out.number(variant.tag);
-        variant.encoder.encode(out, value);
+        variant.codec.encode(out, value);
     }
 
     @Override
@@ -87,6 +81,6 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
         if (variant == null) {
             throw new BadMessageException("no known type has the number " + tag);
         }
-        return variant.decoder.decode(in);
+        return variant.codec.decode(in);
     }
 }

@@ -5,21 +5,20 @@ import io.rtmlocks.version.FormatVersion;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the codec of a type; each is built once. */
 final class ValueCodecs {
 
     private static final Map<Type, BinaryCodec<?>> CODECS = new ConcurrentHashMap<>(Map.of(
-            String.class, codec(BinaryWriter::text, BinaryReader::text),
-            Long.class, codec(BinaryWriter::number, BinaryReader::number),
-            byte[].class, codec(BinaryWriter::bytes, BinaryReader::bytes)));
+            String.class, new Pair<>(BinaryWriter::text, BinaryReader::text),
+            Long.class, new Pair<>(BinaryWriter::number, BinaryReader::number),
+            byte[].class, new Pair<>(BinaryWriter::bytes, BinaryReader::bytes)));
 
     private ValueCodecs() {}
 
@@ -55,15 +54,15 @@ final class ValueCodecs {
     /** A value that may be null. */
     @SuppressWarnings("NullAway") // does not know generic types that are nullable
     static <T> BinaryCodec<@Nullable T> nullable(BinaryCodec<T> codec) {
-        return codec((out, value) -> out.optional(value, codec), in -> in.optional(codec));
+        return new Pair<>((out, value) -> out.optional(value, codec), in -> in.optional(codec));
     }
 
     private static <T> BinaryCodec<List<T>> list(BinaryCodec<T> elements) {
-        return codec((out, values) -> out.list(values, elements), in -> in.list(elements));
+        return new Pair<>((out, values) -> out.list(values, elements), in -> in.list(elements));
     }
 
     private static <T> BinaryCodec<Map<String, T>> map(BinaryCodec<T> elements) {
-        return codec(
+        return new Pair<>(
                 (out, values) -> out.list(
                         values.entrySet(),
                         (to, entry) -> to.text(entry.getKey()).value(entry.getValue(), elements)),
@@ -74,21 +73,11 @@ final class ValueCodecs {
                 });
     }
 
+    @SuppressWarnings("EnumOrdinal")
     private static BinaryCodec<Enum<?>> enumConstants(Enum<?>[] constants) {
-        Map<Enum<?>, Integer> newConstants = new HashMap<>();
-        for (Enum<?> constant : constants) {
-            int since = sinceOf(constant);
-            if (since > 0) {
-                newConstants.put(constant, since);
-            }
-        }
-        return codec(
-                (out, value) -> {
-                    if (!newConstants.isEmpty() && newConstants.getOrDefault(value, 0) > out.version()) {
-                        out.markLossy();
-                    }
-                    return out.enumConstant(value);
-                },
+        int[] versions = Stream.of(constants).mapToInt(ValueCodecs::sinceOf).toArray();
+        return new Pair<>(
+                (out, value) -> out.enumConstant(value).requireVersion(versions[value.ordinal()]),
                 in -> in.enumConstant(constants));
     }
 
@@ -100,18 +89,17 @@ final class ValueCodecs {
         }
     }
 
-    private static <T> BinaryCodec<T> codec(
-            BiFunction<BinaryWriter, T, BinaryWriter> encoder, BinaryReader.Decoder<T> decoder) {
-        return new BinaryCodec<>() {
-            @Override
-            public void encode(BinaryWriter out, T value) {
-                BinaryWriter unused = encoder.apply(out, value);
-            }
+    /** The codec that consists of an encoder and a decoder. */
+    record Pair<T>(BinaryWriter.Encoder<T> encoder, BinaryReader.Decoder<? extends T> decoder)
+            implements BinaryCodec<T> {
+        @Override
+        public void encode(BinaryWriter out, T value) {
+            encoder.encode(out, value);
+        }
 
-            @Override
-            public T decode(BinaryReader in) throws BadMessageException {
-                return decoder.decode(in);
-            }
-        };
+        @Override
+        public T decode(BinaryReader in) throws BadMessageException {
+            return decoder.decode(in);
+        }
     }
 }
