@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the shard's context.
  */
-final class EffectRouter implements Effect.Visitor, QueueNotifier.Sink {
+final class EffectRouter implements Effect.Visitor {
 
     private final SubscribedGateways subscribedGateways = new SubscribedGateways();
     private final QueueNotifier queueNotifier;
@@ -49,7 +49,7 @@ final class EffectRouter implements Effect.Visitor, QueueNotifier.Sink {
         this.sender = sender;
         this.nanos = nanos;
         this.lockLostBarrier = new LockLostBarrier(nanos);
-        this.queueNotifier = new QueueNotifier(table, subscribedGateways, history, utcMillis, this);
+        this.queueNotifier = new QueueNotifier(table, subscribedGateways, history, utcMillis, this::collect);
     }
 
     SubscribedGateways subscribedGateways() {
@@ -88,7 +88,7 @@ final class EffectRouter implements Effect.Visitor, QueueNotifier.Sink {
         }
     }
 
-    /** Drops what waited for the gateway's former stream: it follows a {@code LOCK_LOST} that the gateway may have missed. */
+    /** Drops the effects for the gateway's former stream: they follow a {@code LOCK_LOST} that the gateway may have missed. */
     void onStreamStarted(String gateway) {
         pendingEffects.remove(gateway);
     }
@@ -201,11 +201,6 @@ final class EffectRouter implements Effect.Visitor, QueueNotifier.Sink {
     @Override
     public void positionReported(Effect.PositionReported effect) {
         queueNotifier.onPositionReported(effect.position());
-    }
-
-    @Override
-    public void sendPosition(Effect.PositionReported position) {
-        collect(position.position().gateway(), position);
     }
 
     @Override

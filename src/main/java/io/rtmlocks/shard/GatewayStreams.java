@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.TableLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a leader with gateways, see {@link CommandBatch}.
+ * The streams of a leader with gateways, each with the rights of its sessions; see {@link CommandBatch}.
  *
  * <p>Effects for a gateway without a stream are dropped: the gateway starts a stream and sends its pending requests again. Confined to the
  * shard's context.
@@ -42,7 +45,42 @@ final class GatewayStreams {
             return false;
         }
         stream.receivedMessages++;
+        for (CommandBatch.GrantedRights granted : batch.grantedRights()) {
+            stream.rightsBySession.put(granted.sessionId(), granted);
+        }
         return true;
+    }
+
+    /** Checks the rights of a session again, in case its gateway misses a check. A session without known rights is allowed nothing. */
+    boolean isAllowed(String gateway, Command.ClientRequest command) {
+        GatewayStream stream = byGateway.get(gateway);
+        CommandBatch.GrantedRights granted = stream == null
+                ? null
+                : stream.rightsBySession.get(command.caller().sessionId());
+        return (granted == null ? Rights.NONE : granted.rights()).allowsRequest(command.request())
+                || isWaitCancelledByGateway(command);
+    }
+
+    /** Not a request of the client: its gateway ends the wait of a session that has lost the right to it. */
+    private static boolean isWaitCancelledByGateway(Command.ClientRequest command) {
+        return command.request() instanceof Request.CancelAcquire
+                && command.caller().requestId() == 0;
+    }
+
+    /** Removes the rights of a session whose connection ended; its gateway sends them again when it announces the session. */
+    void onCommand(String gateway, Command command) {
+        if (command instanceof Command.SessionOffline offline) {
+            removeRights(gateway, offline.sessionId(), offline.epoch());
+        } else if (command instanceof Command.SessionLogout logout) {
+            removeRights(gateway, logout.sessionId(), logout.epoch());
+        }
+    }
+
+    private void removeRights(String gateway, String sessionId, long epoch) {
+        GatewayStream stream = byGateway.get(gateway);
+        if (stream != null) {
+            stream.rightsBySession.computeIfPresent(sessionId, (id, known) -> known.epoch() > epoch ? known : null);
+        }
     }
 
     /** Ends the stream of a gateway. */
@@ -102,6 +140,7 @@ final class GatewayStreams {
     private static final class GatewayStream {
         private final long id;
         private final @Nullable TableLimits limits;
+        private final Map<String, CommandBatch.GrantedRights> rightsBySession = new HashMap<>();
         private long receivedMessages;
         private long sentMessages;
 

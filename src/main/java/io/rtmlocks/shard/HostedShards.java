@@ -9,11 +9,11 @@ import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.time.ShardClock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -26,9 +26,7 @@ public final class HostedShards {
     private final Vertx vertx;
     private final NodeBus bus;
     private final TableLimits limits;
-    private final Supplier<ShardClock> clocks;
-    private final ShardMeters meters;
-    private final EarlierGrants grants;
+    private final BiFunction<Integer, ShardLog.Factory, ShardVerticle> newVerticle;
     private final Map<Integer, ShardVerticle> verticles = new ConcurrentHashMap<>();
     private final Map<Integer, Future<String>> deployments = new ConcurrentHashMap<>();
 
@@ -47,12 +45,10 @@ public final class HostedShards {
         this.vertx = vertx;
         this.bus = bus;
         this.limits = limits;
-        this.clocks = clocks;
-        this.meters = meters;
-        this.grants = grants;
+        this.newVerticle = (shard, logs) -> new ShardVerticle(shard, limits, clocks.get(), bus, logs, meters, grants);
     }
 
-    /** With which this node is configured. */
+    /** The limits with which this node is configured. */
     public TableLimits limits() {
         return limits;
     }
@@ -63,35 +59,31 @@ public final class HostedShards {
      * @param logFactory opens the logs of the new replicas
      */
     public Future<Void> host(IntStream shards, ShardLog.Factory logFactory) {
-        List<Future<String>> started = new ArrayList<>();
-        shards.forEach(shard -> {
-            Future<?> stopped = stop(shard);
-            Future<String> deployment = stopped.compose(v -> deploy(shard, logFactory));
-            deployments.put(shard, deployment);
-            started.add(deployment);
+        return Future.join(shards.mapToObj(shard -> host(shard, logFactory)).toList())
+                .mapEmpty();
+    }
+
+    private Future<String> host(int shard, ShardLog.Factory logFactory) {
+        Future<String> deployment = stop(shard).compose(v -> {
+            ShardVerticle verticle = newVerticle.apply(shard, logFactory);
+            return vertx.deployVerticle(verticle).onSuccess(id -> verticles.put(shard, verticle));
         });
-        return Future.join(started).mapEmpty();
+        deployments.put(shard, deployment);
+        return deployment;
     }
 
     /** Ends the replicas of these shards on this node, until they are hosted again. */
     public Future<Void> stop(IntStream shards) {
-        List<Future<?>> stopping = new ArrayList<>();
-        shards.forEach(shard -> stopping.add(stop(shard)));
-        return Future.join(stopping).mapEmpty();
+        return Future.join(shards.mapToObj(this::stop).toList()).mapEmpty();
     }
 
-    private Future<?> stop(int shard) {
+    private Future<Void> stop(int shard) {
         bus.unregisterShard(shard);
         verticles.remove(shard);
         Future<String> deployment = deployments.remove(shard);
         return deployment == null
                 ? Future.succeededFuture()
                 : deployment.compose(vertx::undeploy).otherwiseEmpty();
-    }
-
-    private Future<String> deploy(int shard, ShardLog.Factory logFactory) {
-        ShardVerticle verticle = new ShardVerticle(shard, limits, clocks.get(), bus, logFactory, meters, grants);
-        return vertx.deployVerticle(verticle).onSuccess(id -> verticles.put(shard, verticle));
     }
 
     /** Calls each of these shards that has a replica here, on its context. */
@@ -104,12 +96,10 @@ public final class HostedShards {
 
     /** Calls each shard that has a replica here, on its context. */
     public void forEach(Consumer<ShardVerticle> call) {
-        verticles
-                .values()
-                .forEach(each -> each.call(shard -> {
-                    call.accept(shard);
-                    return true;
-                }));
+        callEach(shard -> true, verticle -> {
+            call.accept(verticle);
+            return true;
+        });
     }
 
     /** The replicas on this node, by shard. */

@@ -24,7 +24,6 @@ final class LockLostBarrier {
     /** Many times the round trip between two nodes. */
     static final long ACK_TIMEOUT_MILLIS = 200;
 
-    private static final long NEVER = Long.MAX_VALUE;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Set<String> gatewaysToNotify = new LinkedHashSet<>();
@@ -91,7 +90,7 @@ final class LockLostBarrier {
     /** @return when the barrier opens at the latest, on the clock that shows {@code nowMillis}; {@code Long.MAX_VALUE} if it is open */
     long deadlineMillis(long nowMillis) {
         return unacknowledged.isEmpty()
-                ? NEVER
+                ? Long.MAX_VALUE
                 : nowMillis + Math.max(0, Math.floorDiv(remainingNanos() + NANOS_PER_MILLI - 1, NANOS_PER_MILLI));
     }
 

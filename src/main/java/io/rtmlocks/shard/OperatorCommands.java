@@ -22,8 +22,6 @@ final class OperatorCommands {
     /** The user of these sessions. No client can have this name, because names do not begin with an underscore. */
     static final String USER = "_admin";
 
-    private static final String NO_GATEWAY = "";
-
     private final Map<String, Promise<Reply>> pendingReplies = new HashMap<>();
 
     /**
@@ -34,7 +32,7 @@ final class OperatorCommands {
     Future<Reply> execute(String sessionId, Request request, Predicate<Command> append) {
         Promise<Reply> reply = Promise.promise();
         pendingReplies.put(sessionId, reply);
-        boolean isAccepted = append.test(new Command.SessionOnline(sessionId, 1, USER, NO_GATEWAY))
+        boolean isAccepted = append.test(new Command.SessionOnline(sessionId, 1, USER, ShardLeader.NO_GATEWAY))
                 && append.test(new Command.ClientRequest(new Caller(sessionId, 1, 1), request));
         boolean unused = append.test(new Command.SessionLogout(sessionId, 1));
         if (!isAccepted) {

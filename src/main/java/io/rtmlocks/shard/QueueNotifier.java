@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.EventKind;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.QueueView;
+import io.rtmlocks.lock.Snapshot.LockRef;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,62 +31,53 @@ final class QueueNotifier {
     private final SubscribedGateways subscribedGateways;
     private final LockHistory history;
     private final LongSupplier utcMillis;
-    private final Sink sink;
-    private final Map<LockKey, LastNotice> noticesByLock = new HashMap<>();
+    private final BiConsumer<String, Effect> sender;
+    private final Map<LockRef, LastNotice> noticesByLock = new HashMap<>();
 
     /** The locks whose queue changed or was published within the last interval. */
-    private final Set<LockKey> recentlyChanged = new LinkedHashSet<>();
+    private final Set<LockRef> recentlyChanged = new LinkedHashSet<>();
 
     private long nextNoticeMillis = Long.MAX_VALUE;
 
     /** When the estimates that waiters have may be over: one entry for each lock in {@link #estimatedLocks}. */
-    private final PriorityQueue<EstimateEnd> estimateEnds = new PriorityQueue<>();
+    private final PriorityQueue<EstimateEnd> estimateEnds =
+            new PriorityQueue<>(Comparator.comparingLong(EstimateEnd::dueMillis));
 
-    private final Set<LockKey> estimatedLocks = new HashSet<>();
+    private final Set<LockRef> estimatedLocks = new HashSet<>();
 
-    /** Takes the notices. */
-    interface Sink {
-        void eventPublished(Effect.ChannelEvent queue);
-
-        void sendPosition(Effect.PositionReported position);
-
-        void sessionEvent(Effect.SessionEvent wanted);
-    }
-
+    /** @param sender takes each notice with its gateway */
     QueueNotifier(
             LockTable table,
             SubscribedGateways subscribedGateways,
             LockHistory history,
             LongSupplier utcMillis,
-            Sink sink) {
+            BiConsumer<String, Effect> sender) {
         this.table = table;
         this.subscribedGateways = subscribedGateways;
         this.history = history;
         this.utcMillis = utcMillis;
-        this.sink = sink;
+        this.sender = sender;
     }
 
     /** A new waiter gets its position at once. */
     void onPositionReported(QueueView.WaiterPosition waiter) {
-        LockKey key = new LockKey(waiter.channel(), waiter.lockName());
+        LockRef key = new LockRef(waiter.channel(), waiter.lockName());
         noticeOf(key).positions.put(WaiterKey.of(waiter), waiter.position());
         sendPosition(waiter, estimateOf(key));
     }
 
-    private WaitEstimate estimateOf(LockKey key) {
-        return WaitEstimate.of(history.transitionsOf(key.channel, key.lockName), utcMillis.getAsLong());
+    private WaitEstimate estimateOf(LockRef key) {
+        return WaitEstimate.of(history.transitionsOf(key.channel(), key.lockName()), utcMillis.getAsLong());
     }
 
     private void sendPosition(QueueView.WaiterPosition waiter, WaitEstimate estimate) {
-        sink.sendPosition(new Effect.PositionReported(waiter.withExpectedWait(estimate.millisAt(waiter.position()))));
+        long waitMillis = estimate.millisAt(waiter.position());
+        sender.accept(waiter.gateway(), new Effect.PositionReported(waiter.withExpectedWait(waitMillis)));
     }
 
     void onQueueChanged(Effect.QueueChanged changed) {
-        LockKey key = new LockKey(changed.channel(), changed.lockName());
-        boolean isObserved = changed.isOwnerNotified()
-                || !subscribedGateways
-                        .gatewaysOf(changed.channel(), EventKind.QUEUE)
-                        .isEmpty();
+        LockRef key = new LockRef(changed.channel(), changed.lockName());
+        boolean isObserved = changed.isOwnerNotified() || !subscribersOf(key).isEmpty();
         LastNotice notice = isObserved ? noticeOf(key) : noticesByLock.get(key);
         if (notice != null) {
             notice.hasChanged = true;
@@ -95,7 +87,11 @@ final class QueueNotifier {
         }
     }
 
-    private LastNotice noticeOf(LockKey key) {
+    private Set<String> subscribersOf(LockRef key) {
+        return subscribedGateways.gatewaysOf(key.channel(), EventKind.QUEUE);
+    }
+
+    private LastNotice noticeOf(LockRef key) {
         return noticesByLock.computeIfAbsent(key, newKey -> new LastNotice());
     }
 
@@ -107,69 +103,76 @@ final class QueueNotifier {
 
     /** Publishes the changed queues whose interval is over, and withdraws estimates that have proved wrong. */
     void publish(long nowMillis) {
-        for (EstimateEnd end = estimateEnds.peek();
-                end != null && end.dueMillis <= nowMillis;
-                end = estimateEnds.peek()) {
-            estimateEnds.remove();
-            estimatedLocks.remove(end.lock);
-            withdrawEstimate(end.lock, nowMillis);
+        while (!estimateEnds.isEmpty() && estimateEnds.element().dueMillis <= nowMillis) {
+            LockRef key = estimateEnds.remove().lock;
+            estimatedLocks.remove(key);
+            withdrawEstimate(key, nowMillis);
         }
-        if (nowMillis < nextNoticeMillis) {
-            return;
-        }
-        nextNoticeMillis = Long.MAX_VALUE;
-        for (Iterator<LockKey> changed = recentlyChanged.iterator(); changed.hasNext(); ) {
-            LockKey key = changed.next();
-            LastNotice notice = noticeOf(key);
-            if (notice.publishedMillis + INTERVAL_MILLIS <= nowMillis) {
-                if (notice.hasChanged) {
-                    publish(key, notice, nowMillis);
-                } else {
-                    changed.remove();
-                    removeIfEmpty(key, notice);
-                    continue;
-                }
-            }
-            nextNoticeMillis = Math.min(nextNoticeMillis, notice.publishedMillis + INTERVAL_MILLIS);
+        if (nowMillis >= nextNoticeMillis) {
+            nextNoticeMillis = Long.MAX_VALUE;
+            recentlyChanged.removeIf(key -> !publishIfDue(key, nowMillis));
         }
     }
 
-    private void publish(LockKey key, LastNotice notice, long nowMillis) {
-        QueueView queue = table.queue(key.channel, key.lockName, QueueView.WAITERS_MAX, nowMillis);
-        notice.hasChanged = false;
-        notice.publishedMillis = nowMillis;
-        Map<WaiterKey, Integer> positions = new HashMap<>();
+    /** @return false when the queue has not changed for an interval */
+    private boolean publishIfDue(LockRef key, long nowMillis) {
+        LastNotice notice = noticeOf(key);
+        boolean isDue = notice.publishedMillis + INTERVAL_MILLIS <= nowMillis;
+        if (isDue && !notice.hasChanged) {
+            // The notice stays only for its positions, which later ones are compared with.
+            if (notice.positions.isEmpty()) {
+                noticesByLock.remove(key);
+            }
+            return false;
+        }
+        if (isDue) {
+            publishQueue(key, notice, nowMillis);
+            notice.positions = sendChangedPositions(key, notice.positions, nowMillis);
+        }
+        nextNoticeMillis = Math.min(nextNoticeMillis, notice.publishedMillis + INTERVAL_MILLIS);
+        return true;
+    }
+
+    private void publishQueue(LockRef key, LastNotice notice, long nowMillis) {
+        QueueView queue = table.queue(key.channel(), key.lockName(), QueueView.WAITERS_MAX, nowMillis);
         if (queue != null) {
-            sink.eventPublished(new Effect.QueuePublished(queue));
-            if (notice.isForOwner) {
-                table.lockWanted(key.channel, key.lockName).forEach(sink::sessionEvent);
-            }
-            List<QueueView.WaiterPosition> waiters = table.waiterPositions(key.channel, key.lockName);
-            if (!waiters.isEmpty()) {
-                WaitEstimate estimate = estimateOf(key);
-                for (QueueView.WaiterPosition waiter : waiters) {
-                    Integer previousPosition = notice.positions.get(WaiterKey.of(waiter));
-                    if (previousPosition == null || previousPosition != waiter.position()) {
-                        sendPosition(waiter, estimate);
-                    }
-                    positions.put(WaiterKey.of(waiter), waiter.position());
-                }
-                awaitEndOf(estimate, key, nowMillis);
-            }
+            Effect published = new Effect.QueuePublished(queue);
+            subscribersOf(key).forEach(gateway -> sender.accept(gateway, published));
         }
+        if (notice.isForOwner) {
+            table.lockWanted(key.channel(), key.lockName()).forEach(wanted -> sender.accept(wanted.gateway(), wanted));
+        }
+        notice.hasChanged = false;
         notice.isForOwner = false;
-        notice.positions = positions;
+        notice.publishedMillis = nowMillis;
     }
 
-    private void awaitEndOf(WaitEstimate estimate, LockKey key, long nowMillis) {
+    /** @return the positions that the waiters know now */
+    private Map<WaiterKey, Integer> sendChangedPositions(LockRef key, Map<WaiterKey, Integer> known, long nowMillis) {
+        Map<WaiterKey, Integer> positions = new HashMap<>();
+        List<QueueView.WaiterPosition> waiters = table.waiterPositions(key.channel(), key.lockName());
+        if (!waiters.isEmpty()) {
+            WaitEstimate estimate = estimateOf(key);
+            for (QueueView.WaiterPosition waiter : waiters) {
+                if (known.getOrDefault(WaiterKey.of(waiter), 0) != waiter.position()) {
+                    sendPosition(waiter, estimate);
+                }
+                positions.put(WaiterKey.of(waiter), waiter.position());
+            }
+            awaitEndOf(estimate, key, nowMillis);
+        }
+        return positions;
+    }
+
+    private void awaitEndOf(WaitEstimate estimate, LockRef key, long nowMillis) {
         if (estimate.validMillis() != 0 && estimatedLocks.add(key)) {
             estimateEnds.add(new EstimateEnd(nowMillis + estimate.validMillis(), key));
         }
     }
 
-    /** Tells the waiters that nobody knows any more how long they wait, unless the lock has a new owner meanwhile. */
-    private void withdrawEstimate(LockKey key, long nowMillis) {
-        List<QueueView.WaiterPosition> waiters = table.waiterPositions(key.channel, key.lockName);
+    /** Sends the waiters their positions without an estimate, unless the lock has a new owner meanwhile. */
+    private void withdrawEstimate(LockRef key, long nowMillis) {
+        List<QueueView.WaiterPosition> waiters = table.waiterPositions(key.channel(), key.lockName());
         if (waiters.isEmpty()) {
             return;
         }
@@ -180,21 +183,7 @@ final class QueueNotifier {
         awaitEndOf(estimate, key, nowMillis);
     }
 
-    /** Keeps the last notice only for positions, which later ones are compared with. */
-    private void removeIfEmpty(LockKey key, LastNotice notice) {
-        if (notice.positions.isEmpty()) {
-            noticesByLock.remove(key);
-        }
-    }
-
-    private record LockKey(ChannelKey channel, String lockName) {}
-
-    private record EstimateEnd(long dueMillis, LockKey lock) implements Comparable<EstimateEnd> {
-        @Override
-        public int compareTo(EstimateEnd other) {
-            return Long.compare(dueMillis, other.dueMillis);
-        }
-    }
+    private record EstimateEnd(long dueMillis, LockRef lock) {}
 
     private record WaiterKey(String sessionId, long epoch, long requestId) {
         static WaiterKey of(QueueView.WaiterPosition waiter) {
@@ -207,7 +196,7 @@ final class QueueNotifier {
         private long publishedMillis = -INTERVAL_MILLIS;
         private boolean hasChanged;
 
-        /** Whether an owner that asked for it is told who waits. */
+        /** Whether an owner asked for {@code LOCK_WANTED}. */
         private boolean isForOwner;
 
         private Map<WaiterKey, Integer> positions = new HashMap<>();

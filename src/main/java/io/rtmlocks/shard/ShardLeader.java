@@ -18,26 +18,29 @@ import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.time.ShardClock;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A replica in a term in which it leads its shard: takes commands from gateways, appends them to the log, and sends their effects.
  *
- * <p>It starts without any knowledge of the gateways, which send all that it must know when they hear of the new leader. Confined to the
+ * <p>It starts without any knowledge of the gateways, which send their state when they get its announcement. Confined to the
  * shard's context.
  */
 final class ShardLeader {
 
-    private static final int COMMANDS_PER_TURN_MAX = 1_000;
+    /** The gateway of the commands that the leader or an operator causes. */
+    static final String NO_GATEWAY = "";
 
+    private static final int COMMANDS_PER_TURN_MAX = 1_000;
     private static final long NEVER = Long.MAX_VALUE;
-    private static final String NO_GATEWAY = "";
 
     private final int shard;
     private final int term;
@@ -47,11 +50,10 @@ final class ShardLeader {
     private final ShardClock clock;
     private final Context context;
     private final GatewayStreams gatewayStreams;
-    private final SessionRights sessionRights = new SessionRights();
-    private final GatewayFailureDetector gatewayFailureDetector =
-            new GatewayFailureDetector(Times.FAILURE_DETECTION_MILLIS);
+
     private final OperatorCommands operatorCommands = new OperatorCommands();
     private final Queue<QueuedCommand> queuedCommands = new ArrayDeque<>();
+    private final Map<String, Long> downSinceMillisByGateway = new HashMap<>();
     private final EffectRouter effectRouter;
     private final EarliestTimer timer;
     private boolean isAppending;
@@ -71,7 +73,6 @@ final class ShardLeader {
             NodeBus bus,
             ShardClock clock,
             LongSupplier nanos,
-            Vertx vertx,
             Context context) {
         this.shard = shard;
         this.term = term;
@@ -83,7 +84,7 @@ final class ShardLeader {
         this.gatewayStreams = new GatewayStreams(shard, bus);
         this.effectRouter =
                 new EffectRouter(table, history, nanos, () -> clock.now().utcMillis(), gatewayStreams::send);
-        this.timer = new EarliestTimer(vertx, this::onTimer);
+        this.timer = new EarliestTimer(context.owner(), this::onTimer);
     }
 
     void start() {
@@ -124,7 +125,7 @@ final class ShardLeader {
         if (batch.sequenceNumber() == 0) {
             effectRouter.onStreamStarted(batch.gateway());
         }
-        sessionRights.update(batch);
+
         batch.commands().forEach(command -> enqueue(batch, command));
         if (!isAppending) {
             appendQueued();
@@ -137,14 +138,14 @@ final class ShardLeader {
             effectRouter.route(batch.gateway(), List.of(refusal));
             return;
         }
-        sessionRights.onCommand(batch.gateway(), command);
+        gatewayStreams.onCommand(batch.gateway(), command);
         queuedCommands.add(new QueuedCommand(batch, command));
     }
 
     /** @return null if the log may get the request */
     private @Nullable Effect refusal(String gateway, Command.ClientRequest command) {
         Caller caller = command.caller();
-        if (!sessionRights.isAllowed(gateway, command)) {
+        if (!gatewayStreams.isAllowed(gateway, command)) {
             return new Effect.RequestForbidden(caller.sessionId(), caller.requestId());
         }
         return log.isFull() && command.request().operation().needsSpace() && !table.isRetry(caller)
@@ -269,13 +270,25 @@ final class ShardLeader {
     void sweep() {
         LiveNodes liveNodes = bus.liveNodes();
         gatewayStreams.retainGateways(liveNodes::isLive);
-        sessionRights.retainGateways(liveNodes::isLive);
+
         effectRouter.subscribedGateways().retainGateways(liveNodes::isLive);
         raiseVersion();
         agreeOnLimits(liveNodes.addresses());
         announce();
-        table.offlineCommandsFor(gatewayFailureDetector.update(bus.liveNodes(), clock.millis()))
-                .forEach(command -> log.append(NO_GATEWAY, command));
+        takeSessionsOfLostGatewaysOffline(liveNodes);
+    }
+
+    /**
+     * A gateway behind a network partition confirms to its clients that they are online until its own failure detector notices the
+     * partition. So its sessions go offline only when it must have noticed.
+     */
+    private void takeSessionsOfLostGatewaysOffline(LiveNodes liveNodes) {
+        long nowMillis = clock.millis();
+        downSinceMillisByGateway.keySet().removeIf(liveNodes::isLive);
+        Predicate<String> isLost = gateway -> !liveNodes.isLive(gateway)
+                && nowMillis - downSinceMillisByGateway.computeIfAbsent(gateway, key -> nowMillis)
+                        >= Times.FAILURE_DETECTION_MILLIS;
+        table.offlineCommandsFor(isLost).forEach(command -> log.append(NO_GATEWAY, command));
     }
 
     private void announce() {

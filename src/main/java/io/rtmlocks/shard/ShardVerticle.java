@@ -30,8 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts the replica of a shard on one context: applies to its {@link LockTable} what the log commits. What it does while it leads is in
- * {@link ShardLeader}.
+ * Hosts the replica of a shard on one context: applies to its {@link LockTable} what the log commits. {@link ShardLeader} does the work of
+ * the leader.
  *
  * <p>All its state belongs to its context. Other contexts use {@link #call}.
  */
@@ -42,7 +42,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     private static final long LEADER_SWEEP_MILLIS = 1_000;
 
-    /** They take some megabytes at most. */
+    /** The events in the history; they take some megabytes at most. */
     private static final int TRANSITIONS_MAX = 10_000;
 
     private final int shard;
@@ -206,7 +206,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     public void onLeader(int term) {
         closeLeader();
         meters.onLeadershipGained();
-        leader = new ShardLeader(shard, term, table, history, log, bus, clock, meters.nanos(), vertx, context);
+        leader = new ShardLeader(shard, term, table, history, log, bus, clock, meters.nanos(), context);
         leader.start();
     }
 
@@ -232,7 +232,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         }
     }
 
-    // What the node and its operators need
+    // Calls of the node and of operators
 
     /** Calls the shard on its context. The methods below may be called only there, except for {@link #shard} and {@link #replica}. */
     public <T> Future<T> call(Function<ShardVerticle, T> function) {

@@ -24,22 +24,18 @@ final class SubscribedGateways {
 
     /** The gateway has no subscriber of the channel any more. */
     void remove(ChannelKey channel, String gateway) {
-        Map<EventKind, Set<String>> gatewaysByKind = gatewaysByChannel.getOrDefault(channel, Map.of());
-        gatewaysByKind.values().forEach(gateways -> gateways.remove(gateway));
-        if (gatewaysByKind.values().stream().allMatch(Set::isEmpty)) {
-            gatewaysByChannel.remove(channel);
-        }
+        gatewaysByChannel.computeIfPresent(channel, (key, byKind) -> removeIf(byKind, gateway::equals) ? null : byKind);
     }
 
     /** Removes all other gateways. */
     void retainGateways(Predicate<String> isRetained) {
-        gatewaysByChannel
-                .values()
-                .forEach(gatewaysByKind ->
-                        gatewaysByKind.values().forEach(kindGateways -> kindGateways.removeIf(isRetained.negate())));
-        gatewaysByChannel
-                .values()
-                .removeIf(gatewaysByKind -> gatewaysByKind.values().stream().allMatch(Set::isEmpty));
+        gatewaysByChannel.values().removeIf(byKind -> removeIf(byKind, isRetained.negate()));
+    }
+
+    /** @return whether no gateway is left */
+    private static boolean removeIf(Map<EventKind, Set<String>> gatewaysByKind, Predicate<String> isRemoved) {
+        gatewaysByKind.values().forEach(gateways -> gateways.removeIf(isRemoved));
+        return gatewaysByKind.values().stream().allMatch(Set::isEmpty);
     }
 
     Set<String> gatewaysOf(ChannelKey channel, EventKind kind) {

@@ -2,9 +2,8 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.lock.LockEvent;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 
 /**
@@ -12,27 +11,21 @@ import java.util.List;
  *
  * <p>There is no estimate while it would be a guess: after fewer than {@value #HOLDS_MIN} holds, when half of them differ by more than
  * {@value #SPREAD_MAX} times, when the present owner has held the lock longer than any of them, and for a shared lock.
+ *
+ * @param typicalMillis how long an owner holds the lock
+ * @param leftMillis how long the present owner still holds it
+ * @param validMillis after how long the owner has held the lock longer than any before; 0 when there is no estimate
  */
-final class WaitEstimate {
+record WaitEstimate(long typicalMillis, long leftMillis, long validMillis) {
 
     private static final int HOLDS_MIN = 3;
     private static final int HOLDS_MAX = 10;
     private static final int SPREAD_MAX = 4;
     private static final WaitEstimate NONE = new WaitEstimate(0, 0, 0);
 
-    private final long typicalMillis;
-    private final long leftMillis;
-    private final long validMillis;
-
-    private WaitEstimate(long typicalMillis, long leftMillis, long validMillis) {
-        this.typicalMillis = typicalMillis;
-        this.leftMillis = leftMillis;
-        this.validMillis = validMillis;
-    }
-
     /** @param transitions the events of the lock, the oldest first */
     static WaitEstimate of(List<LockEvent> transitions, long nowUtcMillis) {
-        Deque<Long> holds = new ArrayDeque<>();
+        List<Long> holds = new ArrayList<>();
         LockEvent acquired = null;
         for (LockEvent event : transitions) {
             if (event.isShared()) {
@@ -45,12 +38,11 @@ final class WaitEstimate {
                 acquired = null;
             }
         }
-        while (holds.size() > HOLDS_MAX) {
-            holds.remove();
-        }
-        return acquired == null || holds.size() < HOLDS_MIN
-                ? NONE
-                : of(holds.stream().mapToLong(Long::longValue).toArray(), nowUtcMillis - acquired.utcMillis());
+        long[] latest = holds.stream()
+                .skip(Math.max(0, holds.size() - HOLDS_MAX))
+                .mapToLong(Long::longValue)
+                .toArray();
+        return acquired == null || latest.length < HOLDS_MIN ? NONE : of(latest, nowUtcMillis - acquired.utcMillis());
     }
 
     private static WaitEstimate of(long[] holds, long heldMillis) {
@@ -59,11 +51,6 @@ final class WaitEstimate {
         long validMillis = holds[holds.length - 1] - heldMillis + 1;
         boolean isGuess = holds[holds.length * 3 / 4] > SPREAD_MAX * holds[holds.length / 4] || validMillis <= 0;
         return isGuess ? NONE : new WaitEstimate(typicalMillis, Math.max(1, typicalMillis - heldMillis), validMillis);
-    }
-
-    /** @return after how long the owner has held the lock longer than any before; 0 when there is no estimate */
-    long validMillis() {
-        return validMillis;
     }
 
     /**

@@ -116,7 +116,7 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         });
     }
 
-    // What concerns several gateways, rights and disks: there are none.
+    // The service in memory has one gateway, no rights and no disk.
 
     @Override
     public void requestForbidden(Effect.RequestForbidden effect) {}

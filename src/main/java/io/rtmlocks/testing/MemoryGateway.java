@@ -32,11 +32,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions and connections above the {@link LockTable} of a node: what PROTOCOL.md §2 says, without limits, login tokens and shards that
+ * Sessions and connections above the {@link LockTable} of a node: as in PROTOCOL.md §2, but without limits, login tokens and shards that
  * fail. Confined to the clock's event loop, except {@link #open}.
  */
 final class MemoryGateway implements Transport {
-    static final String NAME = "node-1";
+    private static final String NAME = "node-1";
     private static final String OPERATOR = "_admin";
     private static final int NORMAL = 1000;
     private static final int BROKEN = 1006;

@@ -7,6 +7,7 @@ import io.rtmlocks.wire.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The lock service in memory: no node, no port, several users in one test, and a clock that only the test moves. The locks follow the same
@@ -63,7 +64,7 @@ public final class MemoryNode implements AutoCloseable {
      * @param errorCode one of PROTOCOL.md, such as -14010
      */
     public void refuseNext(String operation, int errorCode) {
-        ErrorCode error = List.of(ErrorCode.values()).stream()
+        ErrorCode error = Stream.of(ErrorCode.values())
                 .filter(each -> each.number() == errorCode)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no such error: " + errorCode));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clock and the event loop of a service in memory and of all its clients. Time stands still between calls of {@link #advance}.
  *
- * <p>It has no thread: whoever hands in a task runs all that wait, unless another thread is at it. Only code of the user, which may block,
+ * <p>It has no thread: the thread that submits a task runs all queued ones, unless another does. Only code of the user, which may block,
  * has threads of its own.
  */
 final class TestClock {

@@ -96,15 +96,15 @@ class SessionRightsTest implements GatewayEndpoint {
 
     @Test
     void sessionDeparted_rightsAreRemovedUnlessItReturned() {
-        SessionRights sessionRights = new SessionRights();
+        GatewayStreams streams = new GatewayStreams(0, bus);
         Command.ClientRequest request = new Command.ClientRequest(
                 new Caller("s", 2, 1), RightsMatrix.rows().get(0).request());
-        sessionRights.update(batch(0, new CommandBatch.GrantedRights("s", 2, Rights.ALL)));
-        sessionRights.onCommand("g", new Command.SessionOffline("s", 1));
-        assertThat(sessionRights.isAllowed("g", request)).isTrue();
-        assertThat(sessionRights.isAllowed("another gateway", request)).isFalse();
-        sessionRights.onCommand("g", new Command.SessionLogout("s", 2));
-        assertThat(sessionRights.isAllowed("g", request)).isFalse();
+        streams.acceptNext(batch(0, new CommandBatch.GrantedRights("s", 2, Rights.ALL)));
+        streams.onCommand("g", new Command.SessionOffline("s", 1));
+        assertThat(streams.isAllowed("g", request)).isTrue();
+        assertThat(streams.isAllowed("another gateway", request)).isFalse();
+        streams.onCommand("g", new Command.SessionLogout("s", 2));
+        assertThat(streams.isAllowed("g", request)).isFalse();
     }
 
     private boolean isForbidden(CommandBatch.@Nullable GrantedRights grantedRights, RightsMatrix.Row row)
