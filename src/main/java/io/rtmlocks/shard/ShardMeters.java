@@ -131,7 +131,8 @@ public final class ShardMeters {
         }
         if (event.type() == LockEvent.Type.ACQUIRED) {
             handoffs.increment(cause);
-        } else {
+        } else if (event.fencingToken() != 0) {
+            // The end of a kept lock has no token: its grant was counted when the session left.
             long heldMillis = event.utcMillis() - (event.fencingToken() >> TOKEN_BITS);
             holdTimes.record(Math.max(0, heldMillis), TimeUnit.MILLISECONDS);
         }
