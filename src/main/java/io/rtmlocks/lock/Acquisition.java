@@ -54,11 +54,9 @@ final class Acquisition {
     private Lock getOrNew(String name) {
         Lock lock = channel.locks.get(name);
         if (lock == null) {
-            lock = new Lock(
-                    channel,
-                    name,
-                    context.limits.effectiveTtlSeconds(request.newLock().ttlSeconds()),
-                    true);
+            int ttlSeconds =
+                    context.limits.effectiveTtlSeconds(request.newLock().ttlSeconds());
+            lock = new Lock(channel, name, ttlSeconds, true);
             lock.limits = new LockLimits(0, request.newLock().maxHolders());
             newLocks.add(lock);
         }
@@ -143,14 +141,14 @@ final class Acquisition {
             reject(notOwned, Rejection.partlyOwned(notOwned));
         } else {
             owners.forEach(owner -> owner.renew(request.terms(), context));
-            context.reply(
-                    session,
-                    request.hasList()
-                            ? grantedReply(owners, true, 0, context)
-                            : owners.get(0).repeatedReply(context));
+            Reply reply = request.hasList()
+                    ? grantedReply(owners, true, 0, context)
+                    : owners.get(0).repeatedReply(context);
+            context.reply(session, reply);
         }
     }
 
+    /** A new lock that the request does not get stays free, so its countdown to removal starts. */
     private void grantOrWait() {
         Lock busy = find(lock -> !lock.isAvailable(session, request.terms().isShared(), context));
         boolean isAdmitted = busy == null || (request.takesOverAtOnce() && !context.holdsGrants) || admitWaiter(busy);

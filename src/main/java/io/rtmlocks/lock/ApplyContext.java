@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** The context of one applied command: its moment, the limits and rules in force, and the effects that it collects. */
 final class ApplyContext {
 
+    /** The {@link io.rtmlocks.version.FormatVersion} since which sessions get {@code DEADLOCK}. */
+    private static final int DEADLOCK_SINCE = 13;
+
     private final Command command;
     final Moment moment;
     final TableLimits limits;
@@ -117,7 +120,7 @@ final class ApplyContext {
 
     /** The session owns or waits for more than before. Circles of waits through it are reported at the end of the command. */
     void findCirclesLater(Session session) {
-        if (knows(13) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
+        if (knows(DEADLOCK_SINCE) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
             circleCandidates = circleCandidates == null ? new LinkedHashSet<>() : circleCandidates;
             circleCandidates.add(session);
         }

@@ -35,8 +35,8 @@ public sealed interface Command {
     record ClientRequest(Caller caller, Request request) implements Command {
 
         /**
-         * Whether the reply is cached, because executing the request twice would have another effect than executing it once. What a gateway
-         * asks for by itself has the id 0, and no reply to repeat.
+         * Whether the reply is cached, because executing the request twice would have another effect than executing it once. A request that
+         * a gateway sends by itself has the id 0, and no reply to repeat.
          */
         boolean isDeduplicated() {
             return caller.requestId() != 0 && request.operation().isReplyKept();
@@ -72,7 +72,7 @@ public sealed interface Command {
             this(sessionId, epoch, 0);
         }
 
-        /** The same for a table of this version, in which all replicas must find the same command. */
+        /** The command without what a table of this version does not know, so that all replicas apply the same one. */
         public SessionOffline forVersion(int version) {
             return version >= RETURN_SINCE ? this : new SessionOffline(sessionId, epoch);
         }
@@ -107,7 +107,7 @@ public sealed interface Command {
         }
     }
 
-    /** Every node of the cluster knows this {@link io.rtmlocks.version.FormatVersion}: from here on the table may use what is new in it. */
+    /** Every node of the cluster knows this {@link io.rtmlocks.version.FormatVersion}: from here on the table may use its additions. */
     record VersionRaised(int version) implements Command {
         @Override
         public void accept(Visitor visitor) {

@@ -76,9 +76,10 @@ final class Deadlocks {
         return waits;
     }
 
-    /** @return the deadlocked sessions among the owners in the channel, and among those that they wait for */
+    /** @return the deadlocked sessions among the owners of locks with waiters, and among the sessions that they wait for */
     static Set<Session> ownersIn(Channel channel) {
         List<Session> owners = channel.locks.values().stream()
+                .filter(lock -> !lock.queue.isEmpty())
                 .map(Lock::owner)
                 .filter(Objects::nonNull)
                 .map(owner -> owner.session)

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done because of a command, in this order: the only way a {@link LockTable} speaks. The shard's leader carries effects out.
+ * An output of a {@link LockTable}. The shard's leader carries out the effects of each command in their order.
  *
  * <p>Effects for one session name the gateway that has its connection.
  */
@@ -46,12 +46,12 @@ public sealed interface Effect {
         void queueChanged(QueueChanged effect);
     }
 
-    /** The session whose client alone is concerned, or an empty string. */
+    /** The one session that the effect is for, or an empty string. */
     default String sessionId() {
         return "";
     }
 
-    /** What every subscriber of this kind of event of the channel sees. */
+    /** An event as the subscribers of its channel and kind get it. */
     interface Published extends Described {
 
         ChannelKey channel();
@@ -109,7 +109,7 @@ public sealed interface Effect {
         }
     }
 
-    /** A session is told that it no longer owns a lock; comes before the lock's next {@code ACQUIRED}. */
+    /** A session no longer owns a lock; comes before the lock's next {@code ACQUIRED}. */
     record LockLost(String gateway, String sessionId, Loss loss) implements Effect {
         @Override
         public void accept(Visitor visitor) {
@@ -144,7 +144,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The table knows that the session is online in this epoch, and found it holding and waiting for this.
+     * The session is online in this epoch, with these locks and waits.
      *
      * @param highestCachedRequestId of the cached replies, 0 for none
      */
@@ -163,7 +163,7 @@ public sealed interface Effect {
         }
     }
 
-    /** The session that left on purpose holds and waits for nothing here any more. */
+    /** The session has logged out, and has neither locks nor waits in this shard. */
     record SessionLoggedOut(String gateway, String sessionId, long epoch) implements Effect {
         @Override
         public void accept(Visitor visitor) {
@@ -184,11 +184,11 @@ public sealed interface Effect {
     }
 
     /**
-     * The session is not online here in the caller's epoch: nothing happened, the sender may announce it anew and ask again.
+     * The session is not online here in the caller's epoch: nothing happened. The gateway may announce the session again and retry.
      *
-     * @param caller with request 0 when it was the announcement that came too late
-     * @param knownEpoch the one in which the session is known, 0 when it is not
-     * @param knownGateway where it is known to be, empty when it is not known
+     * @param caller with request id 0 for an announcement that came too late
+     * @param knownEpoch the epoch of the session in the table, 0 for an unknown session
+     * @param knownGateway its gateway, empty for an unknown session
      */
     record SessionNotOnline(Caller caller, long knownEpoch, String knownGateway) implements Effect {
         @Override
@@ -213,7 +213,7 @@ public sealed interface Effect {
         }
     }
 
-    /** The session goes on at another gateway, which this one, where it was online in that epoch, may not have heard. */
+    /** Tells the former gateway of a session that the session goes on at another gateway, in a new epoch. */
     record SessionTakenOver(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {
         @Override
         public void accept(Visitor visitor) {
@@ -230,7 +230,7 @@ public sealed interface Effect {
     /** The queue of a lock as it is now. The shard's leader sends it some time after {@link QueueChanged}. */
     record QueuePublished(QueueView event) implements ChannelEvent {}
 
-    /** A waiter that asked for its position gets it; later changes follow some time after {@link QueueChanged}. */
+    /** The position of a waiter that asked for it; later changes follow some time after {@link QueueChanged}. */
     record PositionReported(QueueView.WaiterPosition position) implements Effect {
         @Override
         public String sessionId() {
@@ -244,7 +244,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The owner of a lock is told when it loses the lock: the longest time to hold it ends soon, or somebody takes it over.
+     * Tells an owner when it will lose its lock: the longest time to hold it ends soon, or somebody takes it over.
      *
      * @param endsInMillis 0 when nobody takes it over any more
      * @param revocation null unless somebody takes it over
@@ -270,7 +270,7 @@ public sealed interface Effect {
     }
 
     /**
-     * An owner that asked for it is told who waits for its lock. The shard's leader sends it some time after {@link QueueChanged}.
+     * The waiters of a lock, for an owner that asked for them. The shard's leader sends it some time after {@link QueueChanged}.
      *
      * @param next the user who gets the lock next, or an empty text
      */
@@ -316,10 +316,10 @@ public sealed interface Effect {
     }
 
     /**
-     * The queue of a lock changed, or an owner went, came back or says something else. Stays in the shard, which limits how often owners,
+     * The queue of a lock changed, or an owner went offline, came back or changed its note. Stays in the shard, which limits how often owners,
      * subscribers and waiters are notified.
      *
-     * @param isOwnerNotified whether an owner asked to be told
+     * @param isOwnerNotified whether an owner asked for {@link LockWanted}
      */
     record QueueChanged(ChannelKey channel, String lockName, boolean isOwnerNotified) implements Effect {
         @Override

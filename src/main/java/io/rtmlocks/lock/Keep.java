@@ -6,8 +6,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a lock is not free although its session has left it: for the user ({@code keepSeconds}), whose next session goes on with it, or
- * for nobody ({@code minHoldSeconds}). The time counts from the grant.
+ * The time for which a lock stays taken after its session has left it: for the user ({@code keepSeconds}), whose next session goes on with
+ * it, or for nobody ({@code minHoldSeconds}). The time counts from the grant.
  *
  * <pre>
  * the lock  | input                                  | next      | effects

@@ -97,6 +97,11 @@ public record LockEvent(
                 type == Type.ACQUIRED && changed != null ? changed.note() : "");
     }
 
+    /** @return the time since the grant, which the fencing token contains */
+    public long heldMillis() {
+        return Math.max(0, utcMillis - (fencingToken >> LockRules.TOKENS_PER_MILLI_BITS));
+    }
+
     @Override
     public EventKind kind() {
         return EventKind.LOCK;

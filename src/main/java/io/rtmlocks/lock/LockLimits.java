@@ -2,7 +2,7 @@
 package io.rtmlocks.lock;
 
 /**
- * What a {@code setLock} can limit.
+ * The limits of one lock, which {@code setLock} sets.
  *
  * @param maxHoldSeconds how long an owner may keep the lock, 0 for no limit
  * @param maxHolders how many sessions may share the lock, 0 for no limit

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 class LockRules {
 
-    private static final int TOKENS_PER_MILLI_BITS = 10;
+    static final int TOKENS_PER_MILLI_BITS = 10;
 
     /** Fencing tokens only grow, even after the loss of all replicas, as long as the time of day does not go back. */
     long nextToken(long last, long utcMillis) {
@@ -29,8 +29,8 @@ class LockRules {
     }
 
     /**
-     * A request gets a lock that has room when nobody online waits before it, or only for what the same session owns. It also gets one
-     * that is kept for its user.
+     * A request gets a lock that has room, unless an online waiter comes first; it passes a waiter that needs another lock of the same
+     * session. It also gets a lock that is kept for its user.
      */
     boolean isAvailable(Lock lock, Session session, boolean isShared) {
         if (!lock.hasRoom(isShared)) {

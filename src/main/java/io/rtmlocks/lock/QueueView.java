@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has a lock, and who waits for it.
+ * The owners and the waiters of a lock.
  *
  * @param firstWaiters the first waiters, in order
- * @param firstOwners the first owners, in order; empty for what an owner is told
+ * @param firstOwners the first owners, in order; empty in {@code LOCK_WANTED}
  */
 public record QueueView(
         ChannelKey channel,
@@ -52,7 +52,7 @@ public record QueueView(
     /**
      * The position of one waiter in the queue; 1 is next.
      *
-     * @param expectedWaitMillis how long the waiter will probably still wait, 0 when nobody knows
+     * @param expectedWaitMillis how long the waiter will probably still wait, 0 without an estimate
      */
     public record WaiterPosition(
             String gateway,

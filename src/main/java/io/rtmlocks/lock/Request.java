@@ -5,7 +5,7 @@ import io.rtmlocks.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asks the shard of a channel for. It travels as a {@link Command.ClientRequest}, beside its caller, and gets a reply. */
+/** A request of a client to the shard of a channel. It travels as a {@link Command.ClientRequest}, beside its caller, and gets a reply. */
 public sealed interface Request {
 
     ChannelKey channel();
@@ -105,7 +105,7 @@ public sealed interface Request {
      * @param withWaiters whether the owner is told who waits for the lock
      * @param keepSeconds for how long after the grant the lock is the user's, whatever becomes of the session; see {@link Keep}
      * @param minHoldSeconds for how long after the grant a lock that is released is not free
-     * @param note what the owner says to all who see the lock; null to leave it as it is
+     * @param note a text of the owner for all who see the lock; null to leave it as it is
      */
     record GrantTerms(
             boolean isShared,
@@ -167,7 +167,7 @@ public sealed interface Request {
      */
     record TakeOverTerms(long noticeSeconds, String reason) {}
 
-    /** @param message what the waiter says to the owner of the lock and to all who see the queue */
+    /** @param message a text of the waiter for the owner of the lock and for all who see the queue */
     record AskForLock(ChannelKey channel, String lockName, String message) implements Request {
         @Override
         public Operation operation() {

@@ -2,7 +2,7 @@
 package io.rtmlocks.lock;
 
 /**
- * Who took a lock from its owner, and why.
+ * The author and the reason of a revocation or a take over.
  *
  * @param by a user, or the name that an operator gave
  * @param reason a sentence for the former owner, or an empty text

@@ -45,7 +45,7 @@ public record TableLimits(
             300_000,
             1_000);
 
-    /** The stricter value of each limit: it refuses earlier, or keeps what protects from repetition for longer. */
+    /** The stricter value of each limit: it refuses earlier, or deduplicates retries for longer. */
     public static TableLimits strictest(TableLimits one, TableLimits other) {
         int ttlMinSeconds = Math.max(one.ttlMinSeconds, other.ttlMinSeconds);
         return new TableLimits(

@@ -9,43 +9,43 @@ package io.rtmlocks.lock;
  */
 public final class Times {
 
-    /** Between two heartbeats of the service, unless {@code session.heartbeatMs} says otherwise. */
+    /** The time between two heartbeats of the service, unless {@code session.heartbeatMs} says otherwise. */
     public static final int HEARTBEAT_MILLIS = 5_000;
 
-    /** Without a sign of the client, after which its session is offline: two heartbeats may be lost. */
+    /** The idle timeout after which a session is offline: two heartbeats may be lost. */
     public static final int OFFLINE_AFTER_MILLIS = 3 * HEARTBEAT_MILLIS;
 
-    /** The ttl of a lock that is set without one. A client knows twice in that time that its lock is safe. */
+    /** The ttl of a lock that is set without one. A client gets two heartbeats in that time. */
     public static final int TTL_SECONDS = 2 * HEARTBEAT_MILLIS / 1_000;
 
-    /** For which a page that left may come back, unless it says that it needs longer. */
+    /** The time in which a page that left may come back, unless it asks for more. */
     public static final int LEAVE_GRACE_MILLIS = 2_000;
 
     /** The longest pause of a client that owns a lock, or waits for one, before it tries to connect again. */
     public static final int CLIENT_RETRY_MILLIS = 2_000;
 
-    /** After which a gateway does not expect the leader of a shard any more. */
+    /** The timeout after which a gateway counts the leader of a shard as lost. */
     public static final int LEADER_LOST_MILLIS = 2_500;
 
-    /** After which a gateway refuses a request, or a login, that no shard takes. */
+    /** The timeout after which a gateway refuses a request, or a login, that no shard takes. */
     public static final int DELIVERY_MILLIS = 3_000;
 
-    /** After which the outcome of a request that does not wait is unknown. */
+    /** The timeout after which the outcome of a request that does not wait is unknown. */
     public static final int REPLY_MILLIS = 5_000;
 
-    /** In which the failure detector of a node notices that another node is down, or that it is cut off itself. */
+    /** The time in which the failure detector of a node notices that another node is down, or that it is cut off itself. */
     public static final int FAILURE_DETECTION_MILLIS = 7_000;
 
-    /** For which a node may be away that stops and starts again: nobody loses a lock. */
+    /** The time in which a node may stop and start again without the loss of a lock. */
     public static final int RESTART_MILLIS = 15_000;
 
-    /** For which the locks and waits of a session stay at least when the service causes its absence. */
+    /** The time for which the locks and waits of a session stay at least when the service causes its absence. */
     public static final int RETURN_MILLIS = 2 * RESTART_MILLIS;
 
     /** The longest time for which a page that left may come back. */
     public static final int RELOAD_MILLIS_MAX = RETURN_MILLIS;
 
-    /** For which the session of a visible page stays online while its code stands still, as it does behind a dialog. */
+    /** The time for which the session of a visible page stays online while its code stands still, as it does behind a dialog. */
     public static final int DIALOG_MILLIS_MAX = 300_000;
 
     private Times() {}

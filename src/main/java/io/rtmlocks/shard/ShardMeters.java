@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** The metrics of the shards that a node leads. All shards of a node share them. */
 public final class ShardMeters {
 
-    /** A fencing token is the time of its grant in milliseconds, followed by this many bits. */
-    private static final int TOKEN_BITS = 10;
-
     private final Counters<LockEvent.Type> events;
     private final Counters<LockEvent.Cause> handoffs;
     private final Counters<Limit> refusals;
@@ -133,8 +130,7 @@ public final class ShardMeters {
             handoffs.increment(cause);
         } else if (event.fencingToken() != 0) {
             // The end of a kept lock has no token: its grant was counted when the session left.
-            long heldMillis = event.utcMillis() - (event.fencingToken() >> TOKEN_BITS);
-            holdTimes.record(Math.max(0, heldMillis), TimeUnit.MILLISECONDS);
+            holdTimes.record(event.heldMillis(), TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which release added what nodes send to each other and store, so that nodes of two releases can share a cluster. */
+/** Versions of messages and stored data, so that nodes of two releases can share a cluster. */
 @NullMarked
 package io.rtmlocks.version;
 

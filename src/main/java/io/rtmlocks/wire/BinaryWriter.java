@@ -60,7 +60,7 @@ public final class BinaryWriter {
         version = newVersion;
     }
 
-    /** Whether the reader lacks something of the values, because its version has no place for it. */
+    /** Whether a part of the values was left out or cannot be read, because the version of the reader is too old for it. */
     boolean isLossy() {
         return isLossy;
     }

@@ -58,7 +58,7 @@ public record Envelope(
         return JsonText.of(out -> out.text("connectionId", connection));
     }
 
-    /** The last line of a connection: as a close frame. */
+    /** The last line of a connection, which stands for a close frame. */
     public static String closing(short code, String reason) {
         return JsonText.of(out -> out.number("close", code).text("reason", reason));
     }

@@ -50,7 +50,7 @@ public enum ErrorCode {
         return isRetryable;
     }
 
-    /** The same error as it is called for this operation: storage has numbers of its own for three of them. */
+    /** The code of this error for an operation: storage has numbers of its own for three of them. */
     public ErrorCode forOperation(Operation operation) {
         if (!operation.isStorage()) {
             return this;

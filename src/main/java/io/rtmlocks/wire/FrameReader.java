@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one JSON object from the text of a frame, in one pass and within fixed bounds.
  *
- * <p>Values are text, {@code Boolean}, {@code Long}, lists, and maps for objects. All that no request could mean is {@link #WRONG_TYPE}:
+ * <p>Values are text, {@code Boolean}, {@code Long}, lists, and maps for objects. A value that fits no request is {@link #WRONG_TYPE}:
  * whether that matters depends on the operation, which may come later in the frame.
  */
 final class FrameReader {

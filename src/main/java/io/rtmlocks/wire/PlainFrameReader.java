@@ -15,7 +15,7 @@ final class PlainFrameReader {
     /** Most frames have these strings. They are neither copied nor hashed. */
     private static final String[] COMMON = {"id", "op", "channel", "lockName", "acquireLock", "releaseLock"};
 
-    /** So many always fit a {@code long}. */
+    /** A number with this many digits always fits a {@code long}. */
     private static final int DIGITS_MAX = 18;
 
     private static final int RADIX = 10;

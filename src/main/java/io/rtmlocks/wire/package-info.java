@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What crosses the wire: frames between client and node, messages between nodes, and every error code. */
+/** Frames between client and node, the binary form of messages and stored data, and every error code. */
 @NullMarked
 package io.rtmlocks.wire;
 
