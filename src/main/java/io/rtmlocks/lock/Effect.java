@@ -316,8 +316,8 @@ public sealed interface Effect {
     }
 
     /**
-     * The queue of a lock changed, or an owner went offline, came back or changed its note. Stays in the shard, which limits how often owners,
-     * subscribers and waiters are notified.
+     * The queue of a lock changed, or an owner went offline, came back or changed its note. Stays in the shard, which limits how often
+     * owners, subscribers and waiters are notified.
      *
      * @param isOwnerNotified whether an owner asked for {@link LockWanted}
      */

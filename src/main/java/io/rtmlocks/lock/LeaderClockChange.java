@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Times of both clocks are never compared. Each time keeps its distance to the last command of the former leader, so that an absence, a
  * wait or the age of a reply may seem shorter than it was, but never longer. {@link LockTable#nextTickMillis} keeps the difference small.
  *
- * <p>An absence ends {@link #ANNOUNCEMENT_MILLIS} after the change at the earliest: the gateways must first announce to the new leader which
- * sessions are back.
+ * <p>An absence ends {@link #ANNOUNCEMENT_MILLIS} after the change at the earliest: the gateways must first announce to the new leader
+ * which sessions are back.
  */
 final class LeaderClockChange {
 
