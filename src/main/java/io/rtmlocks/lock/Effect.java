@@ -264,8 +264,8 @@ public sealed interface Effect {
         public void describe(FieldWriter out) {
             grantEvent(out, endsInMillis == 0 ? "LOCK_KEPT" : "LOCK_ENDING", channel, lockName, fencingToken)
                     .optionalNumber("endsInMs", endsInMillis)
-                    .fieldsOf(revocation);
-            out.number("timestamp", utcMillis);
+                    .fieldsOf(revocation)
+                    .number("timestamp", utcMillis);
         }
     }
 
@@ -343,8 +343,10 @@ public sealed interface Effect {
             implements Described {
         @Override
         public void describe(FieldWriter out) {
-            grantEvent(out, "LOCK_LOST", channel, lockName, fencingToken).text("cause", cause.name());
-            out.fieldsOf(revocation).number("timestamp", utcMillis);
+            grantEvent(out, "LOCK_LOST", channel, lockName, fencingToken)
+                    .text("cause", cause.name())
+                    .fieldsOf(revocation)
+                    .number("timestamp", utcMillis);
         }
     }
 

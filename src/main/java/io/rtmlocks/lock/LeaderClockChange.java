@@ -25,7 +25,6 @@ final class LeaderClockChange {
 
     LeaderClockChange(LockTable table, long nowMillis) {
         this.table = table;
-
         this.nowMillis = nowMillis;
         this.shiftMillis = nowMillis - table.lastMonotonicMillis;
     }

@@ -51,7 +51,6 @@ public final class OperatorView {
 
     /** A channel in a list; {@code seq} is the number of its last lock event. */
     public record ChannelSummary(ChannelKey channel, int locks, int held, int waiters, long seq) implements Described {
-
         @Override
         public void describe(FieldWriter out) {
             out.channel(channel)
@@ -64,7 +63,6 @@ public final class OperatorView {
 
     /** A lock in a list. */
     public record LockSummary(ChannelKey channel, LockView lock) implements Described {
-
         @Override
         public void describe(FieldWriter out) {
             out.channel(channel).fieldsOf(lock);

@@ -31,7 +31,6 @@ final class SnapshotRestorer {
         session.sentLosses.addAll(state.sentLosses());
         session.pendingLosses.addAll(state.pendingLosses());
         session.pendingReplies.addAll(state.pendingReplies());
-
         session.eviction = restoreDeadline(state.eviction(), table.sessions.evictionAction(session));
         session.replyEnd = restoreDeadline(state.replyEnd(), table.sessions.replyEndAction(session));
     }

@@ -21,7 +21,6 @@ final class Waiter {
     final boolean hasList;
 
     final long requestId;
-
     final Request.GrantTerms terms;
 
     /** The message of the session to the owner, or an empty text. */
@@ -59,7 +58,6 @@ final class Waiter {
                 new Waiter(session, locks, request.hasList(), context.requestId(), context.moment, request.terms());
         waiter.withPosition = request.waiting().withPosition();
         session.addWaiter(waiter);
-
         context.findCirclesLater(session);
         if (request.waiting().timeoutMillis() > 0) {
             waiter.timeout = context.scheduleAfter(request.waiting().timeoutMillis(), waiter.timeoutAction());

@@ -50,7 +50,6 @@ final class ShardLeader {
     private final ShardClock clock;
     private final Context context;
     private final GatewayStreams gatewayStreams;
-
     private final OperatorCommands operatorCommands = new OperatorCommands();
     private final Queue<QueuedCommand> queuedCommands = new ArrayDeque<>();
     private final Map<String, Long> downSinceMillisByGateway = new HashMap<>();
@@ -125,7 +124,6 @@ final class ShardLeader {
         if (batch.sequenceNumber() == 0) {
             effectRouter.onStreamStarted(batch.gateway());
         }
-
         batch.commands().forEach(command -> enqueue(batch, command));
         if (!isAppending) {
             appendQueued();
@@ -270,7 +268,6 @@ final class ShardLeader {
     void sweep() {
         LiveNodes liveNodes = bus.liveNodes();
         gatewayStreams.retainGateways(liveNodes::isLive);
-
         effectRouter.subscribedGateways().retainGateways(liveNodes::isLive);
         raiseVersion();
         agreeOnLimits(liveNodes.addresses());

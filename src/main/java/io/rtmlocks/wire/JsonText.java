@@ -92,7 +92,6 @@ final class JsonText implements Described.FieldWriter {
     @Override
     public Described.FieldWriter list(String name, Collection<? extends Described> values) {
         memberName(name).append('[');
-
         for (Described value : values) {
             comma();
             object(value);

@@ -43,7 +43,6 @@ public final class RequestFrame {
 
     private RequestFrame(FrameFields fields, Operation operation) {
         this.fields = fields;
-
         this.operation = operation;
     }
 
