@@ -86,14 +86,9 @@ public sealed interface Effect {
         }
     }
 
-    /** Writes the fields with which each event about a grant of a session begins. */
-    private static Described.FieldWriter grantEvent(
-            Described.FieldWriter out, String type, ChannelKey channel, String lockName, long fencingToken) {
-        return out.text("event", "session")
-                .text("type", type)
-                .channel(channel)
-                .text("lockName", lockName)
-                .number("fencingToken", fencingToken);
+    private static Described.FieldWriter writeGrant(
+            Described.FieldWriter out, ChannelKey channel, String lockName, long fencingToken) {
+        return out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
     }
 
     /**
@@ -262,7 +257,13 @@ public sealed interface Effect {
 
         @Override
         public void describe(FieldWriter out) {
-            grantEvent(out, endsInMillis == 0 ? "LOCK_KEPT" : "LOCK_ENDING", channel, lockName, fencingToken)
+            out.text("event", "session");
+            if (endsInMillis == 0) {
+                out.text("type", "LOCK_KEPT");
+            } else {
+                out.text("type", "LOCK_ENDING");
+            }
+            writeGrant(out, channel, lockName, fencingToken)
                     .optionalNumber("endsInMs", endsInMillis)
                     .fieldsOf(revocation)
                     .number("timestamp", utcMillis);
@@ -279,7 +280,8 @@ public sealed interface Effect {
 
         @Override
         public void describe(FieldWriter out) {
-            grantEvent(out, "LOCK_WANTED", queue.channel(), queue.lockName(), fencingToken)
+            out.text("event", "session").text("type", "LOCK_WANTED");
+            writeGrant(out, queue.channel(), queue.lockName(), fencingToken)
                     .text("next", next)
                     .number("waiters", queue.waiters())
                     .list("queue", queue.firstWaiters());
@@ -343,7 +345,8 @@ public sealed interface Effect {
             implements Described {
         @Override
         public void describe(FieldWriter out) {
-            grantEvent(out, "LOCK_LOST", channel, lockName, fencingToken)
+            out.text("event", "session").text("type", "LOCK_LOST");
+            writeGrant(out, channel, lockName, fencingToken)
                     .text("cause", cause.name())
                     .fieldsOf(revocation)
                     .number("timestamp", utcMillis);
