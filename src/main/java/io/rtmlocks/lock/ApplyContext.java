@@ -12,17 +12,20 @@ import org.jspecify.annotations.Nullable;
 /** The context of one applied command: its moment, the limits and rules in force, and the effects that it collects. */
 final class ApplyContext {
 
+    /** The {@link io.rtmlocks.version.FormatVersion} since which sessions get {@code DEADLOCK}. */
+    private static final int DEADLOCK_SINCE = 13;
+
     private final Command command;
     final Moment moment;
     final TableLimits limits;
     final LockRules rules;
-    final Deadlines deadlines;
+    final Deadline.Queue deadlines;
     final Channels channels;
 
     /** Whether no lock may be granted yet, see {@link LockTable#holdGrantsUntil}. */
     final boolean holdsGrants;
 
-    /** Who takes the lock from its owner, while that is what the command does. */
+    /** Set while the command revokes a lock, for the losses and events that follow. */
     @Nullable
     Revocation revocation;
 
@@ -65,48 +68,35 @@ final class ApplyContext {
     /** Replies to the request that is being applied. */
     void reply(Session session, Reply reply) {
         Request request = clientRequest().request();
-        boolean isDeduplicated = clientRequest().isDeduplicated();
-        reply(session, requestId(), request.operation(), request.lockName(), isDeduplicated, reply);
+        StampedReply stamped = stamp(reply);
+        if (clientRequest().isDeduplicated()) {
+            cache(session, requestId(), request.operation(), request.lockName(), stamped);
+        }
+        send(session, requestId(), stamped);
     }
 
-    /** Replies to the request that a waiter stands for, or keeps the reply until an offline session comes back. */
+    /** Replies to the request of a waiter, or keeps the reply until an offline session comes back. */
     void reply(Waiter waiter, Reply reply) {
-        reply(waiter.session, waiter.requestId, Operation.ACQUIRE_LOCK, waiter.lock.name(), true, reply);
-    }
-
-    private void reply(
-            Session session,
-            long requestId,
-            Operation operation,
-            String lockName,
-            boolean isDeduplicated,
-            Reply reply) {
-        StampedReply stampedReply = new StampedReply(moment.utcMillis(), reply);
-        if (session.online) {
-            send(session, requestId, operation, lockName, isDeduplicated, stampedReply);
+        if (waiter.session.online) {
+            endWait(waiter.session, waiter.requestId, waiter.lock.name(), stamp(reply));
         } else {
-            session.pendingReplies.add(new Snapshot.PendingReply(requestId, stampedReply));
+            waiter.session.pendingReplies.add(new Snapshot.PendingReply(waiter.requestId, stamp(reply)));
         }
     }
 
-    /** Sends a reply that was kept while the session was offline. Its retention in the reply cache starts now. */
-    void send(Session session, Snapshot.PendingReply pendingReply) {
-        String lockName = pendingReply.stampedReply().reply().lockName();
-        send(session, pendingReply.requestId(), Operation.ACQUIRE_LOCK, lockName, true, pendingReply.stampedReply());
+    /** Sends the reply that ends a wait. Its retention in the reply cache starts now, however old it is. */
+    void endWait(Session session, long requestId, String lockName, StampedReply reply) {
+        cache(session, requestId, Operation.ACQUIRE_LOCK, lockName, reply);
+        send(session, requestId, reply);
     }
 
-    private void send(
-            Session session,
-            long requestId,
-            Operation operation,
-            String lockName,
-            boolean isDeduplicated,
-            StampedReply stampedReply) {
-        if (isDeduplicated) {
-            long nowMillis = moment.monotonicMillis();
-            session.replyCache.put(requestId, operation, lockName, nowMillis, stampedReply, limits);
-        }
-        send(session, requestId, stampedReply);
+    private void cache(Session session, long requestId, Operation operation, String lockName, StampedReply reply) {
+        long nowMillis = moment.monotonicMillis();
+        session.replyCache.put(new Snapshot.CachedReply(requestId, operation, lockName, nowMillis, reply), limits);
+    }
+
+    StampedReply stamp(Reply reply) {
+        return new StampedReply(moment.utcMillis(), reply);
     }
 
     /** Sends a reply without caching it. */
@@ -119,28 +109,7 @@ final class ApplyContext {
 
     /** Rejects the request that is being applied. */
     void reject(Session session, Rejection rejection) {
-        reject(session, clientRequest().request().lockName(), rejection);
-    }
-
-    /** @param lockName the one of several that stands in the way */
-    void reject(Session session, String lockName, Rejection rejection) {
-        Request request = clientRequest().request();
-        reply(session, new Reply.Rejected(request.operation(), request.channel(), lockName, rejection));
-    }
-
-    /** @param lock the one of the waiter's that stands in the way */
-    void reject(Waiter waiter, Lock lock, Rejection rejection) {
-        reply(waiter, new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channelKey(), lock.name(), rejection));
-    }
-
-    /** Sends LOCK_LOST, or keeps the loss until an offline session comes back. */
-    void sendLoss(Session session, Effect.Loss loss) {
-        if (session.online) {
-            effects.add(new Effect.LockLost(session.gateway, session.id, loss));
-            session.addSentLoss(loss);
-        } else {
-            session.pendingLosses.add(loss);
-        }
+        reply(session, Reply.Rejected.of(clientRequest().request(), rejection));
     }
 
     /** A lock may have room for waiters because of a step that concerns another lock. They are granted at the end of the command. */
@@ -149,27 +118,25 @@ final class ApplyContext {
         locksToGrant.add(lock);
     }
 
-    void grantPending() {
-        while (locksToGrant != null && !locksToGrant.isEmpty()) {
-            locksToGrant.remove().grantToWaiters(null, null, this);
-        }
-    }
-
-    /** The session owns or waits for more than before. At the end of the command, sessions are told of waits that cannot end now. */
+    /** The session owns or waits for more than before. Circles of waits through it are reported at the end of the command. */
     void findCirclesLater(Session session) {
-        if (knows(13) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
+        if (knows(DEADLOCK_SINCE) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
             circleCandidates = circleCandidates == null ? new LinkedHashSet<>() : circleCandidates;
             circleCandidates.add(session);
         }
     }
 
-    void tellOfCircles() {
+    /** Runs the steps that wait for the end of the command. */
+    void finish() {
+        while (locksToGrant != null && !locksToGrant.isEmpty()) {
+            locksToGrant.remove().grantToWaiters(this);
+        }
         if (circleCandidates != null) {
-            WaitCircle.tellSessions(circleCandidates, this);
+            Deadlocks.reportCircles(circleCandidates, this);
         }
     }
 
-    /** @return the deadline, not before this time has passed */
+    /** @return the deadline, moved so that it is at least this far away */
     @Nullable
     Deadline extend(@Nullable Deadline deadline, long millisMin) {
         long earliestMillis = moment.monotonicMillis() + millisMin;

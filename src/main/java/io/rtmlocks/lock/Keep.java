@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a lock is not free although its session has left it: for the user ({@code keepSeconds}), whose next session goes on with it, or
- * for nobody ({@code minHoldSeconds}). The time counts from the grant.
+ * The time for which a lock stays taken after its session has left it: for the user ({@code keepSeconds}), whose next session goes on with
+ * it, or for nobody ({@code minHoldSeconds}). The time counts from the grant.
  *
  * <pre>
  * the lock  | input                                  | next      | effects
@@ -27,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * Nobody keeps a lock that somebody takes over, or that the owner releases to a waiting user.
  */
 final class Keep {
-
-    private static final long MILLIS_PER_SECOND = 1_000;
 
     private final Owner owner;
 
@@ -54,7 +54,7 @@ final class Keep {
             return null;
         }
         Keep keep = new Keep(owner, terms.keepSeconds() > 0);
-        keep.end = context.scheduleAfter(seconds * MILLIS_PER_SECOND, keep.endAction());
+        keep.end = context.scheduleAfter(SECONDS.toMillis(seconds), keep.endAction());
         return keep;
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param revocation null unless the lock was revoked
  * @param limits null unless the lock was set
  * @param expiresInMillis how long the lock is kept for an owner whose session has left it, else 0
- * @param note what the owner says who came, or an empty text
+ * @param note the note of the new owner, or an empty text
  * @param seq the event number: one more than that of the channel's previous lock event
  */
 public record LockEvent(
@@ -60,6 +60,48 @@ public record LockEvent(
         MAX_HOLD
     }
 
+    /**
+     * The event for a lock that is in its new state already, under the present event number of its channel.
+     *
+     * @param changed the owner that came or left, null for none
+     */
+    static LockEvent of(
+            Type type,
+            Lock lock,
+            @Nullable Owner changed,
+            String publisher,
+            Lock.FormerOwner former,
+            ApplyContext context) {
+        Owner owner = lock.owner();
+        Owner described = changed == null ? owner : changed;
+        boolean changesList = changed != null && changed.terms.isShared() && changed.isShown;
+        long nowMillis = context.moment.monotonicMillis();
+        return new LockEvent(
+                type,
+                lock.channelKey(),
+                lock.name(),
+                owner == null ? "" : owner.session.userId,
+                lock.ttlSeconds,
+                changed == null ? 0 : changed.fencingToken,
+                publisher,
+                former.userId(),
+                former.cause(),
+                lock.channel().seq,
+                context.moment.utcMillis(),
+                described != null && described.terms.isShared(),
+                lock.owners.size(),
+                changesList ? LockView.OwnerView.listOf(lock.owners.firstOnes(), nowMillis) : List.of(),
+                type == Type.RELEASED ? context.revocation : null,
+                type == Type.SET ? lock.limits : null,
+                owner != null && owner.hasLeft() ? owner.expiresInMillis(nowMillis) : 0,
+                type == Type.ACQUIRED && changed != null ? changed.note() : "");
+    }
+
+    /** @return the time since the grant, which the fencing token contains */
+    public long heldMillis() {
+        return Math.max(0, utcMillis - (fencingToken >> LockRules.TOKENS_PER_MILLI_BITS));
+    }
+
     @Override
     public EventKind kind() {
         return EventKind.LOCK;
@@ -72,30 +114,20 @@ public record LockEvent(
                 .channel(channel)
                 .text("lockName", lockName)
                 .text("owner", owner)
-                .number("ttl", ttlSeconds);
-        if (fencingToken != 0) {
-            out.number("fencingToken", fencingToken);
-        }
-        out.text("publisher", publisher);
+                .number("ttl", ttlSeconds)
+                .optionalNumber("fencingToken", fencingToken)
+                .text("publisher", publisher);
         if (previousOwner != null) {
             out.text("previousOwner", previousOwner);
         }
         if (cause != null) {
             out.text("cause", cause.name());
         }
-        if (limits != null) {
-            limits.describe(out);
-        }
-        if (revocation != null) {
-            revocation.describe(out);
-        }
+        out.fieldsOf(limits).fieldsOf(revocation);
         if (isShared) {
             out.text("mode", "shared").number("holderCount", holderCount);
         }
-        if (expiresInMillis != 0) {
-            out.number("expiresInMs", expiresInMillis);
-        }
-        LockView.describeNote(out, note);
+        out.optionalNumber("expiresInMs", expiresInMillis).optionalText("note", note);
         if (!holders.isEmpty()) {
             out.list("holders", holders);
         }

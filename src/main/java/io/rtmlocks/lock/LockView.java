@@ -26,6 +26,9 @@ public record LockView(
         List<OwnerView> holders)
         implements Described {
 
+    /** How many waiters {@code queue} shows at most. */
+    static final int QUEUE_SHOWN_MAX = 100;
+
     /**
      * @param viewer the session that sees the view, null for an operator
      * @param nowMillis the monotonic time, null to leave out countdowns
@@ -46,9 +49,6 @@ public record LockView(
                 isShared ? OwnerView.listOf(lock, viewer, nowMillis) : List.of());
     }
 
-    /** How many waiters {@code queue} shows at most. */
-    static final int QUEUE_SHOWN_MAX = 100;
-
     @Override
     public void describe(FieldWriter out) {
         out.text("lockName", lockName)
@@ -57,32 +57,16 @@ public record LockView(
                 .number("fencingToken", owner.fencingToken)
                 .number("since", owner.sinceUtcMillis)
                 .flag("ownerOnline", owner.online)
-                .number("waiters", waiters);
-        if (owner.expiresInMillis != 0) {
-            out.number("expiresInMs", owner.expiresInMillis);
-        }
-        limits.describe(out);
-        if (endsInMillis != 0) {
-            out.number("endsInMs", endsInMillis);
-        }
+                .number("waiters", waiters)
+                .optionalNumber("expiresInMs", owner.expiresInMillis)
+                .fieldsOf(limits)
+                .optionalNumber("endsInMs", endsInMillis);
         if (holderCount != 0) {
             out.text("mode", "shared").number("holderCount", holderCount).list("holders", holders);
         }
-        describeNote(out, owner.note);
+        out.optionalText("note", owner.note);
         if (queue != null) {
             out.list("queue", queue);
-        }
-    }
-
-    static void describeNote(FieldWriter out, String note) {
-        if (!note.isEmpty()) {
-            out.text("note", note);
-        }
-    }
-
-    static void describeKept(FieldWriter out, long keptMillis) {
-        if (keptMillis != 0) {
-            out.number("keptMs", keptMillis);
         }
     }
 
@@ -90,7 +74,7 @@ public record LockView(
      * An owner of a lock.
      *
      * @param expiresInMillis how long the lock stays with an owner that is away, else 0
-     * @param note what the owner says, or an empty text
+     * @param note the note of the owner, or an empty text
      */
     public record OwnerView(
             String userId,
@@ -132,11 +116,9 @@ public record LockView(
             out.text("userId", userId)
                     .number("since", sinceUtcMillis)
                     .flag("online", online)
-                    .number("fencingToken", fencingToken);
-            if (expiresInMillis != 0) {
-                out.number("expiresInMs", expiresInMillis);
-            }
-            describeNote(out, note);
+                    .number("fencingToken", fencingToken)
+                    .optionalNumber("expiresInMs", expiresInMillis)
+                    .optionalText("note", note);
         }
     }
 
@@ -144,7 +126,7 @@ public record LockView(
      * A waiter as other clients see it.
      *
      * @param isDeadlocked whether the wait cannot end, see {@link Deadlocks}; looked for by {@code getLock} only
-     * @param message what the waiter says to the owner, or an empty text
+     * @param message the message of the waiter to the owner, or an empty text
      */
     public record WaiterView(
             String userId, long sinceUtcMillis, boolean online, boolean isDeadlocked, boolean isShared, String message)
@@ -155,12 +137,7 @@ public record LockView(
             if (isShared) {
                 out.text("mode", "shared");
             }
-            if (isDeadlocked) {
-                out.flag("deadlock", true);
-            }
-            if (!message.isEmpty()) {
-                out.text("message", message);
-            }
+            out.optionalFlag("deadlock", isDeadlocked).optionalText("message", message);
         }
     }
 
@@ -176,8 +153,10 @@ public record LockView(
             @Since(13) long keptMillis) implements Described {
         @Override
         public void describe(FieldWriter out) {
-            out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
-            describeKept(out, keptMillis);
+            out.channel(channel)
+                    .text("lockName", lockName)
+                    .number("fencingToken", fencingToken)
+                    .optionalNumber("keptMs", keptMillis);
         }
     }
 

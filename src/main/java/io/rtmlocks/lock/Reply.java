@@ -31,11 +31,7 @@ public sealed interface Reply extends Described {
 
     @Override
     default void describe(FieldWriter out) {
-        out.channel(channel());
-        if (!lockName().isEmpty()) {
-            out.text("lockName", lockName());
-        }
-        describeResult(out);
+        describeResult(out.channel(channel()).optionalText("lockName", lockName()));
     }
 
     /** Writes the fields that only this reply has. */
@@ -67,11 +63,9 @@ public sealed interface Reply extends Described {
             out.text("owner", owner)
                     .number("ttl", ttlSeconds)
                     .number("fencingToken", fencingToken)
-                    .number("waitedMs", waitedMillis);
-            if (isWanted) {
-                out.flag("wanted", true);
-            }
-            LockView.describeKept(out, keptMillis);
+                    .number("waitedMs", waitedMillis)
+                    .optionalFlag("wanted", isWanted)
+                    .optionalNumber("keptMs", keptMillis);
         }
     }
 
@@ -96,8 +90,10 @@ public sealed interface Reply extends Described {
             @Since(13) long keptMillis) implements Described {
         @Override
         public void describe(FieldWriter out) {
-            out.text("lockName", lockName).number("fencingToken", fencingToken).number("ttl", ttlSeconds);
-            LockView.describeKept(out, keptMillis);
+            out.text("lockName", lockName)
+                    .number("fencingToken", fencingToken)
+                    .number("ttl", ttlSeconds)
+                    .optionalNumber("keptMs", keptMillis);
         }
     }
 
@@ -111,7 +107,7 @@ public sealed interface Reply extends Described {
         }
     }
 
-    /** The owner of the lock is told what the waiter said. */
+    /** The owner of the lock gets the message of the waiter. */
     record Asked(ChannelKey channel, String lockName) implements Reply {}
 
     record Released(ChannelKey channel, String lockName) implements Reply {}
@@ -175,6 +171,11 @@ public sealed interface Reply extends Described {
 
     /** @param lockName the lock that the request named, or an empty string */
     record Rejected(Operation operation, ChannelKey channel, String lockName, Rejection rejection) implements Reply {
+
+        static Rejected of(Request request, Rejection rejection) {
+            return new Rejected(request.operation(), request.channel(), request.lockName(), rejection);
+        }
+
         @Override
         public void describe(FieldWriter out) {
             out.text("operation", operation.failureName()).text("reason", rejection.reason());

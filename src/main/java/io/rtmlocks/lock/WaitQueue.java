@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The waiters of one lock in the order of their requests, but the latest take over first. An offline waiter keeps its place. */
@@ -50,6 +51,7 @@ final class WaitQueue implements Iterable<Waiter> {
         return null;
     }
 
+    /** @return the first online waiter that meets the condition, null for none */
     @Nullable
     Waiter firstThat(Predicate<Waiter> condition) {
         return waiters.stream()
@@ -70,15 +72,11 @@ final class WaitQueue implements Iterable<Waiter> {
         throw new IllegalArgumentException("not in this queue");
     }
 
-    List<LockView.WaiterView> waiterViews(int waitersMax, boolean isDeadlocked) {
-        List<LockView.WaiterView> views = new ArrayList<>();
-        for (Waiter waiter : waiters) {
-            if (views.size() == waitersMax) {
-                break;
-            }
-            views.add(waiter.view(isDeadlocked));
-        }
-        return views;
+    List<LockView.WaiterView> views(int waitersMax, boolean isDeadlocked) {
+        return waiters.stream()
+                .limit(waitersMax)
+                .map(waiter -> waiter.view(isDeadlocked))
+                .toList();
     }
 
     /**
@@ -95,6 +93,10 @@ final class WaitQueue implements Iterable<Waiter> {
             }
         }
         return positions;
+    }
+
+    Stream<Waiter> stream() {
+        return waiters.stream();
     }
 
     /** @return a copy, for loops that remove waiters */
