@@ -77,7 +77,9 @@
     <test.jvm.timeoutSeconds>1800</test.jvm.timeoutSeconds>
     <!-- The client compiler: most test code runs too briefly to repay the server compiler. A long search does: empty it there. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
-    <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC ${test.jvm.compiler} -Dfile.encoding=UTF-8 ${test.jvm.opened}</test.jvm.arguments>
+    <!-- Room from the start: otherwise the JVM collects all garbage whenever classes fill their space, and drops compiled code. -->
+    <test.jvm.memory>-Xms512m -Xmx1g -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC</test.jvm.memory>
+    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.compiler} -Dfile.encoding=UTF-8 ${test.jvm.opened}</test.jvm.arguments>
     <!-- As in the manifest of the jar: what Hazelcast wants to see of Java, and warns of when it cannot. -->
     <test.jvm.opened>--add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.opened>
   </properties>

@@ -2,7 +2,6 @@
 package io.rtmlocks.js;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The SDK's own tests pass in Node, and its JSDoc types hold. */
 class JavaScriptTest {
@@ -31,14 +32,14 @@ class JavaScriptTest {
             }
             """;
 
-    @Test
-    void sdkTests_pass() throws Exception {
-        List<Path> tests = filesUnder(SDK_TESTS, ".test.js");
-        assumeFalse(tests.isEmpty(), "no " + SDK_TESTS + "/**/*.test.js yet");
+    static List<Path> sdkTests() throws IOException {
+        return filesUnder(SDK_TESTS, ".test.js");
+    }
 
-        List<String> arguments = new ArrayList<>(List.of("--test", "--test-reporter=spec"));
-        tests.forEach(test -> arguments.add(test.toString()));
-        NodeRuntime.Outcome outcome = NodeRuntime.run(arguments);
+    @ParameterizedTest
+    @MethodSource("sdkTests")
+    void sdkTest_passes(Path file) throws Exception {
+        NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("--test-reporter=spec", file.toString()));
 
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
     }
@@ -46,7 +47,6 @@ class JavaScriptTest {
     @Test
     void sdkTypes_areValid(@TempDir Path directory) throws Exception {
         List<Path> sources = new ArrayList<>(filesUnder(SDK, ".js", ".d.ts"));
-        assumeFalse(sources.isEmpty(), "no " + SDK + "/*.js yet");
         sources.add(Files.writeString(directory.resolve("peers.d.ts"), PEERS));
 
         NodeRuntime.Outcome outcome =
@@ -99,9 +99,6 @@ class JavaScriptTest {
     }
 
     private static List<Path> filesUnder(Path directory, String... endings) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
                     .filter(file -> !file.toString().contains("node_modules") && !file.startsWith(SDK.resolve("dist")))

@@ -40,7 +40,7 @@ final class TypeScriptCompiler {
             List<String> arguments = new ArrayList<>();
             arguments.add(directory.resolve("tsc.js").toString());
             arguments.addAll(List.of("--noEmit", "--allowJs", "--checkJs", "--strict", "--pretty", "false"));
-            arguments.addAll(List.of("--project", project.toString()));
+            arguments.addAll(List.of("--skipDefaultLibCheck", "--project", project.toString()));
             return NodeRuntime.run(arguments);
         } finally {
             Files.delete(project);
