@@ -36,6 +36,15 @@ public final class Browsers {
             "--disable-component-update",
             "--disable-sync");
 
+    /** A whole Chromium prepares menus and a spare process for each window, which takes half of its processor time. */
+    private static final List<String> UNUSED_FEATURES = List.of(
+            "WebUIOmniboxPopup",
+            "WebUIOmniboxAimPopup",
+            "PreloadTopChromeWebUI",
+            "InitialWebUI",
+            "WebUIReloadButton",
+            "SpareRendererForSitePerProcess");
+
     /** For each step of a page. Only a test that fails waits for so long. */
     static final double TIMEOUT_MS = 90_000;
 
@@ -88,10 +97,10 @@ public final class Browsers {
         return executable(List.of(program)).orElseGet(() -> skipOrFail("no " + program + " on the PATH"));
     }
 
-    /** The arguments of a whole Chromium without a window. It prepares no menus and no spare processes, which no test uses. */
+    /** The arguments of a whole Chromium without a window. */
     public static List<String> headlessArguments() {
-        String unused = "WebUIOmniboxPopup,WebUIOmniboxAimPopup,PreloadTopChromeWebUI,InitialWebUI,WebUIReloadButton,SpareRendererForSitePerProcess";
-        return Stream.concat(Stream.of("--headless=new", "--window-size=500,400", "--disable-features=" + unused), LAUNCH_ARGUMENTS.stream())
+        String unused = "--disable-features=" + String.join(",", UNUSED_FEATURES);
+        return Stream.concat(Stream.of("--headless=new", "--window-size=500,400", unused), LAUNCH_ARGUMENTS.stream())
                 .toList();
     }
 

@@ -26,7 +26,7 @@ class TimerWheelTest {
     private final List<String> done = new ArrayList<>();
 
     private static TimerWheel timers(Vertx vertx, LongSupplier monotonicMillis) {
-        return new TimerWheel(vertx, NodeClocks.SYSTEM.clock(1_000, 1_000), monotonicMillis);
+        return new TimerWheel(vertx, NodeClocks.SYSTEM.clock(1_000), monotonicMillis);
     }
 
     private void expect(VertxTestContext test, String... all) {
@@ -37,10 +37,9 @@ class TimerWheelTest {
     void timersOfOneTick_runInOneTurnInOrder(Vertx vertx, VertxTestContext test) {
         vertx.runOnContext(v -> {
             TimerWheel timers = timers(vertx, () -> TICK_START);
-            timers.after(TICK + 1, () -> expect(test, "first", "second", "third", "another turn"));
             timers.after(TICK, () -> {
                 done.add("first");
-                vertx.runOnContext(w -> done.add("another turn"));
+                vertx.runOnContext(w -> expect(test, "first", "second", "third"));
             });
             timers.after(1, () -> done.add("second"));
             timers.after(2, () -> done.add("third"));

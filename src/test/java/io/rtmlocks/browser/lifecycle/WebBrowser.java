@@ -28,7 +28,15 @@ public enum WebBrowser {
                     "browserName",
                     "firefox",
                     "moz:firefoxOptions",
-                    Map.of("args", List.of("-headless", "-width=500", "-height=400"), "prefs", Map.of("network.dns.forceResolve", "127.0.0.1", "dom.ipc.processPrelaunch.enabled", false, "ui.prefersReducedMotion", 1)))),
+                    Map.of(
+                            "args",
+                            List.of("-headless", "-width=500", "-height=400"),
+                            "prefs",
+                            Map.of(
+                                    "network.dns.forceResolve",
+                                    "127.0.0.1",
+                                    "dom.ipc.processPrelaunch.enabled",
+                                    false)))),
 
     /** The browser that comes with WebKitGTK. */
     WEBKIT("WebKitWebDriver", Map.of("browserName", "MiniBrowser"));
