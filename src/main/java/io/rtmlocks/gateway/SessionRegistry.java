@@ -151,8 +151,9 @@ final class SessionRegistry {
                 session.id(), session.logins().resumeToken(), session.logins().previousResumeToken());
     }
 
+    /** A session that has returned from another gateway meanwhile has the same id, and stays. */
     void remove(ClientSession session) {
-        byId.remove(session.id());
+        byId.remove(session.id(), session);
         removeToken(session.logins().resumeToken());
         removeToken(session.logins().previousResumeToken());
     }
