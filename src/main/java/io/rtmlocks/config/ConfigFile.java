@@ -68,7 +68,7 @@ final class ConfigFile {
         return reader.values;
     }
 
-    private static String reason(IOException e) {
+    static String reason(IOException e) {
         if (e instanceof CharacterCodingException) {
             return "it is not UTF-8 text";
         }

@@ -3,6 +3,7 @@ package io.rtmlocks.config;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -188,6 +189,8 @@ public final class ResolvedSettings {
             secret = new String(Files.readAllBytes(path), StandardCharsets.UTF_8).strip();
         } catch (InvalidPathException e) {
             throw new IOException("not a valid file name", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException(ConfigFile.reason(e), e);
         }
         if (secret.isEmpty()) {
             throw new IOException("the file is empty");
