@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A channel: its locks and storage, its events, and the deadlocks among its waiters (`lock/Deadlocks.java`, `lock/WaitCircle.java`). */
+/** A channel: its locks and storage, its events, and the deadlocks among its waiters (`lock/Deadlocks.java`). */
 import { Refusal } from "./requests.js";
 import { Storage } from "./storage.js";
 

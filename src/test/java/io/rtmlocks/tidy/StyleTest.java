@@ -60,6 +60,12 @@ class StyleTest {
     }
 
     @Test
+    void architecturePage_namesScriptsThatExist() {
+        assertNoFindings(TextRules.unknownScripts(
+                TextFile.read(Path.of("src/docs/ARCHITECTURE.md")), TextFile.under("src", ".js", ".mjs")));
+    }
+
+    @Test
     void javaFile_hasLicenceLine() {
         assertNoFindings(JAVA_FILES.stream(), TextRules::missingLicence);
     }

@@ -24,6 +24,7 @@ final class TextRules {
     /** A type in a page, with or without its package: {@code `lock/LockTable`}. */
     private static final Pattern NAMED_TYPE = Pattern.compile("`(?:[a-z.]+/)?([A-Z]\\w*[a-z]\\w*)`");
 
+    private static final Pattern NAMED_SCRIPT = Pattern.compile("`([\\w/.-]+[.]m?js)`");
     private static final Pattern DECLARED_TYPE = Pattern.compile("\\b(?:class|interface|record|enum) ([A-Z]\\w*)");
 
     private static final Pattern TODO_MARKER = Pattern.compile("\\b(TO[D]O|FIX[M]E|X[X]X)\\b");
@@ -76,6 +77,20 @@ final class TextRules {
             }
         }
         return findings;
+    }
+
+    /** Reports scripts that a page names by a path with which no file ends. */
+    static List<String> unknownScripts(TextFile page, List<TextFile> scripts) {
+        return IntStream.range(0, page.lines().size())
+                .boxed()
+                .flatMap(i -> NAMED_SCRIPT
+                        .matcher(page.lines().get(i))
+                        .results()
+                        .map(match -> match.group(1))
+                        .filter(name -> scripts.stream()
+                                .noneMatch(script -> script.path().endsWith(name)))
+                        .map(name -> page.finding(i + 1, name + " is no file of the sources", "Name the present one")))
+                .toList();
     }
 
     static Set<String> declaredTypes(List<TextFile> sources) {

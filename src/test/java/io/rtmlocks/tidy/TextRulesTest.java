@@ -45,6 +45,14 @@ class TextRulesTest {
     }
 
     @Test
+    void scriptThatDoesNotExist_isReported() {
+        TextFile page = file("A.md", "`testing/lock.js` and `lock.js`,", "but not `sting/lock.js`");
+
+        assertThat(TextRules.unknownScripts(page, List.of(file("js/testing/lock.js"))))
+                .containsExactly("A.md:2: sting/lock.js is no file of the sources. Name the present one.");
+    }
+
+    @Test
     void todoMarkers_areReported() {
         TextFile file = file("a.js", "// TO" + "DO x", "/* FIX" + "ME */", "# XX" + "X", "a mastodon, XXXL");
 
