@@ -2,7 +2,6 @@
 package io.rtmlocks.auth;
 
 import io.rtmlocks.wire.ErrorCode;
-import io.vertx.core.Future;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
@@ -19,29 +18,25 @@ public interface Authenticator {
     }
 
     /** Accepts every login with all rights, for {@code auth.mode} none. */
-    Authenticator ANONYMOUS = (userId, token) -> Future.succeededFuture(new Access(Rights.ALL, Access.NEVER));
+    Authenticator ANONYMOUS = (userId, token) -> new Access(Rights.ALL, Access.NEVER);
 
     /**
      * Checks whether a client may log in as a user.
      *
      * @param userId the valid user id that the client claims
      * @param token the unchecked token of the client, or null if it sent none
-     * @return the granted access; fails only with a {@link LoginRefusedException}
+     * @throws LoginRefusedException if it may not
      */
-    Future<Access> authenticate(String userId, @Nullable String token);
+    Access authenticate(String userId, @Nullable String token);
 
     /** Accepts a login with a valid token for the claimed user. */
     static Authenticator byToken(TokenVerifier verifier, InstantSource clock) {
         return (userId, token) -> {
-            try {
-                TokenVerifier.VerifiedToken verified = verifier.verify(token, clock.millis());
-                if (!verified.userId().equals(userId)) {
-                    throw new LoginRefusedException(ErrorCode.TOKEN_INVALID, "the token is for another user (sub)");
-                }
-                return Future.succeededFuture(new Access(verified.rights(), verified.expiresAtUtcMillis()));
-            } catch (LoginRefusedException refusal) {
-                return Future.failedFuture(refusal);
+            TokenVerifier.VerifiedToken verified = verifier.verify(token, clock.millis());
+            if (!verified.userId().equals(userId)) {
+                throw new LoginRefusedException(ErrorCode.TOKEN_INVALID, "the token is for another user (sub)");
             }
+            return new Access(verified.rights(), verified.expiresAtUtcMillis());
         };
     }
 }

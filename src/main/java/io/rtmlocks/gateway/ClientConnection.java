@@ -105,17 +105,14 @@ final class ClientConnection implements ClientSocket.Listener {
 
     /** A refused token changes nothing: the former one stays in force until it expires. */
     private void renewToken(ClientSession session, RequestFrame frame) throws BadFrameException {
-        String token = frame.token();
-        socket.pauseReading();
-        gateway.authenticator()
-                .authenticate(session.userId(), token)
-                .onSuccess(access -> {
-                    gateway.presence().renewAccess(session, access);
-                    succeed(frame);
-                    scheduleTokenExpiry(access, true);
-                })
-                .onFailure(failure -> refuseToken(frame.id(), Operation.RENEW_TOKEN, session.userId(), failure))
-                .onComplete(result -> socket.resumeReading());
+        try {
+            Access access = gateway.authenticator().authenticate(session.userId(), frame.token());
+            gateway.presence().renewAccess(session, access);
+            succeed(frame);
+            scheduleTokenExpiry(access, true);
+        } catch (LoginRefusedException refusal) {
+            refuseToken(frame.id(), Operation.RENEW_TOKEN, session.userId(), refusal);
+        }
     }
 
     /**
@@ -172,11 +169,9 @@ final class ClientConnection implements ClientSocket.Listener {
         socket.onRateLimited();
     }
 
-    void refuseToken(long id, Operation operation, String userId, Throwable failure) {
-        String reason = String.valueOf(failure.getMessage());
-        gateway.refusalLog().loginRefused(userId, socket.remoteAddress(), reason);
-        ErrorCode code = failure instanceof LoginRefusedException refused ? refused.code() : ErrorCode.TOKEN_INVALID;
-        fail(id, operation, code, reason, null);
+    void refuseToken(long id, Operation operation, String userId, LoginRefusedException refusal) {
+        gateway.refusalLog().loginRefused(userId, socket.remoteAddress(), refusal.reason());
+        fail(id, operation, refusal.code(), refusal.reason(), null);
     }
 
     // Heartbeats and presence

@@ -99,7 +99,6 @@ public final class GatewayVerticle extends VerticleBase {
         }
     }
 
-    private static final long PROCESS_PAUSE_MILLIS = 3_000;
     private static final long SWEEP_MILLIS = 250;
 
     private final SharedState shared;
@@ -142,10 +141,9 @@ public final class GatewayVerticle extends VerticleBase {
      * may lead them, which know one gateway a node.
      *
      * @param number from 1
-     * @param ownTickets used by this gateway alone
      */
-    public GatewayVerticle another(int number, TicketSigner ownTickets) {
-        return new GatewayVerticle(shared, ownTickets, bus.ofGateway(number));
+    public GatewayVerticle another(int number) {
+        return new GatewayVerticle(shared, tickets, bus.ofGateway(number));
     }
 
     @Override
@@ -168,8 +166,8 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private Gateway createParts(Config config, NodeClocks clocks) {
-        TimerWheel timers = new TimerWheel(
-                vertx, clocks.clock(PROCESS_PAUSE_MILLIS, config.session().offlineAfterMs()), clocks::monotonicMillis);
+        TimerWheel timers =
+                new TimerWheel(vertx, clocks.clock(config.session().offlineAfterMs()), clocks::monotonicMillis);
         SessionRegistry sessions =
                 new SessionRegistry(shared.settings.resumeSecrets(), shared.sessions, bus.address(), clocks.random());
         ShardSender shardSender = new ShardSender(

@@ -2,6 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.config.Config;
@@ -69,19 +70,17 @@ final class Login {
 
     void start() {
         connection.socket().pauseReading();
-        gateway.authenticator()
-                .authenticate(userId, token)
-                .onSuccess(grantedAccess -> {
-                    access = grantedAccess;
-                    if (!connection.socket().isClosed()) {
-                        findSession();
-                    }
-                })
-                .onFailure(failure -> {
-                    gateway.meters().login(LoginResult.REFUSED);
-                    connection.refuseToken(requestId, Operation.LOGIN, userId, failure);
-                    connection.socket().close(CloseCode.TOKEN_REFUSED);
-                });
+        try {
+            access = gateway.authenticator().authenticate(userId, token);
+        } catch (LoginRefusedException refusal) {
+            gateway.meters().login(LoginResult.REFUSED);
+            connection.refuseToken(requestId, Operation.LOGIN, userId, refusal);
+            connection.socket().close(CloseCode.TOKEN_REFUSED);
+            return;
+        }
+        if (!connection.socket().isClosed()) {
+            findSession();
+        }
     }
 
     private void findSession() {

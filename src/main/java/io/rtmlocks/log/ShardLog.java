@@ -170,9 +170,6 @@ public interface ShardLog {
     interface Factory {
         ShardLog open(int shard, Vertx vertx, Context context, ShardClock clock, ShardStateMachine stateMachine);
 
-        /** Opens logs with a single replica in memory, of a node that never ran before. */
-        Factory LOCAL = inMemory(EarlierGrants.NONE);
-
         /** Opens logs with a single replica in memory. */
         static Factory inMemory(EarlierGrants earlierGrants) {
             return (shard, vertx, context, clock, stateMachine) -> new LocalLog(clock, stateMachine, earlierGrants);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterReadiness {
 
-    static final Readiness.State DISK_STALLED = Readiness.State.notReady("the disk with data.dir does not answer");
+    static final Readiness DISK_STALLED = Readiness.notReady("the disk with data.dir does not answer");
     static final long FIRST_LOG_AFTER_MILLIS = 3_000;
     static final long LOG_INTERVAL_MILLIS = 10_000;
     static final long MISSING_LOG_MILLIS = 60_000;
@@ -49,9 +49,9 @@ final class ClusterReadiness {
             String networkProblem) {}
 
     /** @param elapsedMillis the time since the previous evaluation */
-    Readiness.State evaluate(Observation cluster, long elapsedMillis) {
+    Readiness evaluate(Observation cluster, long elapsedMillis) {
         logMissingNodes(cluster.missingNodes(), elapsedMillis);
-        Readiness.State state = evaluate(cluster);
+        Readiness state = evaluate(cluster);
         if (state.isReady()) {
             onReady();
         } else {
@@ -60,28 +60,28 @@ final class ClusterReadiness {
         return state;
     }
 
-    private Readiness.State evaluate(Observation cluster) {
+    private Readiness evaluate(Observation cluster) {
         if (!cluster.hasDisk) {
             return DISK_STALLED;
         }
         if (!cluster.hasQuorum) {
-            return Readiness.State.notReady("no quorum of nodes is reachable" + remedy(cluster.missingNodes));
+            return Readiness.notReady("no quorum of nodes is reachable" + remedy(cluster.missingNodes));
         }
         if (!cluster.hasBegun) {
-            return Readiness.State.notReady(
+            return Readiness.notReady(
                     "waiting for the other nodes; those here: " + new TreeSet<>(cluster.presentNodes) + hint(cluster));
         }
         if (!cluster.isCaughtUp) {
-            return Readiness.State.notReady("catching up with the other nodes");
+            return Readiness.notReady("catching up with the other nodes");
         }
         if (cluster.shardsWithoutLeader > 0) {
-            return Readiness.State.notReady(cluster.shardsWithoutLeader + " shards have no leader"
+            return Readiness.notReady(cluster.shardsWithoutLeader + " shards have no leader"
                     + remedy(cluster.missingNodes) + hint(cluster));
         }
         Set<String> missing = new TreeSet<>(cluster.missingNodes());
         return missing.isEmpty()
-                ? Readiness.State.READY
-                : new Readiness.State(true, "shards have fewer replicas, because these nodes are missing: " + missing);
+                ? Readiness.READY
+                : new Readiness(true, "shards have fewer replicas, because these nodes are missing: " + missing);
     }
 
     private static String hint(Observation cluster) {

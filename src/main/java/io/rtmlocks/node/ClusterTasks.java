@@ -125,7 +125,7 @@ final class ClusterTasks {
     }
 
     /** @param onReadiness gets each evaluation; none while the node drains */
-    void start(Consumer<Readiness.State> onReadiness) {
+    void start(Consumer<Readiness> onReadiness) {
         node.every(MEMBERSHIP_INTERVAL_MILLIS, this::updateShards);
         node.every(READINESS_INTERVAL_MILLIS, this::checkDisk);
         node.every(READINESS_INTERVAL_MILLIS, () -> checkReadiness(onReadiness));
@@ -156,7 +156,7 @@ final class ClusterTasks {
         wasDiskStalled = isStalled;
     }
 
-    private void checkReadiness(Consumer<Readiness.State> onReadiness) {
+    private void checkReadiness(Consumer<Readiness> onReadiness) {
         node.gateways().unreachableShards().onSuccess(shardsWithoutLeader -> {
             if (!cluster.isSelfDraining()) {
                 onReadiness.accept(evaluateReadiness(shardsWithoutLeader));
@@ -164,9 +164,9 @@ final class ClusterTasks {
         });
     }
 
-    private Readiness.State evaluateReadiness(int shardsWithoutLeader) {
+    private Readiness evaluateReadiness(int shardsWithoutLeader) {
         if (cluster.isDuplicateName()) {
-            return Readiness.State.notReady("another node has the same node.name");
+            return Readiness.notReady("another node has the same node.name");
         }
         ClusterReadiness.Observation state = new ClusterReadiness.Observation(
                 node.bus().liveNodes().hasQuorum(),

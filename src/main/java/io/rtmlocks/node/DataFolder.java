@@ -279,7 +279,7 @@ final class DataFolder extends VerticleBase {
         private volatile long lastSnapshotNanos = System.nanoTime();
 
         @Override
-        public void synced(int records, long bytes, long syncNanos) {
+        public void synced(int records, long syncNanos) {
             onSync.accept(syncNanos);
         }
 

@@ -49,7 +49,7 @@ final class Gateways {
         this.first = new GatewayVerticle(settings, keys.authenticator(vertx), tickets, bus, NodeClocks.SYSTEM, meters);
         all.add(first);
         for (int number = 1; number < http.threadsFor(Runtime.getRuntime().availableProcessors()); number++) {
-            all.add(first.another(number, tickets));
+            all.add(first.another(number));
         }
     }
 

@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final int VERSION_NOTE_INTERVAL_MILLIS = 500;
-    private static final Readiness.State DRAINING = Readiness.State.notReady("draining");
+    private static final Readiness DRAINING = Readiness.notReady("draining");
 
     private final NodeParts parts;
     private final @Nullable ClusterTasks clusterTasks;
     private final ManagementVerticle management;
     private final Admin admin;
-    private volatile Readiness.State state = Readiness.State.notReady("starting");
+    private volatile Readiness state = Readiness.notReady("starting");
 
     /** @param clusterTasks null for a single node */
     private Node(NodeParts parts, @Nullable ClusterTasks clusterTasks) {
@@ -152,7 +152,7 @@ public final class Node {
                 .compose(v -> data == null ? Future.succeededFuture() : data.synced())
                 .compose(v -> parts.gateways().listen(this::isReady))
                 .onSuccess(v -> {
-                    updateState(Readiness.State.READY);
+                    updateState(Readiness.READY);
                     if (data != null) {
                         parts.every(DurableLog.CHECK_INTERVAL_MILLIS, this::checkDisk);
                     }
@@ -161,7 +161,7 @@ public final class Node {
     }
 
     private void checkDisk() {
-        updateState(parts.isDiskStalled() ? ClusterReadiness.DISK_STALLED : Readiness.State.READY);
+        updateState(parts.isDiskStalled() ? ClusterReadiness.DISK_STALLED : Readiness.READY);
     }
 
     private Future<Node> serveAsMember(ClusterTasks tasks) {
@@ -222,7 +222,7 @@ public final class Node {
     }
 
     /** A node that drains never becomes ready again. */
-    private synchronized Readiness.State updateState(Readiness.State next) {
+    private synchronized Readiness updateState(Readiness next) {
         if (!state.equals(DRAINING)) {
             state = next;
         }

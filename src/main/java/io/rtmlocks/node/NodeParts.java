@@ -32,8 +32,6 @@ record NodeParts(
         HostedShards shards,
         Gateways gateways) {
 
-    private static final long PROCESS_PAUSE_MILLIS = 3_000;
-
     /** Creates the components without starting them. */
     static NodeParts of(
             Vertx vertx, Config config, Member self, @Nullable DataFolder data, EarlierGrants earlierGrants) {
@@ -45,8 +43,7 @@ record NodeParts(
                 vertx,
                 bus,
                 config.lockTable(),
-                () -> NodeClocks.SYSTEM.clock(
-                        PROCESS_PAUSE_MILLIS, config.session().offlineAfterMs()),
+                () -> NodeClocks.SYSTEM.clock(config.session().offlineAfterMs()),
                 new ShardMeters(meters, NodeClocks.SYSTEM.nanos()),
                 earlierGrants);
         Gateways gateways = new Gateways(vertx, config, new NodeKeys(config, data), bus, meters);

@@ -51,7 +51,7 @@ public final class ManagementVerticle extends VerticleBase {
     private final String host;
     private final int configuredPort;
     private final long stuckAfterMillis;
-    private final Readiness readiness;
+    private final Supplier<Readiness> readiness;
     private final PrometheusMeterRegistry metrics;
     private Handler<HttpServerRequest> adminHandler = this::onManagementRequest;
     private Supplier<Future<?>> refreshMetrics = Future::succeededFuture;
@@ -62,15 +62,20 @@ public final class ManagementVerticle extends VerticleBase {
 
     /**
      * @param port 0 for any free port
+     * @param readiness called on the context of this verticle, so it must not block
      * @param metrics the exported metrics; this class adds those of the process. The caller closes the registry
      */
-    public ManagementVerticle(String host, int port, Readiness readiness, PrometheusMeterRegistry metrics) {
+    public ManagementVerticle(String host, int port, Supplier<Readiness> readiness, PrometheusMeterRegistry metrics) {
         this(host, port, readiness, metrics, STUCK_AFTER_MILLIS);
     }
 
     /** @param stuckAfterMillis how long an event loop must be blocked to fail the liveness check */
     ManagementVerticle(
-            String host, int port, Readiness readiness, PrometheusMeterRegistry metrics, long stuckAfterMillis) {
+            String host,
+            int port,
+            Supplier<Readiness> readiness,
+            PrometheusMeterRegistry metrics,
+            long stuckAfterMillis) {
         this.stuckAfterMillis = stuckAfterMillis;
         this.host = host;
         this.configuredPort = port;
@@ -178,12 +183,12 @@ public final class ManagementVerticle extends VerticleBase {
     }
 
     private void respondReadiness(HttpServerRequest request) {
-        Readiness.State state = state();
+        Readiness state = state();
         respond(request, state.isReady() ? 200 : 503, state.isReady() ? "ready" : "not ready", state.reason());
     }
 
     private void respondStarted(HttpServerRequest request) {
-        Readiness.State state = state();
+        Readiness state = state();
         if (hasBeenReady) {
             respond(request, 200, "started", "");
         } else {
@@ -191,8 +196,8 @@ public final class ManagementVerticle extends VerticleBase {
         }
     }
 
-    private Readiness.State state() {
-        Readiness.State state = readiness.state();
+    private Readiness state() {
+        Readiness state = readiness.get();
         hasBeenReady |= state.isReady();
         return state;
     }

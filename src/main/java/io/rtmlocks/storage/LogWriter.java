@@ -184,7 +184,7 @@ final class LogWriter {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            log.listener.synced(groupRecords, group.position(), System.nanoTime() - startNanos);
+            log.listener.synced(groupRecords, System.nanoTime() - startNanos);
             group = group.capacity() > groupBytes ? ByteBuffer.allocateDirect(groupBytes) : group.clear();
             log.written(groupQueuedBytes);
             groupRecords = 0;

@@ -8,10 +8,9 @@ public interface StorageListener {
      * A group of records is on the disk.
      *
      * @param records how many shared this sync
-     * @param bytes their size on the disk
      * @param syncNanos how long writing and syncing took
      */
-    default void synced(int records, long bytes, long syncNanos) {}
+    default void synced(int records, long syncNanos) {}
 
     /** A snapshot has replaced the entries of a shard. */
     default void snapshotSaved() {}

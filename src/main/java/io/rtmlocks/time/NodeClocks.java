@@ -19,13 +19,16 @@ public record NodeClocks(LongSupplier utcMillis, LongSupplier nanos, Random rand
     public static final NodeClocks SYSTEM =
             new NodeClocks(System::currentTimeMillis, BootClock.SYSTEM, new SecureRandom());
 
+    /** A process that has not run for so long counts as suspended. */
+    private static final long PROCESS_PAUSE_MILLIS = 3_000;
+
     /** Monotonic milliseconds. They include the time for which the process or the machine is suspended. */
     public long monotonicMillis() {
         return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
     }
 
-    /** Creates a clock for one context; see {@link ShardClock} for the arguments. */
-    public ShardClock clock(long pauseMillis, long graceMillis) {
-        return new ShardClock(utcMillis, nanos, pauseMillis, graceMillis);
+    /** Creates a clock for one context; see {@link ShardClock} for the argument. */
+    public ShardClock clock(long graceMillis) {
+        return new ShardClock(utcMillis, nanos, PROCESS_PAUSE_MILLIS, graceMillis);
     }
 }

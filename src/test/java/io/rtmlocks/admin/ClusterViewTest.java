@@ -88,7 +88,7 @@ class ClusterViewTest {
                             vertx,
                             bus,
                             TableLimits.STANDARD,
-                            () -> NodeClocks.SYSTEM.clock(3_000, 15_000),
+                            () -> NodeClocks.SYSTEM.clock(15_000),
                             new ShardMeters(Meters.unexported(), System::nanoTime),
                             EarlierGrants.NONE),
                     NodeClocks.SYSTEM);

@@ -2,6 +2,7 @@
 package io.rtmlocks.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.wire.ErrorCode;
@@ -23,15 +24,14 @@ class AuthenticatorTest {
 
     @Test
     void anonymousLogin_hasAllRightsAndNeverExpires() {
-        assertThat(Authenticator.ANONYMOUS.authenticate("bob", null).result())
-                .isEqualTo(new Access(Rights.ALL, Access.NEVER));
+        assertThat(Authenticator.ANONYMOUS.authenticate("bob", null)).isEqualTo(new Access(Rights.ALL, Access.NEVER));
     }
 
     @Test
     void usersOwnToken_isAcceptedUntilItExpires() {
         String token = new TokenBuilder("bob", NOW.plusSeconds(60)).sign(KEY);
 
-        Access access = authenticator.authenticate("bob", token).result();
+        Access access = authenticator.authenticate("bob", token);
 
         assertThat(access)
                 .isEqualTo(new Access(Rights.ALL, NOW.plusSeconds(60).toEpochMilli() + TokenVerifier.LEEWAY_MS));
@@ -42,7 +42,7 @@ class AuthenticatorTest {
         List<String> lines = List.of("room=acquire");
         String token = new TokenBuilder("bob", NOW.plusSeconds(60)).allow(lines).sign(KEY);
 
-        assertThat(authenticator.authenticate("bob", token).result().rights()).isEqualTo(Rights.of(lines));
+        assertThat(authenticator.authenticate("bob", token).rights()).isEqualTo(Rights.of(lines));
     }
 
     @Test
@@ -59,6 +59,7 @@ class AuthenticatorTest {
     }
 
     private ErrorCode refusal(@Nullable String token) {
-        return ((LoginRefusedException) authenticator.authenticate("bob", token).cause()).code();
+        return catchThrowableOfType(LoginRefusedException.class, () -> authenticator.authenticate("bob", token))
+                .code();
     }
 }

@@ -298,7 +298,7 @@ class CommandLineTest {
 
     @Test
     void health_exitsWith0OnlyWhenNodeIsReady(Vertx vertx) throws Exception {
-        Readiness.State[] state = {Readiness.State.notReady("two of three nodes are missing")};
+        Readiness[] state = {Readiness.notReady("two of three nodes are missing")};
         PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         ManagementVerticle management = new ManagementVerticle("127.0.0.1", 0, () -> state[0], metrics);
         vertx.deployVerticle(management)
@@ -310,7 +310,7 @@ class CommandLineTest {
         assertThat(run(environment, "health")).isEqualTo(ExitStatus.FAILED);
         assertThat(out.toString()).contains("two of three nodes are missing");
 
-        state[0] = Readiness.State.READY;
+        state[0] = Readiness.READY;
         assertThat(run(environment, "health")).isEqualTo(ExitStatus.OK);
         String address = "http://127.0.0.1:" + management.port();
         assertThat(run(Map.of(), "health --url " + address)).isEqualTo(ExitStatus.OK);

@@ -65,7 +65,7 @@ class ClusterReadinessTest {
         assertThat(reasonOf(
                         readiness, new ClusterReadiness.Observation(true, false, NODES, Set.of(), true, true, 0, "")))
                 .isEqualTo("the disk with data.dir does not answer");
-        assertThat(readiness.evaluate(HEALTHY, INTERVAL_MILLIS)).isEqualTo(Readiness.State.READY);
+        assertThat(readiness.evaluate(HEALTHY, INTERVAL_MILLIS)).isEqualTo(Readiness.READY);
     }
 
     @Test
@@ -102,7 +102,7 @@ class ClusterReadinessTest {
         ClusterReadiness.Observation replaced =
                 new ClusterReadiness.Observation(true, true, Set.of("a", "c"), Set.of("b"), true, true, 0, "");
 
-        Readiness.State state = readiness.evaluate(replaced, INTERVAL_MILLIS);
+        Readiness state = readiness.evaluate(replaced, INTERVAL_MILLIS);
         assertThat(state.isReady()).isTrue();
         assertThat(state.reason()).contains("fewer replicas", "[b]");
         evaluateFor(replaced, ClusterReadiness.MISSING_LOG_MILLIS - INTERVAL_MILLIS);

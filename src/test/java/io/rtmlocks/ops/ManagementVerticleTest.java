@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManagementVerticleTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private volatile Readiness.State state = Readiness.State.notReady("no shard has a leader yet");
+    private volatile Readiness state = Readiness.notReady("no shard has a leader yet");
     private ManagementVerticle management;
     private Vertx vertx;
 
@@ -52,11 +52,11 @@ class ManagementVerticleTest {
         expectReply("/health/started", 503, "{\"status\":\"starting\",\"reason\":\"no shard has a leader yet\"}");
         expectReply("/health/ready", 503, "{\"status\":\"not ready\",\"reason\":\"no shard has a leader yet\"}");
 
-        state = Readiness.State.READY;
+        state = Readiness.READY;
         expectReply("/health/ready", 200, "{\"status\":\"ready\"}");
         expectReply("/health/started", 200, "{\"status\":\"started\"}");
 
-        state = Readiness.State.notReady("draining");
+        state = Readiness.notReady("draining");
         expectReply("/health/live", 200, "{\"status\":\"live\"}");
         expectReply("/health/started", 200, "{\"status\":\"started\"}");
         expectReply("/health/ready", 503, "{\"status\":\"not ready\",\"reason\":\"draining\"}");

@@ -50,9 +50,9 @@ class SessionRightsTest implements GatewayEndpoint {
         await(vertx.deployVerticle(new ShardVerticle(
                 0,
                 TableLimits.STANDARD,
-                NodeClocks.SYSTEM.clock(3_000, 15_000),
+                NodeClocks.SYSTEM.clock(15_000),
                 bus,
-                ShardLog.Factory.LOCAL,
+                ShardLog.Factory.inMemory(EarlierGrants.NONE),
                 new ShardMeters(Meters.unexported(), System::nanoTime),
                 EarlierGrants.NONE)));
     }

@@ -64,7 +64,7 @@ final class GroupNode {
                         ReplicaNode.SHARD,
                         platform.asVertx(),
                         platform.asVertx().getOrCreateContext(),
-                        clocks.clock(3_000, 6_000),
+                        clocks.clock(6_000),
                         node));
     }
 

@@ -170,7 +170,7 @@ final class ReplicaSimulation {
     private ShardLog openLog(
             ReplicaNode node, SimulatedVertx platform, NodeBus bus, NodeClocks clocks, SimulatedDataFolder folder) {
         Context context = platform.asVertx().getOrCreateContext();
-        ShardClock clock = clocks.clock(3_000, 6_000);
+        ShardClock clock = clocks.clock(6_000);
         if (nodeNames.size() == 1) {
             return new DurableShardLog(
                     ReplicaNode.SHARD,

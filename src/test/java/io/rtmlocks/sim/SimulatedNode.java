@@ -42,7 +42,6 @@ final class SimulatedNode {
     private static final Meters METERS = Meters.unexported();
     private static final int LEADER_BALANCE_MILLIS = 5_000;
     private static final int GATEWAY_CHECK_MILLIS = 250;
-    private static final int PROCESS_PAUSE_MILLIS = 3_000;
     private static final int LEADERSHIP_TRANSFER_MILLIS = 1_500;
     private static final int LIMITS_VARIANTS = 3;
 
@@ -87,7 +86,7 @@ final class SimulatedNode {
                 new GatewayVerticle(settings(process.name()), Authenticator.ANONYMOUS, tickets, bus, clocks, METERS);
         gateways.add(first);
         for (int number = 1; number < simulation.gatewaysOf(process.name()); number++) {
-            gateways.add(first.another(number, tickets));
+            gateways.add(first.another(number));
         }
         ReplicatedLogFactory logFactory = new ReplicatedLogFactory(
                 Simulation.BOOTSTRAP.id(),
@@ -107,7 +106,7 @@ final class SimulatedNode {
             shards.add(new ShardVerticle(
                     i,
                     limits,
-                    clocks.clock(PROCESS_PAUSE_MILLIS, OFFLINE_AFTER_MILLIS),
+                    clocks.clock(OFFLINE_AFTER_MILLIS),
                     bus,
                     withHistory(logFactory),
                     new ShardMeters(METERS, clocks.nanos()),

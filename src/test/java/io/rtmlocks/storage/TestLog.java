@@ -31,7 +31,7 @@ final class TestLog {
         this.disk = disk;
         this.log = DurableLog.open(disk, threads, OWNER, settings, new StorageListener() {
             @Override
-            public void synced(int records, long bytes, long syncNanos) {
+            public void synced(int records, long syncNanos) {
                 groups.add(records);
             }
 

@@ -57,7 +57,7 @@ class HttpTransportTest implements Transport.Receiver {
                     return 1L;
                 })
                 .as(Vertx.class);
-        TimerWheel wheel = new TimerWheel(vertx, NodeClocks.SYSTEM.clock(1_000, 1_000), () -> 0);
+        TimerWheel wheel = new TimerWheel(vertx, NodeClocks.SYSTEM.clock(1_000), () -> 0);
         transport = new HttpTransport("id", "here", wheel, laterTurns::add, () -> events.add("forgotten"));
         transport.open(this, QUEUED_BYTES_MAX);
     }
