@@ -71,8 +71,10 @@
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <palantir.version>2.101.0</palantir.version>
     <surefire.version>3.6.0</surefire.version>
-    <!-- Test classes are spread over four JVMs, also on two cores: many wait for processes, browsers or real time. -->
-    <test.jvm.count>4</test.jvm.count>
+    <!-- Test classes are spread over six JVMs, also on two cores: many wait for browsers or real time. FreePorts has a range for each. -->
+    <test.jvm.count>6</test.jvm.count>
+    <!-- Most integration tests start three processes or more. -->
+    <it.jvm.count>4</it.jvm.count>
     <!-- A test JVM that hangs is ended. A search may take a night: set 0 there. -->
     <test.jvm.timeoutSeconds>1800</test.jvm.timeoutSeconds>
     <!-- The client compiler: most test code runs too briefly to repay the server compiler. A long search does: empty it there. -->
@@ -1032,8 +1034,9 @@
           </additionalClasspathDependencies>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- The longest test classes do not come last, where one JVM would wait for the other. -->
-          <runOrder>alphabetical</runOrder>
+          <!-- Mixed, so that classes that wait run beside classes that compute. -->
+          <runOrder>random</runOrder>
+          <runOrderRandomSeed>1</runOrderRandomSeed>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
           <environmentVariables>
             <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
@@ -1049,7 +1052,7 @@
             <include>**/*IT.java</include>
           </includes>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
-          <forkCount>${test.jvm.count}</forkCount>
+          <forkCount>${it.jvm.count}</forkCount>
           <additionalClasspathDependencies>
             <additionalClasspathDependency>
               <groupId>com.microsoft.playwright</groupId>

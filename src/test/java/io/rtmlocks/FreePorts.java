@@ -18,15 +18,15 @@ public final class FreePorts {
     /** The number of this JVM in its build. A value that is no number fails: all JVMs would share one range. */
     private static final int FORK = Integer.parseInt(System.getProperty("rtm.test.fork", "0"));
 
-    /** The four ranges end below the ephemeral ports, which any outgoing connection can take. */
-    private static final int PORT_MIN = 10_000 + 5_000 * (FORK % 4);
+    /** The six ranges begin above 10080, which browsers refuse, and end below the ephemeral ports, which any outgoing connection can take. */
+    private static final int PORT_MIN = 10_100 + 3_700 * (FORK % 6);
 
-    private static final int COUNT = 1_000;
+    private static final int COUNT = 400;
 
     /** The distance from {@code cluster.port} to {@code cluster.busPort}, unless a node has a setting for it. */
     public static final int BUS_PORT_OFFSET = 100;
 
-    private static final int DEV_PORT_MIN = PORT_MIN + 2_000;
+    private static final int DEV_PORT_MIN = PORT_MIN + 2 * COUNT;
     private static final int DEV_CLUSTERS = 80;
     private static final int DEV_NODES_MAX = 10;
     private static final List<Integer> DEV_PORT_OFFSETS = List.of(0, 1_000, 2_000, 2_000 + BUS_PORT_OFFSET);

@@ -31,7 +31,7 @@ class AccessibilityTest {
             showEveryLockState(demo);
             Page page = demo.page();
             assertThat(page.locator("#timeline rect.bar.wait").first()).isVisible();
-            PageChecks.takeScreenshot(page, "demo-" + scheme.name().toLowerCase(java.util.Locale.ROOT), true);
+            PageChecks.takeScreenshot(page, "demo-" + scheme.name().toLowerCase(java.util.Locale.ROOT));
 
             assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
         }
@@ -50,11 +50,11 @@ class AccessibilityTest {
             assertThat(demo.page().evaluate("document.activeElement.textContent"))
                     .isEqualTo("Move to another node");
             showEveryLockState(demo);
-            PageChecks.takeScreenshot(demo.page(), "demo-nodes", true);
+            PageChecks.takeScreenshot(demo.page(), "demo-nodes");
             assertThat(PageChecks.axeViolations(demo.page())).isEqualTo(List.of());
 
             DemoPage narrow = pages.openDemo(new NewContextOptions().setViewportSize(360, 740), "dave", "erin");
-            PageChecks.takeScreenshot(narrow.page(), "demo-nodes-narrow", true);
+            PageChecks.takeScreenshot(narrow.page(), "demo-nodes-narrow");
             assertThat(narrow.page().evaluate("document.documentElement.scrollWidth"))
                     .isEqualTo(360);
         }
@@ -91,7 +91,7 @@ class AccessibilityTest {
                     new NewContextOptions().setViewportSize(360, 740).setReducedMotion(ReducedMotion.REDUCE);
             DemoPage demo = pages.openDemo(narrow, "alice", "bob", "carol");
             showEveryLockState(demo);
-            PageChecks.takeScreenshot(demo.page(), "demo-narrow", true);
+            PageChecks.takeScreenshot(demo.page(), "demo-narrow");
             assertThat(demo.page().evaluate("document.documentElement.scrollWidth"))
                     .isEqualTo(360);
         }
@@ -109,7 +109,7 @@ class AccessibilityTest {
             demo.expectText(name, "Holds LLL");
             demo.click("bob", "Wait in line");
             demo.expectText("bob", "1st of 1 in line");
-            PageChecks.takeScreenshot(demo.page(), "demo-long-" + width, true);
+            PageChecks.takeScreenshot(demo.page(), "demo-long-" + width);
 
             assertThat(demo.page().evaluate("document.documentElement.scrollWidth"))
                     .isEqualTo(width);

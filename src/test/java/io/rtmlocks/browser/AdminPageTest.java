@@ -14,13 +14,9 @@ import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,15 +50,14 @@ class AdminPageTest {
         String name = "admin-" + scheme.name().toLowerCase(Locale.ROOT);
         page.getByText("Shards, their leaders").click();
         assertThat(page.locator("#shards tbody tr")).hasCount(16);
-        takeScreenshot(page, name);
-        page.evaluate(axeScript());
+        PageChecks.takeScreenshot(page, name);
         assertNoAxeViolations(page);
         openLock(page);
-        takeScreenshot(page, name + "-lock");
+        PageChecks.takeScreenshot(page, name + "-lock");
         assertNoAxeViolations(page);
         page.getByText("Revoke …").click();
         assertThat(page.getByRole(AriaRole.DIALOG)).isVisible();
-        takeScreenshot(page, name + "-confirm");
+        PageChecks.takeScreenshot(page, name + "-confirm");
         assertNoAxeViolations(page);
     }
 
@@ -134,7 +129,7 @@ class AdminPageTest {
         Locator tables = page.locator("#lock table");
         assertThat(tables.nth(2).locator("tbody tr")).hasCount(100);
         assertThat(tables.nth(1).locator("tbody tr")).hasCount(10);
-        takeScreenshot(page, "admin-long-history");
+        PageChecks.takeScreenshot(page, "admin-long-history");
         page.getByText("Show more").locator("visible=true").click();
         assertThat(tables.nth(1).locator("tbody tr")).hasCount(50);
     }
@@ -187,10 +182,10 @@ class AdminPageTest {
     @Test
     void narrowScreen_needsNoHorizontalScrolling() {
         Page page = open(withLocks(startNode()), new NewContextOptions().setViewportSize(360, 740));
-        takeScreenshot(page, "admin-narrow");
+        PageChecks.takeScreenshot(page, "admin-narrow");
         assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(360);
         openLock(page);
-        takeScreenshot(page, "admin-narrow-lock");
+        PageChecks.takeScreenshot(page, "admin-narrow-lock");
         assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(360);
     }
 
@@ -203,7 +198,7 @@ class AdminPageTest {
         assertThat(page.locator("#link")).containsText("Cannot reach the node");
         assertThat(page.locator("#link")).containsText("The data is from");
         assertThat(page.locator("#locks tbody tr")).hasCount(3);
-        takeScreenshot(page, "admin-lost");
+        PageChecks.takeScreenshot(page, "admin-lost");
     }
 
     @Test
@@ -280,24 +275,7 @@ class AdminPageTest {
         assertThat(page.locator("#lock")).containsText("acquired by alice");
     }
 
-    private static void assertNoAxeViolations(Page page) {
-        Object violations = page.evaluate("""
-                async () => (await axe.run()).violations
-                  .filter(({ impact }) => impact === "serious" || impact === "critical")
-                  .map(({ id, nodes }) => `${id}: ${nodes.map(({ html, failureSummary }) => html + failureSummary).join(" | ")}`)
-                """);
-        assertThat(violations).isEqualTo(List.of());
-    }
-
-    private static void takeScreenshot(Page page, String name) {
-        page.screenshot(new Page.ScreenshotOptions()
-                .setPath(Path.of("target/screenshots/" + name + ".png"))
-                .setFullPage(true));
-    }
-
-    private static String axeScript() throws IOException {
-        try (InputStream script = AdminPageTest.class.getClassLoader().getResourceAsStream("axe.min.js")) {
-            return new String(Objects.requireNonNull(script).readAllBytes(), StandardCharsets.UTF_8);
-        }
+    private static void assertNoAxeViolations(Page page) throws IOException {
+        assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
     }
 }

@@ -17,7 +17,9 @@ final class PageChecks {
 
     /** The violations that axe rates as serious or critical. */
     static Object axeViolations(Page page) throws IOException {
-        page.evaluate(axeScript());
+        if (page.evaluate("typeof axe").equals("undefined")) {
+            page.evaluate(axeScript());
+        }
         return page.evaluate("""
                 async () => (await axe.run()).violations
                   .filter(({ impact }) => impact === "serious" || impact === "critical")
@@ -25,13 +27,13 @@ final class PageChecks {
                 """);
     }
 
-    static void takeScreenshot(Page page, String name, boolean fullPage) {
-        page.screenshot(
-                new Page.ScreenshotOptions().setPath(screenshotPath(name)).setFullPage(fullPage));
-    }
-
-    static Path screenshotPath(String name) {
-        return Path.of("target/screenshots/" + name + ".png");
+    /** Saves the whole page in {@code target/screenshots}, only with {@code -Drtm.screenshots=true}: no test looks at it. */
+    static void takeScreenshot(Page page, String name) {
+        if (Boolean.getBoolean("rtm.screenshots")) {
+            page.screenshot(new Page.ScreenshotOptions()
+                    .setPath(Path.of("target/screenshots", name + ".png"))
+                    .setFullPage(true));
+        }
     }
 
     private static String axeScript() throws IOException {

@@ -52,7 +52,7 @@ class SeatsPageTest {
             page.locator("#everybody").click();
 
             assertThat(story).hasText("Alice has B2. Bob is next, then Carol.");
-            PageChecks.takeScreenshot(page, "seats", true);
+            PageChecks.takeScreenshot(page, "seats");
             assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
             assertThat(story).hasText("Bob has B2. Carol is next.");
             assertThat(story).hasText("Carol has B2.");
@@ -124,7 +124,7 @@ class SeatsPageTest {
             assertThat(seat(page, "Bob", "Sofa")).containsText("yours and Alice’s");
             seat(page, "Carol", "Sofa").click();
             assertThat(window(page, "Carol")).containsText("1st in line for Sofa");
-            PageChecks.takeScreenshot(page, "seats-sofa", true);
+            PageChecks.takeScreenshot(page, "seats-sofa");
 
             window(page, "Alice").getByText("Close window").click();
 
@@ -142,7 +142,7 @@ class SeatsPageTest {
 
             assertThat(window(page, "Carol")).containsText("2nd in line for A1, the owner is asked");
             assertThat(window(page, "Alice")).containsText("Carol: May I?");
-            PageChecks.takeScreenshot(page, "seats-asked", true);
+            PageChecks.takeScreenshot(page, "seats-asked");
             assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
             window(page, "Alice").getByText("Give A1 to Carol").click();
             assertThat(seat(page, "Carol", "A1")).containsText("yours");
@@ -160,7 +160,7 @@ class SeatsPageTest {
             window(page, "Carol").getByText("Take A1 over").click();
 
             assertThat(window(page, "Alice")).containsText("Carol takes A1 over at");
-            PageChecks.takeScreenshot(page, "seats-taken-over", true);
+            PageChecks.takeScreenshot(page, "seats-taken-over");
             assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
             assertThat(seat(page, "Carol", "A1")).containsText("yours", new ContainsTextOptions().setTimeout(20_000));
             assertThat(window(page, "Alice")).not().containsText("takes A1 over");
@@ -193,7 +193,7 @@ class SeatsPageTest {
                     pages, new NewContextOptions().setViewportSize(390, 844).setColorScheme(ColorScheme.DARK));
             page.locator("#everybody").click();
             assertThat(page.locator("#story")).hasText("Alice has B2. Bob is next, then Carol.");
-            PageChecks.takeScreenshot(page, "seats-phone", false);
+            PageChecks.takeScreenshot(page, "seats-phone");
 
             assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
             window(page, "Carol").scrollIntoViewIfNeeded();

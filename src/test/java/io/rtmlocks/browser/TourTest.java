@@ -8,7 +8,6 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import io.rtmlocks.DevCluster;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** The guided tour runs to its end on a real node, and ends when the user closes it. */
@@ -26,9 +25,7 @@ class TourTest {
 
             assertThat(page.locator("#paper")).containsText("saved by alice");
             assertThat(page.locator("#code")).containsText("carol setChannelMetadata refused (-12008)");
-            page.screenshot(new Page.ScreenshotOptions()
-                    .setPath(Path.of("target/screenshots/tour-end.png"))
-                    .setFullPage(true));
+            PageChecks.takeScreenshot(page, "tour-end");
             tour.getByRole(AriaRole.BUTTON).click();
             assertThat(tour).isHidden();
         }

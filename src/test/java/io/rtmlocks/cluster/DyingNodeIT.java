@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.FirstSeed;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class DyingNodeIT {
     @TempDir
     private Path directory;
 
-    private final Random random = new Random();
+    private final Random random = new Random(FirstSeed.of("rtm.deaths.rounds"));
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
