@@ -18,7 +18,7 @@ public final class FreePorts {
     /** The number of this JVM in its build. A value that is no number fails: all JVMs would share one range. */
     private static final int FORK = Integer.parseInt(System.getProperty("rtm.test.fork", "0"));
 
-    /** The six ranges begin above 10080, which browsers refuse, and end below the ephemeral ports, which any outgoing connection can take. */
+    /** The six ranges begin above 10080, which browsers refuse, and end below those that outgoing connections take. */
     private static final int PORT_MIN = 10_100 + 3_700 * (FORK % 6);
 
     private static final int COUNT = 400;

@@ -40,7 +40,7 @@ public final class PackagedJar {
         return command;
     }
 
-    /** Starts a node and stops it, unless another test JVM has done so. */
+    /** Starts a cluster and stops it, unless another test JVM has done so. */
     private static synchronized void createClassArchive() throws IOException {
         try (FileChannel file = FileChannel.open(
                 Path.of(CLASS_ARCHIVE + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -51,7 +51,7 @@ public final class PackagedJar {
             }
             Files.deleteIfExists(CLASS_ARCHIVE);
             List<String> command = javaCommand(List.of("-XX:ArchiveClassesAtExit=" + CLASS_ARCHIVE, "-Xlog:disable"));
-            command.addAll(List.of("dev", "--port", "0"));
+            command.addAll(List.of("dev", "--nodes", "3", "--port", String.valueOf(FreePorts.firstForDevNodes(3))));
             ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
             builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
             Process node = builder.start();

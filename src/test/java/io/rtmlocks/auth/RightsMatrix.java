@@ -10,6 +10,7 @@ import io.rtmlocks.lock.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Every operation that needs a right, combined with every kind of rule, and whether the rule allows the operation on the lock
@@ -70,7 +71,7 @@ public final class RightsMatrix {
 
     public static List<Row> rows() {
         List<Row> rows = new ArrayList<>();
-        REQUIRED_RIGHTS.forEach((operation, requiredRight) -> {
+        new TreeMap<>(REQUIRED_RIGHTS).forEach((operation, requiredRight) -> {
             rows.add(new Row(operation, List.of(), false));
             PATTERNS.forEach((pattern, coverage) -> {
                 boolean isCovered = coverage.get(isChannelWide(requiredRight) ? 1 : 0);

@@ -42,6 +42,7 @@ class SessionRightsTest implements GatewayEndpoint {
     private volatile long requestId;
     private long sequenceNumber;
     private long stream = 1;
+    private String session = "s";
 
     @BeforeEach
     void start() throws Exception {
@@ -66,8 +67,10 @@ class SessionRightsTest implements GatewayEndpoint {
     void anyRequest_isAllowedExactlyByItsRight() throws Exception {
         List<String> mismatches = new ArrayList<>();
         for (RightsMatrix.Row row : RightsMatrix.rows()) {
+            // A session gets its losses again with each announcement, and the shard waits for their acknowledgement.
+            session = "s" + requestId;
             boolean isForbidden =
-                    isForbidden(new CommandBatch.GrantedRights("s", EPOCH, Rights.of(row.ruleTexts())), row);
+                    isForbidden(new CommandBatch.GrantedRights(session, EPOCH, Rights.of(row.ruleTexts())), row);
             if (isForbidden == row.isAllowed()) {
                 mismatches.add(row.toString());
             }
@@ -110,8 +113,8 @@ class SessionRightsTest implements GatewayEndpoint {
     private boolean isForbidden(CommandBatch.@Nullable GrantedRights grantedRights, RightsMatrix.Row row)
             throws Exception {
         List<Command> commands = List.of(
-                new Command.SessionOnline("s", EPOCH, "alice", bus.address()),
-                new Command.ClientRequest(new Caller("s", EPOCH, ++requestId), row.request()));
+                new Command.SessionOnline(session, EPOCH, "alice", bus.address()),
+                new Command.ClientRequest(new Caller(session, EPOCH, ++requestId), row.request()));
         bus.send(
                 bus.address(),
                 new CommandBatch(

@@ -16,19 +16,25 @@ class MembershipMutationTest {
 
     enum Mutation {
         REMOVED_REPLICA_DOES_NOT_RESTART(
-                "raft/ReplicaSupervisor.java", "if (removedSightings >= REMOVED_SIGHTINGS_MIN) {", "if (false) {"),
+                1, "raft/ReplicaSupervisor.java", "if (removedSightings >= REMOVED_SIGHTINGS_MIN) {", "if (false) {"),
 
-        REPLICA_WITHOUT_STATE_KEEPS_ITS_ENDPOINT("raft/ReplicaSupervisor.java", "        restarts++;\n", ""),
+        REPLICA_WITHOUT_STATE_KEEPS_ITS_ENDPOINT(5, "raft/ReplicaSupervisor.java", "        restarts++;\n", ""),
 
         REPLICAS_ARE_NEVER_REMOVED(
-                "raft/MembershipRepair.java", "!planned.contains(each.node()) && isMajorityUpWithout(each)", "false"),
+                1,
+                "raft/MembershipRepair.java",
+                "!planned.contains(each.node()) && isMajorityUpWithout(each)",
+                "false"),
 
         /** The node that dies again and again cannot return: a group has room for two learners. */
-        DEAD_LEARNERS_STAY("raft/MembershipRepair.java", "removeUselessLearner() || addMissing()", "addMissing()");
+        DEAD_LEARNERS_STAY(2, "raft/MembershipRepair.java", "removeUselessLearner() || addMissing()", "addMissing()");
 
+        private final int firstSeed;
         private final Mutant.SourceChange change;
 
-        Mutation(String file, String original, String replacement) {
+        /** @param firstSeed with it the first run finds the fault, so that a build takes no longer than needed */
+        Mutation(int firstSeed, String file, String original, String replacement) {
+            this.firstSeed = firstSeed;
             change = new Mutant.SourceChange(file, original, replacement);
         }
     }
@@ -38,7 +44,7 @@ class MembershipMutationTest {
     void mutation_isFound(Mutation mutation, @TempDir Path directory) throws Exception {
         try (Mutant mutant = Mutant.compile(directory, mutation.change)) {
             String violation = mutant.findViolation(
-                    GroupSimulation.class, new SplittableRandom(mutation.ordinal()).longs(SEEDS_MAX));
+                    GroupSimulation.class, new SplittableRandom(mutation.firstSeed).longs(SEEDS_MAX));
             System.out.printf("%s: %.80s%n", mutation, violation);
             assertThat(violation).as("%s breaks", mutation).isNotNull();
         }
