@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Not run: each way in which TypeScript finds a package gives the same types.
 import RTM, { LockLostError, RtmError, type Grant, type LockEvent } from "rtm-locks";
+import { HttpSocket } from "rtm-locks/http";
 import { withLocks } from "rtm-locks/several";
 import { LockService } from "rtm-locks/testing";
 
@@ -32,3 +33,5 @@ export const isLost = async (): Promise<boolean> => {
 
 export const tokensOf = (rtm: RTM): Promise<number[]> =>
   withLocks(rtm, { channel: "room", lockNames: ["a", "b"] }, ({ locks }) => locks.map(({ fencingToken }) => fencingToken));
+
+export const overHttp = () => new RTM({ userId: "alice", WebSocket: HttpSocket });

@@ -58,6 +58,10 @@ class BundleSizeTest {
                 import { withLocks } from "%s/several.js";
                 exports.withLocks = withLocks;
                 """),
+        HTTP("http.js", 2 * 1024, """
+                import { HttpSocket } from "%s/http.js";
+                exports.HttpSocket = HttpSocket;
+                """),
         REACT("react.js", 2 * 1024, """
                 import { useLock, useOnline, useOwners, useViewers } from "%s/react.js";
                 exports.useLock = useLock;

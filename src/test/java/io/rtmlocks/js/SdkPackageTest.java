@@ -4,6 +4,7 @@ package io.rtmlocks.js;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.RunningNode;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -59,8 +60,19 @@ class SdkPackageTest {
         assertThat(app.resolve("node_modules/rtm-locks")).isDirectoryContaining("glob:**/{LICENSE,README.md}");
     }
 
+    /** Only {@code using} is a module alone. */
+    @Test
+    void entryPoints_canBeRequired() throws IOException {
+        JsonObject exports = new JsonObject(Files.readString(app.resolve("node_modules/rtm-locks/package.json")))
+                .getJsonObject("exports");
+
+        assertThat(exports.fieldNames())
+                .filteredOn(name -> exports.getValue(name) instanceof JsonObject entry && !entry.containsKey("require"))
+                .containsExactly("./using");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"lock.cjs", "lock.mjs", "several.cjs"})
+    @ValueSource(strings = {"lock.cjs", "lock.mjs", "several.cjs", "http.cjs"})
     void nodeProgram_takesALock(String program) throws IOException, InterruptedException {
         assertThat(runOnNode(copyToApp(program)).output()).isEqualToIgnoringNewLines("true");
     }

@@ -7,6 +7,7 @@ import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Enumeration;
 import java.util.Objects;
 import java.util.jar.JarEntry;
@@ -48,7 +49,9 @@ final class Webjar {
         }
         Files.createDirectories(target.getParent());
         try (InputStream content = jar.getInputStream(entry)) {
-            Files.write(target, content.readAllBytes());
+            // Another test JVM may read the file meanwhile.
+            Path written = Files.write(Files.createTempFile(target.getParent(), "", ""), content.readAllBytes());
+            Files.move(written, target, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 }
