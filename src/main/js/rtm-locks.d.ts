@@ -447,7 +447,7 @@ export type LinkState =
   | "SUSPENDED"
   /**
    * It does not come back by itself: the token or the page's origin was refused, another connection took the session over, or a login
-   * was not answered in time. `login` tries anew.
+   * was not answered in time. `login` tries anew; after a refused token, so does a `keepLock` that waits.
    */
   | "FAILED";
 
