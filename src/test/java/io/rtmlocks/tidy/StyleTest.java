@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.tidy;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,6 +85,18 @@ class StyleTest {
     @Test
     void typeName_hasNoBannedPart() {
         assertNoFindings(MAIN.stream(), JavaRules::bannedTypeNames);
+    }
+
+    /** The Java client, which knows nothing of the service's code, has its own type for two things of the protocol. */
+    @Test
+    void mainFile_hasANameOfItsOwn() {
+        Set<String> seen = new HashSet<>();
+
+        assertThat(MAIN_FILES.stream()
+                        .map(TextFile::name)
+                        .filter(name -> !seen.add(name))
+                        .distinct())
+                .containsExactlyInAnyOrder("package-info.java", "EventKind.java", "Revocation.java");
     }
 
     @Test

@@ -170,12 +170,12 @@ public final class ClientServer {
 
     private void onWebSocket(ServerWebSocket webSocket) {
         handshakeGuard.onUpgraded(webSocket);
-        Transport transport =
+        FrameTransport transport =
                 new WebSocketTransport(webSocket, writeCoalescer, task -> ((ContextInternal) context).dispatch(task));
         open(transport, isOriginAllowed(webSocket.headers(), webSocket.isSsl(), transport.remoteAddress()));
     }
 
-    private void open(Transport transport, boolean isOriginAllowed) {
+    private void open(FrameTransport transport, boolean isOriginAllowed) {
         connectionHandler.onConnection(new ClientSocket(transport, config, timers, meters), isOriginAllowed);
     }
 

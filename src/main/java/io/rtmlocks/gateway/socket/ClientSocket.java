@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It knows no request. {@link #close} ends it for its listener at once, whatever the client does. Confined to the gateway's context.
  */
-public final class ClientSocket implements Transport.Receiver {
+public final class ClientSocket implements FrameTransport.Receiver {
 
     /** How a connection ended. */
     public enum Closure {
@@ -71,7 +71,7 @@ public final class ClientSocket implements Transport.Receiver {
     private static final int FRAGMENTS_MAX = 1_024;
     private static final char REPLACEMENT = '\uFFFD';
 
-    private final Transport transport;
+    private final FrameTransport transport;
     private final Config config;
     private final TimerWheel timers;
     private final SocketMeters meters;
@@ -89,7 +89,7 @@ public final class ClientSocket implements Transport.Receiver {
     private Timer heartbeatTimer = Timer.NONE;
 
     @SuppressWarnings("NullAway.Init")
-    ClientSocket(Transport transport, Config config, TimerWheel timers, SocketMeters meters) {
+    ClientSocket(FrameTransport transport, Config config, TimerWheel timers, SocketMeters meters) {
         this.transport = transport;
         this.config = config;
         this.timers = timers;

@@ -90,7 +90,7 @@ public final class HttpConnections {
     }
 
     /** @param onOpened gets the transport of a new connection, and opens it */
-    void onRequest(HttpServerRequest request, boolean isOriginAllowed, Consumer<Transport> onOpened) {
+    void onRequest(HttpServerRequest request, boolean isOriginAllowed, Consumer<FrameTransport> onOpened) {
         Buffer body = Buffer.buffer();
         request.handler(part -> {
             if (body.length() <= bodyBytesMax) {
@@ -130,7 +130,8 @@ public final class HttpConnections {
                 .end(reason + '\n');
     }
 
-    private void onBody(HttpServerRequest request, Buffer body, boolean isOriginAllowed, Consumer<Transport> onOpened) {
+    private void onBody(
+            HttpServerRequest request, Buffer body, boolean isOriginAllowed, Consumer<FrameTransport> onOpened) {
         Lines lines;
         try {
             lines = Lines.of(body);
@@ -151,7 +152,7 @@ public final class HttpConnections {
         }
     }
 
-    private void open(HttpServerRequest request, Lines lines, Consumer<Transport> onOpened) {
+    private void open(HttpServerRequest request, Lines lines, Consumer<FrameTransport> onOpened) {
         String address = request.remoteAddress().hostAddress();
         HttpResponseStatus refusal = handshakeGuard.refusalStatus(address);
         if (refusal != null) {

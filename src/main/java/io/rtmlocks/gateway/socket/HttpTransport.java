@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the gateway closes                      | the remaining frames, then a line with the code
  * </pre>
  */
-final class HttpTransport implements Transport {
+final class HttpTransport implements FrameTransport {
 
     private static final int RESPONSE_LENGTH_MAX = 64 * 1_024;
 

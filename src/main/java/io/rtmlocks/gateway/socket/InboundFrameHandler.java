@@ -25,14 +25,14 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter {
     private static final int CODE_MAX = 4999;
 
     private final Consumer<Runnable> dispatcher;
-    private final Transport.Receiver receiver;
+    private final FrameTransport.Receiver receiver;
     private final Queue<TextWebSocketFrame> receivedTexts = new ArrayDeque<>(1);
     private int framesInVertx;
     private boolean isPaused;
     private ClientSocket.Closure closure = ClientSocket.Closure.OTHER;
 
     /** @param dispatcher runs a task at once, as a turn of the gateway's context */
-    InboundFrameHandler(Consumer<Runnable> dispatcher, Transport.Receiver receiver) {
+    InboundFrameHandler(Consumer<Runnable> dispatcher, FrameTransport.Receiver receiver) {
         this.dispatcher = dispatcher;
         this.receiver = receiver;
     }

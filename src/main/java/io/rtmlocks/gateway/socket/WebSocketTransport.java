@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A WebSocket. For speed, whole texts go past Vert.x: see {@link InboundFrameHandler}, {@link WriteCoalescer} and {@link TextFrame}. */
-final class WebSocketTransport implements Transport {
+final class WebSocketTransport implements FrameTransport {
 
     private final ServerWebSocket webSocket;
     private final WriteCoalescer.SocketWriter writer;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Each row of the table at the head of {@link HttpTransport}, without a network and in virtual time. */
-class HttpTransportTest implements Transport.Receiver {
+class HttpTransportTest implements FrameTransport.Receiver {
 
     private static final int QUEUED_BYTES_MAX = 20;
     private static final String OPENING = "{\"connectionId\":\"id\"}\n";

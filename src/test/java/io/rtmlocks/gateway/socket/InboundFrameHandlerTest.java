@@ -31,10 +31,10 @@ class InboundFrameHandlerTest {
 
     private final Queue<WebSocketFrame> vertxQueue = new ArrayDeque<>();
     private final List<WebSocketFrame> sent = new ArrayList<>();
-    private final Transport.Receiver receiver = new Stub()
+    private final FrameTransport.Receiver receiver = new Stub()
             .run("onDataReceived", none -> received.add("|"))
             .run("onText", given -> onText((Buffer) given[0]))
-            .as(Transport.Receiver.class);
+            .as(FrameTransport.Receiver.class);
     private final InboundFrameHandler handler = new InboundFrameHandler(InboundFrameHandlerTest::runTurn, receiver);
     private final EmbeddedChannel channel = new EmbeddedChannel(handler, new ChannelInboundHandlerAdapter() {
         @Override

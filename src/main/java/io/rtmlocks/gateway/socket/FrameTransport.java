@@ -8,7 +8,7 @@ import io.vertx.core.buffer.Buffer;
  *
  * <p>Texts keep their order, and each arrives once, or the connection ends. Confined to the gateway's context.
  */
-interface Transport {
+interface FrameTransport {
 
     /** What comes from the client. */
     interface Receiver {
