@@ -12,11 +12,11 @@ import java.lang.reflect.AnnotatedElement;
 public final class FormatVersion {
 
     /** The version of this release: one more than that of the last release, as soon as something has {@link Since}. */
-    public static final int CURRENT = 13;
+    public static final int CURRENT = 14;
 
     /**
-     * The oldest version that can stand in a message. The last release knows version 12, and writes this one into its Raft messages and
-     * into those to a node whose version it does not know yet.
+     * The oldest version that can stand in a message. The release with version 12 writes this one into its Raft messages and into
+     * those to a node whose version it does not know yet.
      */
     public static final int OLDEST = 11;
 

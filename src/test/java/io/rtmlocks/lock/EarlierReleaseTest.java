@@ -20,33 +20,38 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * While a cluster is upgraded, replicas of two releases apply the same commands and must come to the same state. So this release does with
  * the commands of the earlier one what that did.
  *
- * <p>The file has random commands and a checksum of the table after each; this release would write the same bytes for that one.
- * {@code -Drtm.format.write=true} writes it with the present code: only for a new release, never because this test fails. Guard new
- * behaviour with {@link LockTable#version} instead.
+ * <p>The file of each release has random commands and a checksum of the table after each; this release would write the same bytes for that one.
+ * {@code -Drtm.format.write=true} writes that of the present format, for a new release. When this test fails, guard the new behaviour
+ * with {@link LockTable#version}.
  */
 class EarlierReleaseTest {
 
-    private static final Path FILE = Path.of("src/test/resources/wire/applied-by-last-release.gz");
     private static final int RUNS = 12;
     private static final int COMMANDS_PER_RUN = 300;
     private static final BinaryCodec<Moment> MOMENT = BinaryCodec.of(Moment.class);
     private static final BinaryCodec<Snapshot> SNAPSHOT = BinaryCodec.of(Snapshot.class);
     private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
 
-    @Test
-    void commandsOfEarlierRelease_giveTheSameState() throws IOException, BadMessageException {
+    private static Path fileOf(int version) {
+        return Path.of("src/test/resources/wire/applied-by-format-" + version + ".gz");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {12, 13})
+    void commandsOfEarlierRelease_giveTheSameState(int version) throws IOException, BadMessageException {
         if (Boolean.getBoolean("rtm.format.write")) {
             write();
         }
-        byte[] content = new GZIPInputStream(new ByteArrayInputStream(Files.readAllBytes(FILE))).readAllBytes();
+        byte[] content = new GZIPInputStream(new ByteArrayInputStream(Files.readAllBytes(fileOf(version)))).readAllBytes();
         BinaryReader in = new BinaryReader(content);
-        BinaryWriter out = new BinaryWriter(FormatVersion.CURRENT - 1);
+        BinaryWriter out = new BinaryWriter(version);
         for (int run = 0; run < RUNS; run++) {
             LockTable table = new LockTable(TableLimits.STANDARD);
             for (int i = 1; i <= COMMANDS_PER_RUN; i++) {
@@ -60,7 +65,7 @@ class EarlierReleaseTest {
                         .isEqualTo(in.number());
                 out.value(moment, MOMENT).value(command, COMMAND).number(checksum);
             }
-            assertThat(SNAPSHOT.isComplete(table.snapshot(), FormatVersion.CURRENT - 1))
+            assertThat(SNAPSHOT.isComplete(table.snapshot(), version))
                     .as("the earlier release knows all that is in the table")
                     .isTrue();
         }
@@ -88,7 +93,7 @@ class EarlierReleaseTest {
         try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
             gzip.write(out.toBytes());
         }
-        Files.write(FILE, compressed.toByteArray());
+        Files.write(fileOf(FormatVersion.CURRENT), compressed.toByteArray());
     }
 
     /** Covers the table, and the outcome of the command. Replicas may differ in the words of an error. */
