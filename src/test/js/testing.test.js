@@ -220,3 +220,114 @@ test("stop_endsClientsForGood", async () => {
   await service.stop();
   assert.equal(alice.linkState, "FAILED");
 });
+
+// Frames that the SDK hides from an app
+
+const { channel, lockName } = SEAT;
+
+/** A connection without the SDK. `ask` returns the reply, or nothing while the request waits. */
+const connect = async (service, userId, login = {}) => {
+  const socket = new service.WebSocket("ws://memory/rtm");
+  const frames = [];
+  let lastId = 0;
+  const ask = async (op, fields = {}) => {
+    const { id = ++lastId } = fields;
+    socket.send(JSON.stringify({ id, op, channel, ...(!fields.lockNames && { lockName }), create: true, ...fields }));
+    await service.advance(0);
+    return frames.find((frame) => frame.id === id);
+  };
+  socket.onmessage = ({ data }) => frames.push(JSON.parse(data));
+  socket.onclose = ({ code }) => frames.push({ closedWith: code });
+  await service.advance(0);
+  const events = (type) => frames.filter((frame) => (frame.type ?? frame.event) === type);
+  return { socket, frames, ask, events, login: await ask("login", { userId, ...login }) };
+};
+
+const connectAll = (service, ...users) => Promise.all(users.map((userId) => connect(service, userId)));
+const viewOf = async ({ ask }, name = lockName) => (await ask("getLock", { withQueue: true })).locks.find((lock) => lock.lockName === name);
+const queueOf = async (client) => (await viewOf(client)).queue.map(({ userId }) => userId);
+
+test("grantsAndWaits_stateTheirModeAndLatestEnd", withClock(async (service) => {
+  const [alice, bob] = await connectAll(service, "alice", "bob");
+  const grant = await alice.ask("acquireLock", { mode: "shared", maxHoldSeconds: 100 });
+  const list = await alice.ask("acquireLock", { lockNames: ["a", "b"], maxHoldSeconds: 50 });
+  assert.deepEqual([grant.mode, grant.endsInMs, list.mode, list.locks[1].endsInMs], ["shared", 100_000, "exclusive", 50_000]);
+  await bob.ask("acquireLock", { lockName: "a", retry: true, timeoutMs: 9000, takeOver: { noticeSeconds: 20 } });
+  await service.advance(1000);
+
+  assert.equal((await viewOf(bob)).holders[0].endsInMs, 99_000);
+  assert.equal((await alice.ask("getTicket", { lockName: "b" })).endsInMs, 49_000);
+  const [{ held }, { waiting }] = await Promise.all([alice, bob].map(async ({ login: { userId, resumeToken } }) =>
+    (await connect(service, userId, { resumeToken })).login));
+  assert.deepEqual(held.map(({ mode, endsInMs }) => [mode, endsInMs]), [["shared", 99_000], ["exclusive", 19_000], ["exclusive", 49_000]]);
+  assert.deepEqual(waiting.map(({ mode, endsInMs, takeOver }) => [mode, endsInMs, takeOver]), [["exclusive", 8000, true]]);
+}));
+
+test("setLock_thatChangesTheLongestHold_tellsTheOwner", withClock(async (service) => {
+  const alice = await connect(service, "alice");
+  await alice.ask("acquireLock");
+  for (const maxHoldSeconds of [0, 100, 0]) await alice.ask("setLock", { ifExists: "update", maxHoldSeconds });
+  assert.deepEqual(alice.events("LOCK_KEPT").map(({ endsInMs }) => endsInMs), [100_000, undefined]);
+}));
+
+test("acquireId_keepsAReleaseAndACancelFromEndingSomethingLater", withClock(async (service) => {
+  const [alice, bob] = await connectAll(service, "alice", "bob");
+  await alice.ask("acquireLock", { id: 20 });
+  await alice.ask("acquireLock", { id: 21 });
+  await bob.ask("acquireLock", { id: 20, retry: true });
+
+  assert.equal((await bob.ask("cancelAcquire", { acquireId: 19 })).cancelled, false);
+  assert.equal((await bob.ask("cancelAcquire", { acquireId: 20 })).cancelled, true);
+  assert.equal((await alice.ask("releaseLock", { acquireId: 20 })).errorCode, -14006);
+  assert.equal((await alice.ask("releaseLock", { acquireId: 21 })).errorCode, 0);
+}));
+
+test("login_withALowerAttempt_isRefusedAndDisturbsNothing", withClock(async (service) => {
+  const { resumeToken } = (await connect(service, "alice")).login;
+  const second = await connect(service, "alice", { resumeToken, attempt: 2 });
+  const late = await connect(service, "alice", { resumeToken, attempt: 1 });
+
+  assert.deepEqual([late.login.errorCode, late.login.detail.cause, late.frames.at(-1).closedWith], [-14009, "OUTDATED_LOGIN", 1013]);
+  assert.equal((await second.ask("ping")).errorCode, 0);
+  assert.equal((await connect(service, "alice", { resumeToken: second.login.resumeToken, attempt: 1 })).login.resumed, true);
+}));
+
+for (const [code, announcesLeave, keptMs] of [[1000, true, 10_000], [1001, true, 10_000], [4001, true, 2000], [1001, false, 2000]])
+  test(`closeWith${code}_${announcesLeave ? "with" : "without"}AnnouncesLeave_keepsTheLockFor${keptMs}Ms`, withClock(async (service) => {
+    const [alice, bob] = [await connect(service, "alice", { announcesLeave }), await connect(service, "bob")];
+    await alice.ask("acquireLock");
+    alice.socket.close(code);
+    await service.advance(keptMs - 1);
+    assert.equal((await viewOf(bob)).owner, "alice");
+    await service.advance(1);
+    assert.equal((await viewOf(bob)).owner, "");
+  }));
+
+test("heartbeat_withHeld_listsTheGrants", withClock(async (service) => {
+  const [alice, bob] = [await connect(service, "alice", { withHeld: true }), await connect(service, "bob")];
+  const { fencingToken } = await alice.ask("acquireLock");
+  await service.advance(5000);
+  await bob.ask("revokeLock");
+  await service.advance(5000);
+  assert.deepEqual(alice.events("heartbeat").map(({ held }) => held), [[{ channel, channelType: "MESSAGE", lockName, fencingToken }], []]);
+  assert.equal(bob.events("heartbeat")[0].held, undefined);
+}));
+
+test("changeWait_promotesAndDemotes_withoutLosingThePlace", withClock(async (service) => {
+  const [alice, bob, carol, dave] = await connectAll(service, "alice", "bob", "carol", "dave");
+  for (const client of [alice, bob, carol]) await client.ask("acquireLock", { id: 20, retry: true });
+  await dave.ask("acquireLock", { retry: true, mode: "shared" });
+  assert.equal((await dave.ask("changeWait", { takeOver: {} })).detail.cause, "OTHER_MODE");
+  assert.equal((await carol.ask("changeWait", { takeOver: {}, acquireId: 19 })).detail.cause, "NOT_WAITING");
+
+  for (const noticeSeconds of [20, 30, 10]) await carol.ask("changeWait", { takeOver: { noticeSeconds } });
+  assert.deepEqual(await queueOf(alice), ["carol", "bob", "dave"]);
+  assert.deepEqual(alice.events("LOCK_ENDING").map(({ endsInMs }) => endsInMs), [20_000, 20_000, 10_000]);
+  await carol.ask("changeWait");
+  await service.advance(11_000);
+  assert.deepEqual(await queueOf(alice), ["bob", "carol", "dave"]);
+  assert.equal(alice.events("LOCK_KEPT").length, 1);
+
+  const { id } = await carol.ask("changeWait", { takeOver: {} });
+  assert.deepEqual(carol.frames.slice(-2).map((frame) => [frame.id, frame.owner]), [[id, undefined], [20, "carol"]]);
+}));

@@ -13,7 +13,7 @@ export class Lock {
   owners = [];
   /** @type {Waiter[]} */
   waiters = [];
-  /** @type {{ waiter: Waiter, endsAt: number, revocation: object } | undefined} */
+  /** @type {{ waiter: Waiter, endsAt: number, revocation: object, notice?: import("./service.js").Timer } | undefined} */
   takeOver = undefined;
 
   /** Not in its channel yet. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */
@@ -46,6 +46,13 @@ export class Lock {
 
   waiterOf(/** @type {Session} */ session) {
     return this.waiters.find((waiter) => waiter.session === session);
+  }
+
+  /** A take-over goes to the head of the queue, a plain wait to the place that its arrival gives it. @param {Waiter} waiter */
+  place(waiter) {
+    const others = this.waiters.filter((each) => each !== waiter);
+    const before = others.filter(({ isAhead, arrival }) => !waiter.isAhead && (isAhead || arrival < waiter.arrival));
+    this.waiters = [...before, waiter, ...others.slice(before.length)];
   }
 
   nextWaiter() {
@@ -89,7 +96,10 @@ export class Lock {
       const addedMs = Math.max(0, this.ttl - owner.ttl) * 1000;
       owner.ttl = Math.max(owner.ttl, this.ttl);
       if (addedMs && owner.expiry) owner.startExpiry(owner.expiresAt - this.service.now + addedMs);
-      if (maxHoldSeconds !== undefined) owner.restartHold();
+      if (maxHoldSeconds === undefined) continue;
+      const { endsAt } = owner;
+      owner.restartHold();
+      if (owner.endsAt !== endsAt) owner.reportEnd();
     }
   }
 

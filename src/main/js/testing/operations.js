@@ -67,9 +67,19 @@ export const OPERATIONS = {
   },
 
   cancelAcquire(session, request, channel) {
-    const waiter = channel.lock(request.lockName).waiterOf(session);
+    const waiter = waitMeant(channel.lock(request.lockName), session, request);
     waiter?.refuse("CANCELLED", "you cancelled the request");
     session.reply(request, { cancelled: !!waiter });
+  },
+
+  changeWait(session, request, channel) {
+    const lock = channel.lock(request.lockName);
+    const waiter = waitMeant(lock, session, request);
+    if (!waiter) throw lock.refusal(-14007, "you do not wait for this lock", "NOT_WAITING");
+    if (request.takeOver && (waiter.isShared || waiter.request.lockNames))
+      throw lock.refusal(-14007, "only a wait for one lock in 'exclusive' mode can take it over", "OTHER_MODE");
+    session.reply(request);
+    waiter.change(request.takeOver);
   },
 
   askForLock(session, request, channel) {
@@ -146,7 +156,11 @@ export const OPERATIONS = {
     session.reply(request);
   },
 
-  getTicket: (session, request, channel) => session.reply(request, { ticket: ticketOf(guardOf(session, request, channel)) }),
+  getTicket(session, request, channel) {
+    const owner = guardOf(session, request, channel);
+    session.reply(request, { ticket: ticketOf(owner), endsInMs: owner.endsInMs() });
+  },
+
   getChannelMetadata: (session, request, { storage }) => session.reply(request, storage.view()),
   setChannelMetadata: writeStorage,
   updateChannelMetadata: writeStorage,
@@ -180,8 +194,14 @@ const checkMayWait = ({ service, session: { userId }, request, locks }, busy) =>
   }
 };
 
+/** The wait of the session, unless a later acquire began it. @param {Lock} lock @param {Session} session @param {{ acquireId?: number }} request */
+const waitMeant = (lock, session, { acquireId = Infinity }) => {
+  const waiter = lock.waiterOf(session);
+  return waiter && waiter.request.id <= acquireId ? waiter : undefined;
+};
+
 /** @param {Lock} lock @param {Session} session @param {any} request */
-const grantToRelease = (lock, session, { fencingToken, keep }) => {
+const grantToRelease = (lock, session, { fencingToken, keep, acquireId = Infinity }) => {
   const kept = lock.keptFor(session);
   const own = lock.ownerOf(session) ?? (keep ? undefined : kept);
   const [owner] = lock.owners;
@@ -192,6 +212,8 @@ const grantToRelease = (lock, session, { fencingToken, keep }) => {
   }
   if (fencingToken && fencingToken !== own.token)
     throw lock.refusal(-14006, `you own the lock with token ${own.token}, not ${fencingToken}`);
+  if (own.session === session && own.acquireId > acquireId)
+    throw lock.refusal(-14006, `you own the lock by request ${own.acquireId}, which is later than ${acquireId}`);
   return own;
 };
 

@@ -13,13 +13,16 @@ export class Owner {
   endsAt = Infinity;
 
   /** @param {import("./lock.js").Lock} lock @param {import("./waiter.js").Waiter} waiter */
-  constructor(lock, { service, session, isShared, request: { maxHoldSeconds, withWaiters, note } }) {
+  constructor(lock, { service, session, mode, isShared, request: { id, maxHoldSeconds, withWaiters, note } }) {
     this.service = service;
     this.session = session;
     this.lock = lock;
     this.token = service.nextToken(lock.channel);
+    /** Of the latest acquire that made or renewed the grant. @type {number} */
+    this.acquireId = id;
     this.since = service.now;
     this.ttl = lock.ttl;
+    this.mode = mode;
     this.isShared = isShared;
     this.terms = { maxHoldSeconds, withWaiters, note };
   }
@@ -30,7 +33,13 @@ export class Owner {
 
   view() {
     const { session: { userId }, since, isOnline, token, terms } = this;
-    return { userId, since, online: isOnline, expiresInMs: this.expiresInMs(), fencingToken: token, note: terms.note || undefined };
+    const times = { expiresInMs: this.expiresInMs(), endsInMs: this.endsInMs() };
+    return { userId, since, online: isOnline, ...times, fencingToken: token, note: terms.note || undefined };
+  }
+
+  /** What the session is told about its grant. */
+  grantView() {
+    return { fencingToken: this.token, keptMs: this.keptMs(), endsInMs: this.endsInMs() };
   }
 
   /** An event about this grant. @param {string} type @param {object} fields */
@@ -109,8 +118,8 @@ export class Owner {
   /** Tells an online owner when it loses the lock, or that it keeps the lock after all. */
   reportEnd() {
     const { takeOver } = this.lock;
-    const ending = (this.isEnding || takeOver) && { endsInMs: this.endsInMs(), ...takeOver?.revocation };
-    const event = this.event(ending ? "LOCK_ENDING" : "LOCK_KEPT", { ...ending, timestamp: this.service.now });
+    const type = this.isEnding || takeOver ? "LOCK_ENDING" : "LOCK_KEPT";
+    const event = this.event(type, { endsInMs: this.endsInMs(), ...takeOver?.revocation, timestamp: this.service.now });
     if (this.session.isOnline && !this.isLeft) this.session.send(event);
   }
 

@@ -13,6 +13,7 @@ const KEEP_SECONDS_MAX = 86_400;
 const HOLDERS_MAX = 1_000_000;
 const LOCK_NAMES_MAX = 100;
 const NOTICE_SECONDS_MAX = 60;
+const ATTEMPT_MAX = 1000;
 
 /** Why a request is refused: the fields of the reply that depend on the reason. */
 export class Refusal {
@@ -154,11 +155,16 @@ const data = (frame) => {
 };
 
 /** @type {Check} */
-const takeOver = ({ takeOver: terms, mode, lockNames, retry }) => {
+const takeOverTerms = ({ takeOver: terms }) => {
   if (terms === undefined) return;
   if (!isObject(terms)) throw malformed("'takeOver' is an object {noticeSeconds?, reason?}");
   integer("noticeSeconds", 0, NOTICE_SECONDS_MAX)(terms);
   text("reason", MESSAGE_LENGTH_MAX)(terms);
+};
+
+/** Which acquires may take a lock over. @type {Check} */
+const takeOver = ({ takeOver: terms, mode, lockNames, retry }) => {
+  if (terms === undefined) return;
   if (mode === "shared" || lockNames) throw malformed("'takeOver' is for one lock, and not for the mode \"shared\"");
   if (terms.noticeSeconds && !retry) throw malformed("'noticeSeconds' needs 'retry', because the request waits");
 };
@@ -176,13 +182,14 @@ const revision = (/** @type {string} */ field) => integer(field, -1, undefined, 
 const lockName = name("lockName", -14005);
 const ttl = integer("ttl", undefined, undefined, "");
 const fencingToken = integer("fencingToken", 1);
+const acquireId = integer("acquireId", 1);
 const mode = word("mode", ["exclusive", "shared"]);
 const write = [channel, guard, data, revision("majorRevision"), fencingToken, mode];
 
 /** The fields of each operation beside `id`, in the order in which they are checked. */
 const CHECKS = /** @type {Record<string, Check[]>} */ ({
   login: [name("userId", -10006), text("token", TOKEN_LENGTH_MAX), text("resumeToken", TOKEN_LENGTH_MAX),
-    integer("reloadMs", 0, 60_000)],
+    integer("reloadMs", 0, 60_000), integer("attempt", 1, ATTEMPT_MAX), flag("announcesLeave"), flag("withHeld")],
   logout: [],
   renewToken: [text("token", TOKEN_LENGTH_MAX)],
   ping: [],
@@ -193,10 +200,11 @@ const CHECKS = /** @type {Record<string, Check[]>} */ ({
     integer("maxHolders", 0, HOLDERS_MAX)],
   acquireLock: [channel, locks, flag("retry"), integer("timeoutMs", 1, 3_600_000), flag("withPosition"), flag("create"), ttl,
     integer("maxHoldSeconds", 1, HOLD_SECONDS_MAX), mode, flag("withWaiters"), integer("maxHolders", 0, HOLDERS_MAX),
-    outliving, text("note", MESSAGE_LENGTH_MAX), takeOver],
-  cancelAcquire: [channel, lockName],
+    outliving, text("note", MESSAGE_LENGTH_MAX), takeOverTerms, takeOver],
+  cancelAcquire: [channel, lockName, acquireId],
+  changeWait: [channel, lockName, acquireId, takeOverTerms],
   askForLock: [channel, lockName, text("message", MESSAGE_LENGTH_MAX)],
-  releaseLock: [channel, locks, to, fencingToken, flag("keep")],
+  releaseLock: [channel, locks, to, fencingToken, flag("keep"), acquireId],
   revokeLock: [channel, lockName, text("owner"), text("reason", MESSAGE_LENGTH_MAX)],
   getLock: [channel, flag("withQueue")],
   removeLock: [channel, lockName, flag("onlyIfFree")],

@@ -10,13 +10,20 @@ import { Refusal, checkShape, parse, readRequest, refusalFrame } from "./request
 import { Session } from "./session.js";
 
 const NORMAL = 1000;
-const PAGE_LEFT = [1001, 4001];
+const GOING_AWAY = 1001;
+const PAGE_LEFT = 4001;
+const TRY_AGAIN = 1013;
 /** The connection ended without a close frame. */
 export const BROKEN = 1006;
 const NO_LOGIN = 4408;
 export const TAKEN_OVER = 4409;
 /** @type {Record<number, string>} */
-const CLOSE_REASONS = { [NORMAL]: "done", [NO_LOGIN]: "no login in time", [TAKEN_OVER]: "the session has another connection now" };
+const CLOSE_REASONS = {
+  [NORMAL]: "done",
+  [TRY_AGAIN]: "try again later",
+  [NO_LOGIN]: "no login in time",
+  [TAKEN_OVER]: "the session has another connection now",
+};
 
 /** The longest time for which locks wait for a page that reloads. */
 export const RETURN_MS = 30_000;
@@ -66,6 +73,8 @@ export class Service {
   /** @type {Set<Timer>} */
   timers = new Set();
   serial = 0;
+  /** Counts the acquires. */
+  arrivals = 0;
 
   constructor(settings = {}) {
     this.settings = { ...SETTINGS, ...settings };
@@ -136,11 +145,14 @@ export class Service {
     if (session?.connection !== connection) return;
     session.connection = undefined;
     session.subscriptions.clear();
-    if (code === NORMAL) return this.end(session);
+    const { announcesLeave } = connection;
+    if (code === NORMAL && !announcesLeave) return this.end(session);
     const { "session.leaveGraceMs": leaveGraceMs, "session.rememberedMs": rememberedMs } = this.settings;
     const graceMs = Math.max(leaveGraceMs, Math.min(connection.reloadMs, RETURN_MS));
-    const hasLeft = PAGE_LEFT.includes(code);
-    if (hasLeft && session.isOnline) session.keptUntil = Math.max(session.keptUntil, this.now + graceMs + RELEASE_MARGIN_MS);
+    // A proxy can cause 1000 and 1001 too.
+    const mayHaveLeft = [NORMAL, GOING_AWAY, PAGE_LEFT].includes(code);
+    const hasLeft = announcesLeave ? code === PAGE_LEFT : mayHaveLeft;
+    if (mayHaveLeft && session.isOnline) session.keptUntil = Math.max(session.keptUntil, this.now + graceMs + RELEASE_MARGIN_MS);
     session.setOnline(false);
     if (hasLeft) session.timers.push(this.after(graceMs, () => session.releaseAll()));
     session.timers.push(this.after(rememberedMs, () => this.forget(session)));
@@ -166,10 +178,16 @@ export class Service {
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
     if (this.now - connection.receivedAt >= offlineAfterMs) return this.close(connection, BROKEN);
     connection.ping();
-    const { session, acked } = connection;
+    const { session } = connection;
     if (this.now - connection.activeAt >= offlineAfterMs) session.setOnline(false);
-    connection.deliver({ event: "heartbeat", n: ++connection.beat, acked, quorum: session.isOnline });
+    this.sendHeartbeat(connection);
     connection.timer = this.after(heartbeatMs, () => this.tick(connection));
+  }
+
+  sendHeartbeat(/** @type {Connection} */ connection) {
+    const { session, acked, withHeld } = connection;
+    const held = withHeld && session.isOnline ? session.held() : undefined;
+    connection.deliver({ event: "heartbeat", n: ++connection.beat, acked, quorum: session.isOnline, held });
   }
 
   // Frames
@@ -220,11 +238,18 @@ export class Service {
 
   // Sessions
 
-  login(/** @type {Connection} */ connection, /** @type {any} */ { id, userId, resumeToken: used, reloadMs = 0 }) {
+  login(/** @type {Connection} */ connection, /** @type {any} */ request) {
+    const { id, userId, resumeToken: used, attempt, reloadMs = 0, announcesLeave, withHeld } = request;
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
     const found = this.sessions.get(used);
     const resumed = found?.userId === userId;
     const session = resumed && found ? found : this.newSession(userId);
+    const highest = session.resumedBy.token === used ? session.resumedBy.attempt : 0;
+    if (attempt < highest) {
+      this.refuseFrame(connection, request, new Refusal(-14009, "the session has accepted a later login", { cause: "OUTDATED_LOGIN" }));
+      return this.close(connection, TRY_AGAIN);
+    }
+    if (resumed) session.resumedBy = { token: used, attempt: attempt ?? highest };
     const former = session.connection;
     session.connection = connection;
     if (former) this.close(former, TAKEN_OVER);
@@ -233,7 +258,7 @@ export class Service {
     this.forget(session, used);
     const resumeToken = `r${++this.serial}`;
     this.sessions.set(resumeToken, session);
-    Object.assign(connection, { session, reloadMs });
+    Object.assign(connection, { session, reloadMs, announcesLeave, withHeld });
     const reply = { id, errorCode: 0, timestamp: this.now, userId, sessionId: session.id, resumeToken, resumed };
     connection.deliver({ ...reply, heartbeatMs, offlineAfterMs, node: "node-1", ...(resumed && session.view()) });
     for (const waiter of session.waiters()) waiter.isDeadlockReported = false;

@@ -5,6 +5,7 @@ import { GatewayRefusal, Refusal, refusalFrame } from "./requests.js";
 
 /** The reply cache does not keep these: they run again when they are sent again. */
 const IS_REPEATED = /^(get|askFor|subscribe|unsubscribe)/;
+const HELD_LISTED_MAX = 500;
 
 export class Session {
   /** @type {import("./service.js").Connection} */
@@ -12,6 +13,8 @@ export class Session {
   isOnline = false;
   /** Until then its locks and waits stay, also beyond their ttl. */
   keptUntil = 0;
+  /** The resume token that the latest login used, and the highest `attempt` with it. */
+  resumedBy = { token: "", attempt: 0 };
   /** By id: the requests that wait, and the reply cache. */
   requests = new Map();
   /** The `subscribe` request by channel. */
@@ -41,10 +44,14 @@ export class Session {
 
   /** For the reply to a login that resumes the session. */
   view() {
-    const held = this.grants().map((owner) => ({ ...owner.lock.ref, fencingToken: owner.token, keptMs: owner.keptMs() }));
-    const waiting = this.waiters().flatMap((waiter) =>
-      waiter.locks.map(({ ref, waiters }) => ({ ...ref, requestId: waiter.request.id, position: waiters.indexOf(waiter) + 1 })));
-    return { held, waiting };
+    const held = this.grants().map((owner) => ({ ...owner.lock.ref, mode: owner.mode, ...owner.grantView() }));
+    return { held, waiting: this.waiters().flatMap((waiter) => waiter.waitViews()) };
+  }
+
+  /** For a heartbeat; nothing when there are too many grants. */
+  held() {
+    const grants = this.grants();
+    return grants.length > HELD_LISTED_MAX ? undefined : grants.map(({ lock, token }) => ({ ...lock.ref, fencingToken: token }));
   }
 
   // Requests
@@ -75,7 +82,7 @@ export class Session {
 
   reply(/** @type {any} */ request, fields = {}) {
     const { id, channel, channelType, op, lockNames } = request;
-    const lockName = /Lock|Acquire|Ticket/.test(op) && !lockNames ? request.lockName : undefined;
+    const lockName = /Lock|Acquire|Wait|Ticket/.test(op) && !lockNames ? request.lockName : undefined;
     this.complete(request, { id, errorCode: 0, timestamp: this.service.now, channel, channelType, lockName, ...fields });
   }
 

@@ -2,6 +2,7 @@
 /** An `acquireLock` until its reply, for one lock or several. It enters their queues only if it cannot have all of them at once. */
 
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./owner.js").Owner} Owner */
+/** @typedef {{ noticeSeconds?: number, reason?: string }} TakeOverTerms */
 
 /** After waiters have left, or changed their presence: those behind them may have room. @param {Lock[]} locks */
 export const queuesChanged = (locks) => {
@@ -13,6 +14,8 @@ export class Waiter {
   /** Of its latest `askForLock`. */
   message = "";
   isDeadlockReported = false;
+  /** It is ahead in the queue because of a take-over, also of one that another has replaced. */
+  isAhead = false;
 
   /** @param {import("./session.js").Session} session @param {any} request @param {Lock[]} locks */
   constructor(session, request, locks) {
@@ -21,7 +24,18 @@ export class Waiter {
     this.request = request;
     this.locks = locks;
     this.since = this.service.now;
-    this.isShared = request.mode === "shared";
+    this.arrival = ++this.service.arrivals;
+    /** @type {"exclusive" | "shared"} */
+    this.mode = request.mode;
+    this.isShared = this.mode === "shared";
+  }
+
+  /** What the session is told about its wait, for each of the locks. */
+  waitViews() {
+    const { request: { id, timeoutMs }, since, mode, service } = this;
+    const endsInMs = timeoutMs && Math.max(1, since + timeoutMs - service.now);
+    const wait = { requestId: id, mode, endsInMs, takeOver: this.isAhead || undefined };
+    return this.locks.map(({ ref, waiters }) => ({ ...ref, ...wait, position: waiters.indexOf(this) + 1 }));
   }
 
   view() {
@@ -79,6 +93,7 @@ export class Waiter {
     for (const owner of owners) {
       const { lock, terms } = owner;
       const { withWaiters, note } = terms;
+      owner.acquireId = Math.max(owner.acquireId, request.id);
       terms.withWaiters ||= request.withWaiters;
       terms.note = request.note ?? note;
       if (terms.withWaiters !== withWaiters || terms.note !== note) lock.notifier.changed();
@@ -92,25 +107,37 @@ export class Waiter {
   /** @param {Owner[]} owners @param {object} more */
   replyGranted(owners, more) {
     const { session, request } = this;
-    const grantOf = (/** @type {Owner} */ owner) => ({ ttl: owner.ttl, fencingToken: owner.token, keptMs: owner.keptMs() });
+    const grantOf = (/** @type {Owner} */ owner) => ({ ttl: owner.ttl, ...owner.grantView() });
     const locks = request.lockNames && owners.map((owner) => ({ lockName: owner.lock.ref.lockName, ...grantOf(owner) }));
-    session.reply(request, { owner: session.userId, ...(locks ? { locks } : grantOf(owners[0])), ...more });
+    session.reply(request, { owner: session.userId, mode: this.mode, ...(locks ? { locks } : grantOf(owners[0])), ...more });
   }
 
   // The queues
 
   enqueue() {
     const { locks, request: { takeOver, timeoutMs } } = this;
-    for (const lock of locks) lock.waiters[takeOver ? "unshift" : "push"](this);
+    this.isAhead = !!takeOver;
+    for (const lock of locks) lock.place(this);
     if (timeoutMs) this.timeout = this.service.after(timeoutMs, () => this.refuse("TIMEOUT", `timed out, ${this.busyLock().ownerText()}`));
     for (const lock of locks) lock.notifier.sendPosition(this);
     for (const lock of locks) lock.notifier.changed();
-    if (takeOver) this.beginTakeOver();
+    if (takeOver) this.beginTakeOver(takeOver);
+  }
+
+  /** Makes the wait a take-over, or a plain wait again. @param {TakeOverTerms} [takeOver] */
+  change(takeOver) {
+    const [lock] = this.locks;
+    if (!takeOver && !this.isAhead) return;
+    this.isAhead = !!takeOver;
+    lock.place(this);
+    if (takeOver) this.beginTakeOver(takeOver);
+    else this.endTakeOver();
+    queuesChanged(this.locks);
   }
 
   dequeue() {
     for (const lock of this.locks) lock.waiters = lock.waiters.filter((waiter) => waiter !== this);
-    for (const timer of [this.timeout, this.expiry, this.notice]) timer?.cancel();
+    for (const timer of [this.timeout, this.expiry]) timer?.cancel();
     this.endTakeOver();
   }
 
@@ -138,15 +165,18 @@ export class Waiter {
 
   // Taking a lock over: `lock/TakeOver.java`
 
-  /** Replaces the present take-over of the lock, if any. */
-  beginTakeOver() {
+  /** Replaces the present take-over of the lock, if any. Its own notice never gets longer. @param {TakeOverTerms} terms */
+  beginTakeOver({ noticeSeconds = 0, reason }) {
     const [lock] = this.locks;
-    const { noticeSeconds = 0, reason } = this.request.takeOver;
+    const { now } = this.service;
     const revocation = { revokedBy: this.session.userId, reason: reason || undefined };
-    lock.takeOver = { waiter: this, endsAt: this.service.now + noticeSeconds * 1000, revocation };
-    if (!noticeSeconds || !lock.owners.length) return this.completeTakeOver();
-    this.notice = this.service.after(noticeSeconds * 1000, () => {
-      this.notice = undefined;
+    const endsAt = Math.min(now + noticeSeconds * 1000, lock.takeOver?.waiter === this ? lock.takeOver.endsAt : Infinity);
+    lock.takeOver?.notice?.cancel();
+    lock.takeOver = { waiter: this, endsAt, revocation };
+    const { takeOver } = lock;
+    if (endsAt <= now || !lock.owners.length) return this.completeTakeOver();
+    takeOver.notice = this.service.after(endsAt - now, () => {
+      takeOver.notice = undefined;
       this.completeTakeOver();
     });
     for (const owner of lock.owners) owner.reportEnd();
@@ -155,7 +185,7 @@ export class Waiter {
   /** Takes the lock from its owners, if the notice is over and the session is online. */
   completeTakeOver() {
     const [lock] = this.locks;
-    if (lock.takeOver?.waiter !== this || this.notice || !this.session.isOnline) return;
+    if (lock.takeOver?.waiter !== this || lock.takeOver.notice || !this.session.isOnline) return;
     lock.revoke(lock.owners, this.session.userId, lock.takeOver.revocation);
     lock.grantToWaiters();
   }
@@ -164,6 +194,7 @@ export class Waiter {
   endTakeOver() {
     const [lock] = this.locks;
     if (lock.takeOver?.waiter !== this) return;
+    lock.takeOver.notice?.cancel();
     lock.takeOver = undefined;
     for (const owner of lock.owners) owner.reportEnd();
   }
