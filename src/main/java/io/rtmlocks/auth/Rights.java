@@ -94,6 +94,9 @@ public record Rights(
             }
             return operations;
         }
+        if (request instanceof Request.ChangeWait change && change.takeOver() != null) {
+            return List.of(Operation.CHANGE_WAIT, Operation.REVOKE_LOCK);
+        }
         if (request instanceof Request.Subscribe subscribe && subscribe.withStorage()) {
             return List.of(Operation.SUBSCRIBE, Operation.GET_METADATA);
         }

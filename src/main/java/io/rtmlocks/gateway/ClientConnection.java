@@ -179,8 +179,15 @@ final class ClientConnection implements ClientSocket.Listener {
     @Override
     public void onHeartbeatDue() {
         if (session != null && !session.shards().isAwaiting()) {
-            session.delivery().sendHeartbeat(gateway.shardSender().isConfirmedOnline(session));
+            session.delivery().sendHeartbeat(standingOf(session));
         }
+    }
+
+    private FrameDelivery.Standing standingOf(ClientSession present) {
+        ShardSender shards = gateway.shardSender();
+        boolean isConfirmed = shards.isConfirmedOnline(present);
+        boolean isListed = isConfirmed && present.options().withHeld() && shards.reportsGrants(present);
+        return new FrameDelivery.Standing(isConfirmed, isListed ? present.grants().listed() : null);
     }
 
     /** Sends a heartbeat as soon as all shards count the session as online again: its locks may have little time left. */
@@ -189,7 +196,7 @@ final class ClientConnection implements ClientSocket.Listener {
                 && session.delivery().isUnconfirmed()
                 && !socket.isSlowConsumer()
                 && gateway.shardSender().isConfirmedOnline(session)) {
-            session.delivery().sendHeartbeat(true);
+            session.delivery().sendHeartbeat(standingOf(session));
         }
     }
 
@@ -205,7 +212,7 @@ final class ClientConnection implements ClientSocket.Listener {
             return;
         }
         if (session != null && !session.shards().isAwaiting()) {
-            session.delivery().sendLastHeartbeat(gateway.shardSender().isConfirmedOnline(session), returnMs);
+            session.delivery().sendLastHeartbeat(standingOf(session), returnMs);
         }
         socket.close(CloseCode.DRAINING);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.config.Config.GatewayLimits;
@@ -29,9 +30,10 @@ final class ClientSession {
     private final PendingRequests requests = new PendingRequests();
     private final FrameDelivery delivery = new FrameDelivery();
     private final SessionShards shards = new SessionShards();
+    private final SessionGrants grants = new SessionGrants();
     private Access access;
     private boolean isOnline = true;
-    private int reloadMillis;
+    private LoginOptions options = LoginOptions.NONE;
     private Closure lastClosure = Closure.OTHER;
     private Timer logoutTimer = Timer.NONE;
     private @Nullable Login pendingLogin;
@@ -68,6 +70,10 @@ final class ClientSession {
         return shards;
     }
 
+    SessionGrants grants() {
+        return grants;
+    }
+
     long epoch() {
         return logins.epoch();
     }
@@ -89,13 +95,13 @@ final class ClientSession {
         access = newAccess;
     }
 
-    /** How long the page of the client takes to be back after it left, as the last login says; 0 if it does not. */
-    int reloadMillis() {
-        return reloadMillis;
+    /** Those of the last login. */
+    LoginOptions options() {
+        return options;
     }
 
-    void setReloadMillis(int newReloadMillis) {
-        reloadMillis = newReloadMillis;
+    void setOptions(LoginOptions newOptions) {
+        options = newOptions;
     }
 
     /** @return false when the client sends more of these requests than it may */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import java.util.Collection;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.TextFrame;
@@ -45,6 +46,14 @@ final class FrameDelivery {
 
     /** The highest number that the client had acknowledged when all shards last counted the session as online. */
     private long confirmedHeartbeat;
+
+    /**
+     * What a heartbeat says of the session.
+     *
+     * @param isConfirmedOnline whether all shards that know the session count it as online
+     * @param held all its grants, null to leave them out
+     */
+    record Standing(boolean isConfirmedOnline, @Nullable Collection<Effect.GrantRef> held) {}
 
     private record SentLoss(Effect.Loss loss, long afterHeartbeat) {}
 
@@ -161,12 +170,9 @@ final class FrameDelivery {
     }
 
     /**
-     * By heartbeats the client knows until when its locks cannot expire (PROTOCOL.md §2).
-     *
-     * @param isConfirmedOnline whether all shards that know the session count it as online
-     */
-    void sendHeartbeat(boolean isConfirmedOnline) {
-        sendHeartbeat(isConfirmedOnline, acknowledgedHeartbeat, 0);
+     * By heartbeats the client knows until when its locks cannot expire (PROTOCOL.md §2). */
+    void sendHeartbeat(Standing standing) {
+        sendHeartbeat(standing, acknowledgedHeartbeat, 0);
     }
 
     /**
@@ -175,26 +181,26 @@ final class FrameDelivery {
      *
      * @param returnMs for how long they wait at least, 0 for no longer than the ttl
      */
-    void sendLastHeartbeat(boolean isConfirmedOnline, int returnMs) {
-        sendHeartbeat(isConfirmedOnline, isConfirmedOnline ? acknowledgedHeartbeat : confirmedHeartbeat, returnMs);
+    void sendLastHeartbeat(Standing standing, int returnMs) {
+        sendHeartbeat(standing, standing.isConfirmedOnline ? acknowledgedHeartbeat : confirmedHeartbeat, returnMs);
     }
 
-    private void sendHeartbeat(boolean isConfirmedOnline, long acknowledged, int returnMs) {
+    private void sendHeartbeat(Standing standing, long acknowledged, int returnMs) {
         if (socket == null) {
             return;
         }
         sentHeartbeat++;
-        isUnconfirmed = !isConfirmedOnline;
-        if (isConfirmedOnline) {
+        isUnconfirmed = !standing.isConfirmedOnline;
+        if (standing.isConfirmedOnline) {
             confirmedHeartbeat = acknowledged;
         }
         socket.send(FrameWriter.event(out -> {
             out.text("event", "heartbeat")
                     .number("n", sentHeartbeat)
                     .number("acked", acknowledged)
-                    .flag("quorum", isConfirmedOnline);
-            if (returnMs > 0) {
-                out.number("returnMs", returnMs);
+                    .flag("quorum", standing.isConfirmedOnline).optionalNumber("returnMs", returnMs);
+            if (standing.held != null) {
+                out.list("held", standing.held);
             }
         }));
     }

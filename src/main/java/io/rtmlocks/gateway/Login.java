@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.lock.Mode;
+import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.bus.NodeBus;
@@ -44,7 +46,8 @@ final class Login {
     private final String userId;
     private final @Nullable String token;
     private final String resumeToken;
-    private final int reloadMillis;
+    private final int attempt;
+    private final LoginOptions options;
     private final List<HeldLock> held = new ArrayList<>();
     private final List<QueuedRequest> waiting = new ArrayList<>();
     private final Set<Long> repliedRequests = new HashSet<>();
@@ -65,7 +68,8 @@ final class Login {
         userId = frame.userId();
         token = frame.token();
         resumeToken = Objects.requireNonNullElse(frame.resumeToken(), "");
-        reloadMillis = frame.reloadMillis();
+        attempt = frame.loginAttempt();
+        options = frame.loginOptions();
     }
 
     void start() {
@@ -84,7 +88,11 @@ final class Login {
     }
 
     private void findSession() {
-        ClientSession localSession = gateway.sessions().resume(resumeToken, userId);
+        if (gateway.sessions().isOutdated(resumeToken, attempt)) {
+            refuseAsOutdated();
+            return;
+        }
+        ClientSession localSession = gateway.sessions().resume(resumeToken, userId, attempt);
         if (localSession != null) {
             isKnown = true;
             resume(localSession, localSession.shards().registered());
@@ -92,7 +100,7 @@ final class Login {
         }
         Claims claims = gateway.sessions().findElsewhere(resumeToken, userId);
         if (gateway.shardSender().isCutOff(gateway.timers().millis())) {
-            refuse("this node is cut off from most of the cluster: log in at another one, or again later");
+            refuse("this node is cut off from most of the cluster: log in at another one, or again later", null);
         } else if (claims != null) {
             takeOver(claims);
         } else {
@@ -104,7 +112,7 @@ final class Login {
         ClientSession session = newSession(gateway.sessions().newRandomId());
         gateway.sessions().add(session);
         session.connect(connection.socket());
-        session.setReloadMillis(reloadMillis);
+        session.setOptions(options);
         connection.logIn(session);
         reply(session, LoginResult.NEW);
     }
@@ -122,7 +130,7 @@ final class Login {
             gateway.presence().onTakenOverElsewhere(stale);
         }
         ClientSession session = newSession(claims.sessionId());
-        gateway.sessions().addTakenOver(session, claims, resumeToken);
+        gateway.sessions().addTakenOver(session, claims, resumeToken, attempt);
         session.shards().registerAll(gateway.config().cluster().shards());
         List<Integer> awaitedShards = new ArrayList<>(session.shards().registered());
         if (gateway.bus().liveNodes().isLive(claims.gatewayAddress())) {
@@ -142,7 +150,7 @@ final class Login {
 
     private void resume(ClientSession session, Collection<Integer> awaitedShards) {
         session.renewAccess(access);
-        session.setReloadMillis(reloadMillis);
+        session.setOptions(options);
         session.requests().onEarlierIds(requestId);
         connection.logIn(session);
         session.setPendingLogin(this);
@@ -158,13 +166,18 @@ final class Login {
         session.setPendingLogin(null);
         session.ignoreLastClosure();
         if (session.isConnectedBy(connection.socket())) {
-            refuse("the shards did not report the session in time: log in again");
+            refuse("the shards did not report the session in time: log in again", null);
         }
     }
 
-    private void refuse(String reason) {
+    private void refuseAsOutdated() {
+        refuse("the session has had a login with a later attempt: use that connection", "OUTDATED_LOGIN");
+    }
+
+    /** @param cause for {@code detail.cause}, or null */
+    private void refuse(String reason, @Nullable String cause) {
         gateway.meters().login(LoginResult.FAILED);
-        connection.fail(requestId, Operation.LOGIN, ErrorCode.UNAVAILABLE, reason, null);
+        connection.fail(requestId, Operation.LOGIN, ErrorCode.UNAVAILABLE, reason, cause);
         connection.socket().close(CloseCode.OVERLOADED);
     }
 
@@ -205,7 +218,7 @@ final class Login {
                 first.channel(),
                 first.lockName(),
                 places.size() == 1 ? List.of() : lockNames,
-                Request.GrantTerms.DEFAULT,
+                new Request.GrantTerms(first.mode() == Mode.SHARED, 0, false, 0, 0, null),
                 new Request.WaitTerms(true, 0, false),
                 new Request.NewLock(false, 0, 0),
                 null);
@@ -225,6 +238,15 @@ final class Login {
     /** Notes a reply of a shard. Returns whether the session comes from another gateway, and this is the first reply to that request. */
     boolean isFirstReplyDuringTakeover(long repliedRequestId) {
         return isTakeover && repliedRequests.add(repliedRequestId);
+    }
+
+    /** The session goes on at another gateway, by a later attempt with the same token. */
+    void onOutdated(ClientSession session) {
+        session.setPendingLogin(null);
+        if (session.isConnectedBy(connection.socket())) {
+            refuseAsOutdated();
+        }
+        gateway.presence().onTakenOverElsewhere(session);
     }
 
     /** The session goes on at another node, with a later token than this login has: a new session begins. */

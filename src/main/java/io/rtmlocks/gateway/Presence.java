@@ -21,6 +21,8 @@ import java.util.List;
  * ONLINE    | client inactive for offlineAfterMs   | OFFLINE    | offline
  * ONLINE    | connection ends, code 1000           | OFFLINE    | offline, logout
  * ONLINE    | client closes, code 1001 or 4001     | OFFLINE    | offline, after the grace logout
+ * ONLINE    | code 1000 or 1001, and the client    | OFFLINE    | offline for the ttl or the grace
+ *           |   announces when it leaves           |            |
  * ONLINE    | the node closes, to stop             | OFFLINE    | offline for RETURN_MILLIS
  * ONLINE    | connection ends otherwise            | OFFLINE    | offline
  * ONLINE    | another connection resumes it        | ONLINE     | online, next epoch
@@ -114,11 +116,11 @@ final class Presence {
         shardSender.announceRights(session);
     }
 
-    /** Asks the shards to end waits that the session has no right to: they may have granted the lock already. */
+    /** Asks the shards that do not judge waits themselves to end those that the session has no right to. */
     void cancelForbiddenWaits(ClientSession session) {
         Rights rights = session.rights();
         for (PendingRequest wait : session.requests().waits()) {
-            if (!rights.allowsRequest(wait.request())) {
+            if (!rights.allowsRequest(wait.request()) && !shardSender.streamOf(wait.request().channel()).hasExplicitGrants()) {
                 wait.revokeRight();
                 shardSender.cancelWait(session, wait.request());
             }
@@ -202,15 +204,16 @@ final class Presence {
     private long returnMillis(ClientSession session, Closure closure) {
         return switch (closure) {
             case DRAINED -> Times.RETURN_MILLIS;
-            case GOING_AWAY -> graceMillis(session) + TTL_MARGIN_MILLIS;
-            case NORMAL, OTHER -> TTL_ALONE;
+            case GOING_AWAY, ANNOUNCED -> graceMillis(session) + TTL_MARGIN_MILLIS;
+            case NORMAL -> session.options().announcesLeave() ? graceMillis(session) : TTL_ALONE;
+            case OTHER -> TTL_ALONE;
         };
     }
 
     /** How long a page that left may take to be back. */
     private long graceMillis(ClientSession session) {
         return Math.max(
-                settings.config().session().leaveGraceMs(), Math.min(session.reloadMillis(), Times.RELOAD_MILLIS_MAX));
+                settings.config().session().leaveGraceMs(), Math.min(session.options().reloadMillis(), Times.RELOAD_MILLIS_MAX));
     }
 
     /**
@@ -218,9 +221,13 @@ final class Presence {
      * session's: until then another node may have resumed it.
      */
     void applyLastClosure(ClientSession session) {
-        if (session.lastClosure() == Closure.NORMAL) {
+        Closure closure = session.lastClosure();
+        if (session.options().announcesLeave() && closure != Closure.ANNOUNCED) {
+            return;
+        }
+        if (closure == Closure.NORMAL) {
             shardSender.announceLogout(session);
-        } else if (session.lastClosure() == Closure.GOING_AWAY) {
+        } else if (closure == Closure.GOING_AWAY || closure == Closure.ANNOUNCED) {
             session.scheduleLogout(timers.after(graceMillis(session), () -> {
                 shardSender.announceLogout(session);
                 scheduleRemoval(session);

@@ -6,6 +6,9 @@ package io.rtmlocks.gateway;
  *
  * <p>The epoch grows with each login on any node and, between two logins, each time the session comes online at this one. So the highest
  * epoch is the latest, whatever arrives late at a shard.
+ *
+ * <p>The high bits of an epoch count the resume tokens that the client has used. The low bits order the logins with one token by their
+ * {@code attempt}, so that a login which the network has delayed is older than the next one, on whichever node it arrives.
  */
 final class SessionLogins {
 
@@ -14,8 +17,15 @@ final class SessionLogins {
     /** Leaves room for the epochs between two logins. */
     private static final int EPOCH_OFFSET_MASK = (1 << 16) - 1;
 
+    /** Leaves room for the few epochs of a login whose reply was lost. */
+    private static final int EPOCHS_PER_ATTEMPT = 256;
+
     private long count = 1;
     private long epoch = (count << EPOCH_BITS) + 1;
+
+    /** That of the last login, 0 if it named none. */
+    private int attempt;
+
     private String resumeToken = "";
     private String previousResumeToken = "";
 
@@ -37,6 +47,21 @@ final class SessionLogins {
         return shardEpoch >> EPOCH_BITS > count;
     }
 
+    /** Whether the epoch that a shard knows belongs to a later attempt with the same token. */
+    boolean isOutdatedBy(long shardEpoch) {
+        return attempt > 0 && !isSupersededBy(shardEpoch) && shardEpoch >= firstEpochOf(attempt + 1);
+    }
+
+    /** Whether a login that arrives now was sent before the last one. */
+    boolean isOutdated(String usedToken, int usedAttempt) {
+        return usedAttempt > 0 && usedAttempt < attempt && usedToken.equals(previousResumeToken);
+    }
+
+    /** Attempts begin above the epochs of logins that name none. */
+    private long firstEpochOf(int someAttempt) {
+        return (count << EPOCH_BITS) + (someAttempt == 0 ? 0 : EPOCH_OFFSET_MASK + (long) someAttempt * EPOCHS_PER_ATTEMPT);
+    }
+
     String resumeToken() {
         return resumeToken;
     }
@@ -54,27 +79,28 @@ final class SessionLogins {
      *
      * @return the other token, which is not valid any more
      */
-    String onResumed(String usedToken) {
+    String onResumed(String usedToken, int usedAttempt) {
         boolean isLatest = usedToken.equals(resumeToken);
         String endedToken = isLatest ? previousResumeToken : resumeToken;
         previousResumeToken = usedToken;
-        raiseCount(isLatest ? count + 1 : count);
+        raise(isLatest ? count + 1 : count, usedAttempt);
         return endedToken;
     }
 
     /** The session comes from another node, where it was given this token. */
-    void onTakenOver(long newCount, String usedToken) {
+    void onTakenOver(long newCount, String usedToken, int usedAttempt) {
         previousResumeToken = usedToken;
-        raiseCount(newCount);
+        raise(newCount, usedAttempt);
     }
 
-    private void raiseCount(long newCount) {
+    private void raise(long newCount, int newAttempt) {
         count = newCount;
-        epoch = Math.max(epoch, count << EPOCH_BITS);
+        attempt = newAttempt;
+        epoch = Math.max(epoch, firstEpochOf(attempt));
     }
 
     /** Two nodes may take a session over at once with the same token. Different epochs let all shards agree on the later one. */
     void offsetEpoch() {
-        epoch += resumeToken.hashCode() & EPOCH_OFFSET_MASK;
+        epoch += resumeToken.hashCode() & (attempt == 0 ? EPOCH_OFFSET_MASK : EPOCHS_PER_ATTEMPT / 2 - 1);
     }
 }

@@ -79,8 +79,8 @@ final class SessionRegistry {
     }
 
     /** Adds a session that comes from another gateway with this token, which stays valid. */
-    void addTakenOver(ClientSession session, Claims claims, String usedToken) {
-        session.logins().onTakenOver(claims.loginCount + 1, usedToken);
+    void addTakenOver(ClientSession session, Claims claims, String usedToken, int attempt) {
+        session.logins().onTakenOver(claims.loginCount + 1, usedToken, attempt);
         addToken(usedToken, session);
         add(session);
         session.logins().offsetEpoch();
@@ -128,18 +128,24 @@ final class SessionRegistry {
                 : new Claims(claims.sessionId, userId, claims.loginCount, currentGateway);
     }
 
+    /** Whether the session of the token has had a later login with it at this gateway. */
+    boolean isOutdated(String resumeToken, int attempt) {
+        ClientSession session = byResumeToken.get(resumeToken);
+        return session != null && session.logins().isOutdated(resumeToken, attempt);
+    }
+
     /**
      * Finds the session of a token, and issues its next token.
      *
      * @return null when no session of this user has the token at this node
      */
     @Nullable
-    ClientSession resume(String resumeToken, String userId) {
+    ClientSession resume(String resumeToken, String userId, int attempt) {
         ClientSession session = byResumeToken.get(resumeToken);
         if (session == null || !session.userId().equals(userId)) {
             return null;
         }
-        removeToken(session.logins().onResumed(resumeToken));
+        removeToken(session.logins().onResumed(resumeToken, attempt));
         issueResumeToken(session);
         return session;
     }

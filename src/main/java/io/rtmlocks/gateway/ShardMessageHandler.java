@@ -172,7 +172,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
                 .onSuccess(ticket -> {
                     Described fields = out -> out.channel(channel)
                             .text("lockName", lock.lockName())
-                            .text("ticket", ticket);
+                            .text("ticket", ticket).optionalNumber("endsInMs", lock.endsInMillis());
                     complete(session, pending, null, FrameWriter.success(pending.id(), utcMillis, fields));
                 })
                 .onFailure(e -> refuseTicket(session, pending, utcMillis, "the node cannot sign tickets: " + e));
@@ -255,6 +255,14 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
     }
 
     @Override
+    public void grantChanged(Effect.GrantChanged effect) {
+        ClientSession session = sessions.byId(effect.sessionId());
+        if (session != null) {
+            session.grants().onChanged(currentShard, effect);
+        }
+    }
+
+    @Override
     public void sessionEvent(Effect.SessionEvent effect) {
         sendEvent(effect.sessionId(), effect);
     }
@@ -299,6 +307,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
             return;
         }
         session.shards().onResumed(currentShard, effect, session.epoch());
+        session.grants().onResumed(currentShard, effect);
         if (session.pendingLogin() != null) {
             session.pendingLogin().onShardResumed(session, currentShard, effect);
         } else if (!session.shards().isAwaiting() && session.shards().hasLostState()) {
@@ -350,6 +359,8 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
             resend(session, caller.requestId());
         } else if (isAtOtherGateway && knownEpoch >= session.epoch() && session.pendingLogin() == null) {
             gateway.presence().onTakenOverElsewhere(session);
+        } else if (session.pendingLogin() != null && session.logins().isOutdatedBy(knownEpoch)) {
+            session.pendingLogin().onOutdated(session);
         } else if (!session.logins().isSupersededBy(knownEpoch)) {
             gateway.presence().onSessionNotOnline(session, currentShard, knownEpoch);
         } else if (session.pendingLogin() != null) {

@@ -85,7 +85,7 @@ final class ShardSender {
             announceOnline(session, shard);
         }
         long requestId = pending == null ? 0 : pending.id();
-        add(shard, new Command.ClientRequest(session.caller(requestId), request), pending);
+        add(shard, new Command.ClientRequest(session.caller(requestId), request.forVersion(stream(shard).version())), pending);
     }
 
     /** Tells all shards that know the session that it is online in its present epoch. */
@@ -118,7 +118,7 @@ final class ShardSender {
         }
     }
 
-    /** Repeats the session's pending requests to this shard, except those that it has no right to any more. */
+    /** Repeats the session's pending requests to this shard, except those that it has no right to any more. The shard judges waits itself. */
     void resendPending(ClientSession session, int shard) {
         for (PendingRequest pending : session.requests().all()) {
             if (shardOf(pending.request().channel()) != shard) {
@@ -126,7 +126,7 @@ final class ShardSender {
             }
             if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
                 cancelWait(session, pending.request());
-            } else if (session.rights().allowsRequest(pending.request())) {
+            } else if (session.rights().allowsRequest(pending.request()) || (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants())) {
                 send(session, pending.request(), pending);
             }
         }
@@ -195,6 +195,11 @@ final class ShardSender {
     /** Whether every shard may use what is new in this {@link io.rtmlocks.version.FormatVersion}. */
     boolean isKnownEverywhere(int version) {
         return streams.stream().allMatch(stream -> stream.version() >= version);
+    }
+
+    /** Whether all shards that know the session report each change of its grants. */
+    boolean reportsGrants(ClientSession session) {
+        return session.shards().registered().stream().allMatch(shard -> stream(shard).hasExplicitGrants());
     }
 
     boolean isAnyLeaderLost(long nowMillis) {

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * CONNECTED | a command                                           | CONNECTED  | sent at the end of the turn
  * CONNECTED | another leader announces itself in a later term     | CONNECTED  | new stream
  * CONNECTED | a leader announces itself after a new bootstrap     | CONNECTED  | new stream
+ * CONNECTED | the shard begins to state grants and to judge waits | CONNECTED  | new stream
  * CONNECTED | a message is missing, in either direction           | CONNECTED  | new stream
  * CONNECTED | the node refuses commands, because it does not lead | NO LEADER  |
  * CONNECTED | no announcement for LEADER_LOST_MILLIS              | NO LEADER  |
@@ -106,6 +107,11 @@ final class ShardStream {
     /** The format version of the shard, 0 before its first leader. */
     int version() {
         return version;
+    }
+
+    /** See {@link FormatVersion#EXPLICIT_GRANTS}. */
+    boolean hasExplicitGrants() {
+        return version >= FormatVersion.EXPLICIT_GRANTS;
     }
 
     /** Whether the leader has acknowledged a message that was sent a short time ago. */
@@ -204,7 +210,8 @@ final class ShardStream {
         lastAnnouncementMillis = nowMillis;
         boolean isNew = !isSameBootstrap
                 || announcement.term() > term
-                || !announcement.leader().equals(leader);
+                || !announcement.leader().equals(leader)
+ || (!hasExplicitGrants() && announcement.version() >= FormatVersion.EXPLICIT_GRANTS);
         bootstrapId = announcement.bootstrapId();
         term = announcement.term();
         leader = announcement.leader();

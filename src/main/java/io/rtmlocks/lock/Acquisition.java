@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * queue and cannot deadlock.
  *
  * <p>Only a session that owns one of those locks may pass such a request: the request cannot be granted before that session releases, and
- * the session may need another lock first.
+ * the session may need another lock first. {@link WaitGraph} extends this to requests that wait for the session through others.
  */
 final class Acquisition {
 
@@ -140,7 +140,7 @@ final class Acquisition {
         if (notOwned != null) {
             reject(notOwned, Rejection.partlyOwned(notOwned));
         } else {
-            owners.forEach(owner -> owner.renew(request.terms(), context));
+            owners.forEach(owner -> owner.renew(request.terms(), context.requestId(), context));
             Reply reply = request.hasList()
                     ? grantedReply(owners, true, 0, context)
                     : owners.get(0).repeatedReply(context);
@@ -182,17 +182,17 @@ final class Acquisition {
     }
 
     private void grant() {
-        List<Owner> owners = grantAll(session, locks, request.terms(), context);
+        List<Owner> owners = grantAll(session, locks, request.terms(), context.requestId(), context);
         context.reply(session, grantedReply(owners, request.hasList(), 0, context));
         for (Owner owner : owners) {
             owner.lock.publishAcquired(owner, Lock.FormerOwner.NONE, context);
         }
     }
 
-    static List<Owner> grantAll(Session session, List<Lock> locks, Request.GrantTerms terms, ApplyContext context) {
+    static List<Owner> grantAll(Session session, List<Lock> locks, Request.GrantTerms terms, long acquireId, ApplyContext context) {
         List<Owner> owners = new ArrayList<>(locks.size());
         for (Lock lock : locks) {
-            owners.add(lock.grantTo(session, terms, context));
+            owners.add(lock.grantTo(session, terms, acquireId, context));
         }
         return owners;
     }
@@ -204,9 +204,9 @@ final class Acquisition {
         }
         List<Reply.GrantedLock> granted = owners.stream()
                 .map(owner -> new Reply.GrantedLock(
-                        owner.lock.name(), owner.fencingToken, owner.ttlSeconds, owner.keptMillis(context)))
+                        owner.lock.name(), owner.fencingToken, owner.ttlSeconds, owner.keptMillis(context), owner.endsInMillis(context)))
                 .toList();
-        return new Reply.LocksGranted(first.lock.channelKey(), first.session.userId, granted, waitedMillis);
+        return new Reply.LocksGranted(first.lock.channelKey(), first.session.userId, granted, waitedMillis, context.modeOf(first.terms));
     }
 
     private @Nullable Lock find(Predicate<Lock> condition) {

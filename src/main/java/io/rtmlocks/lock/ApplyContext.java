@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 /** The context of one applied command: its moment, the limits and rules in force, and the effects that it collects. */
 final class ApplyContext {
 
-    /** The {@link io.rtmlocks.version.FormatVersion} since which sessions get {@code DEADLOCK}. */
-    private static final int DEADLOCK_SINCE = 13;
 
     private final Command command;
+
+    /** The index of the command in the log. */
+    final long index;
+
     final Moment moment;
     final TableLimits limits;
     final LockRules rules;
@@ -32,13 +35,11 @@ final class ApplyContext {
     private final int version;
     final List<Effect> effects = new ArrayList<>(4);
 
-    private @Nullable Deque<Lock> locksToGrant;
-
-    /** Sessions that may have closed a circle of waits. */
-    private @Nullable Set<Session> circleCandidates;
+    private @Nullable Settlement settlement;
 
     ApplyContext(Command command, Moment moment, LockTable table) {
         this.command = command;
+        this.index = table.lastIndex();
         this.moment = moment;
         this.limits = table.limits;
         this.rules = table.rules;
@@ -49,11 +50,25 @@ final class ApplyContext {
     }
 
     /**
-     * Whether every node knows this {@link io.rtmlocks.version.FormatVersion}. Until then a table must do with a command what the earlier
+     * Whether every node knows this {@link FormatVersion}. Until then a table must do with a command what the earlier
      * release did, or replicas would differ.
      */
     boolean knows(int newVersion) {
         return version >= newVersion;
+    }
+
+    /** See {@link FormatVersion#EXPLICIT_GRANTS}. */
+    boolean hasExplicitGrants() {
+        return knows(FormatVersion.EXPLICIT_GRANTS);
+    }
+
+    /** @return the mode as replies state it */
+    @Nullable
+    Mode modeOf(Request.GrantTerms terms) {
+        if (!hasExplicitGrants()) {
+            return null;
+        }
+        return terms.isShared() ? Mode.SHARED : Mode.EXCLUSIVE;
     }
 
     /** @throws ClassCastException if the command is no request of a client */
@@ -112,27 +127,22 @@ final class ApplyContext {
         reply(session, Reply.Rejected.of(clientRequest().request(), rejection));
     }
 
-    /** A lock may have room for waiters because of a step that concerns another lock. They are granted at the end of the command. */
-    void grantLater(Lock lock) {
-        locksToGrant = locksToGrant == null ? new ArrayDeque<>() : locksToGrant;
-        locksToGrant.add(lock);
+    /** The final step of the command. Most commands concern no waiter, and never ask for it. */
+    Settlement settlement() {
+        settlement = settlement == null ? new Settlement(this) : settlement;
+        return settlement;
     }
 
-    /** The session owns or waits for more than before. Circles of waits through it are reported at the end of the command. */
-    void findCirclesLater(Session session) {
-        if (knows(DEADLOCK_SINCE) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
-            circleCandidates = circleCandidates == null ? new LinkedHashSet<>() : circleCandidates;
-            circleCandidates.add(session);
+    /** The lock may have room for waiters. */
+    void touch(Lock lock) {
+        if (!lock.queue.isEmpty()) {
+            settlement().touch(lock);
         }
     }
 
-    /** Runs the steps that wait for the end of the command. */
     void finish() {
-        while (locksToGrant != null && !locksToGrant.isEmpty()) {
-            locksToGrant.remove().grantToWaiters(this);
-        }
-        if (circleCandidates != null) {
-            Deadlocks.reportCircles(circleCandidates, this);
+        if (settlement != null) {
+            settlement.run();
         }
     }
 

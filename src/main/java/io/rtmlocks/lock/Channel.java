@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.function.Predicate;
+import java.util.HashMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,6 +21,9 @@ final class Channel {
     final ChannelKey key;
     final Map<String, Lock> locks = new LinkedHashMap<>();
     final Metadata metadata;
+    /** How many waits each session has in the channel. Its order differs between replicas. */
+    final Map<Session, Integer> waitCounts = new HashMap<>();
+
     long seq;
     long lastToken;
 
@@ -100,9 +105,8 @@ final class Channel {
      */
     List<LockView> lockViews(Session viewer, boolean withQueue, long nowMillis) {
         List<LockView> views = new ArrayList<>(locks.size());
-        Set<Session> deadlocked = withQueue ? Deadlocks.ownersIn(this) : Set.of();
+        Predicate<Waiter> isDeadlocked = withQueue ? WaitGraph.stuckIn(this) : waiter -> false;
         for (Lock lock : locks.values()) {
-            boolean isDeadlocked = lock.owner() != null && deadlocked.contains(lock.owner().session);
             List<LockView.WaiterView> queue =
                     withQueue ? lock.queue.views(LockView.QUEUE_SHOWN_MAX, isDeadlocked) : null;
             views.add(LockView.of(lock, viewer, queue, nowMillis));

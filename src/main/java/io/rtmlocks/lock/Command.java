@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.List;
 import io.rtmlocks.version.Since;
 
 /**
@@ -21,6 +22,8 @@ public sealed interface Command {
         void sessionOffline(SessionOffline command);
 
         void sessionLogout(SessionLogout command);
+
+        void waitForbidden(WaitForbidden command);
 
         void tick(Tick command);
 
@@ -48,8 +51,20 @@ public sealed interface Command {
         }
     }
 
-    /** The session has a connection at this gateway. Ignored when a later epoch is known. */
-    record SessionOnline(String sessionId, long epoch, String userId, String gateway) implements Command {
+    /**
+     * The session has a connection at this gateway. Ignored when a later epoch is known.
+     *
+     * @param verdicts on its waits, by the rights that it has now. The leader adds them, so that no such wait is granted when the session is back
+     */
+    record SessionOnline(String sessionId, long epoch, String userId, String gateway, @Since(14) List<WaitForbidden> verdicts) implements Command {
+
+        public SessionOnline(String sessionId, long epoch, String userId, String gateway) {
+            this(sessionId, epoch, userId, gateway, List.of());
+        }
+
+        public SessionOnline withVerdicts(List<WaitForbidden> newVerdicts) {
+            return new SessionOnline(sessionId, epoch, userId, gateway, newVerdicts);
+        }
         @Override
         public void accept(Visitor visitor) {
             visitor.sessionOnline(this);
@@ -88,6 +103,21 @@ public sealed interface Command {
         @Override
         public void accept(Visitor visitor) {
             visitor.sessionLogout(this);
+        }
+    }
+
+    /**
+     * The rights that a session has in this epoch do not allow a request that may wait. The shard's leader judges that, and the table ends
+     * the wait, or repeats its outcome if it has ended already. Ignored in another epoch.
+     *
+     * @param isPromotionOnly whether the request is allowed, but not the take-over that {@code changeWait} made of it
+     */
+    @Since(14)
+    record WaitForbidden(Caller caller, ChannelKey channel, String lockName, boolean isPromotionOnly) implements Command {
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.waitForbidden(this);
         }
     }
 

@@ -60,6 +60,23 @@ final class CommandHandler implements Command.Visitor {
     }
 
     @Override
+    public void waitForbidden(Command.WaitForbidden command) {
+        Session session = sessions.get(command.caller().sessionId());
+        long requestId = command.caller().requestId();
+        if (session == null || session.epoch != command.caller().epoch()) {
+            return;
+        }
+        Waiter waiter = session.waiterOf(requestId);
+        if (waiter != null) {
+            waiter.forbid(command, context);
+        } else if (session.online && !command.isPromotionOnly()) {
+            Snapshot.CachedReply outcome = session.replyCache.get(requestId);
+            Reply refusal = new Reply.Rejected(Operation.ACQUIRE_LOCK, command.channel(), command.lockName(), Rejection.forbidden());
+            context.send(session, requestId, outcome == null ? context.stamp(refusal) : outcome.stampedReply());
+        }
+    }
+
+    @Override
     public void tick(Command.Tick command) {
         for (int i = 0; i < context.limits.deadlinesPerTickMax(); i++) {
             Deadline due = table.deadlines.pollDue(context.moment.monotonicMillis());

@@ -25,6 +25,8 @@ public sealed interface Effect {
 
         void lockLost(LockLost effect);
 
+        void grantChanged(GrantChanged effect);
+
         void sessionEvent(SessionEvent effect);
 
         void subscriptionStarted(SubscriptionStarted effect);
@@ -109,6 +111,40 @@ public sealed interface Effect {
         @Override
         public void accept(Visitor visitor) {
             visitor.lockLost(this);
+        }
+    }
+
+    /**
+     * An online session has got a grant, or has it no longer, whatever the reason. With {@link Resumed} its gateway thus knows all its
+     * grants. Replies cannot tell that, because they are repeated.
+     */
+    @Since(14)
+    record GrantChanged(String gateway, String sessionId, GrantRef grant, boolean isHeld) implements Effect {
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.grantChanged(this);
+        }
+    }
+
+    /** The identity of a grant: an element of {@code held} in a heartbeat. */
+    record GrantRef(ChannelKey channel, String lockName, long fencingToken) implements Described {
+
+        @Override
+        public void describe(FieldWriter out) {
+            writeGrant(out, channel, lockName, fencingToken);
+        }
+
+        // Every acquire and release needs these, see ChannelKey. A token is unique in its channel.
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof GrantRef ref && fencingToken == ref.fencingToken && channel.equals(ref.channel);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * channel.hashCode() + Long.hashCode(fencingToken);
         }
     }
 
@@ -241,7 +277,8 @@ public sealed interface Effect {
     /**
      * Tells an owner when it will lose its lock: the longest time to hold it ends soon, or somebody takes it over.
      *
-     * @param endsInMillis 0 when nobody takes it over any more
+     * @param endsInMillis 0 when it does not lose it soon any more
+     * @param holdLeftMillis what is left of the longest time to hold then; 0 without one
      * @param revocation null unless somebody takes it over
      */
     record LockEnding(
@@ -252,7 +289,8 @@ public sealed interface Effect {
             long fencingToken,
             long endsInMillis,
             long utcMillis,
-            @Since(13) @Nullable Revocation revocation)
+            @Since(13) @Nullable Revocation revocation,
+ @Since(14) long holdLeftMillis)
             implements SessionEvent {
 
         @Override
@@ -264,7 +302,7 @@ public sealed interface Effect {
                 out.text("type", "LOCK_ENDING");
             }
             writeGrant(out, channel, lockName, fencingToken)
-                    .optionalNumber("endsInMs", endsInMillis)
+                    .optionalNumber("endsInMs", endsInMillis == 0 ? holdLeftMillis : endsInMillis)
                     .fieldsOf(revocation)
                     .number("timestamp", utcMillis);
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.stream.Collectors;
+import java.util.ArrayList;
+import java.util.Set;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * temporary |   without a waiter           |                        |
  * any       | remove                       | removed                | LOCK_LOST, reply, waiters rejected, REMOVED
  * any       | a waiter asks for the lock   | the same               | reply, queue changed
+ * any       | a wait is promoted to a take | see TakeOver           | reply, queue changed
+ *           |   over, or demoted           |                        |
  * any       | a wait ends                  | the same               | reply to the waiter, queue changed
  * ----------+------------------------------+------------------------+---------------------------------------------
  * grant next: the online waiter that has waited longest, if any, becomes the owner: reply, ACQUIRED, queue changed. Those behind it follow
@@ -47,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * A lock may stay with its owner after a release, a logout or an expiry: {@link Keep} says when.
  * </pre>
  *
- * A free lock never has an online waiter (PROTOCOL.md §4, rule 3): the next grant is part of the step that frees the lock. While the table
+ * A free lock never has an online waiter (PROTOCOL.md §4, rule 3): the next grant is the {@linkplain Settlement final step} of the command that frees the lock. While the table
  * {@linkplain LockTable#holdGrantsUntil holds grants}, a free lock behaves like an owned one.
  */
 final class Lock {
@@ -117,6 +122,22 @@ final class Lock {
         return owners.grantOf(session);
     }
 
+    /** Whether the present owners share the lock. */
+    boolean isShared() {
+        Owner owner = owner();
+        return owner != null && owner.terms.isShared();
+    }
+
+    /** @return the online owners that wait for another lock of the channel, in an order that differs between replicas */
+    List<Owner> waitingOwners() {
+        Set<Session> waiting = channel.waitCounts.keySet();
+        List<Owner> found = owners.size() <= waiting.size()
+                ? owners.toList()
+                : waiting.stream().map(this::grantOf).collect(Collectors.toCollection(ArrayList::new));
+        found.removeIf(owner -> owner == null || !owner.isBlocking() || !waiting.contains(owner.session));
+        return found;
+    }
+
     /** Whether the lock is temporary, free and without waiters. */
     boolean isUnused() {
         return isTemporary && owner() == null && queue.size() == 0;
@@ -136,14 +157,14 @@ final class Lock {
         }
         if (request.maxHoldSeconds() != 0) {
             limits = new LockLimits(Math.max(0, request.maxHoldSeconds()), limits.maxHolders());
-            owners.toList().forEach(owner -> owner.restartHold(context));
+            owners.toList().forEach(owner -> owner.holdLimitChanged(context));
         }
         if (request.maxHolders() != 0) {
             limits = new LockLimits(limits.maxHoldSeconds(), Math.max(0, request.maxHolders()));
         }
         context.reply(session, new Reply.LockSet(channel.key, name, ttlSeconds));
         publishSet(session, context);
-        grantToWaiters(context);
+        context.touch(this);
     }
 
     /** Whether a new request gets the lock at once. */
@@ -164,6 +185,8 @@ final class Lock {
         } else if (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken) {
             String reason = "you own the lock with token " + own.fencingToken + ", not " + request.fencingToken();
             context.reject(session, Rejection.notOwner(this, reason));
+        } else if (own.isLaterThan(request, session)) {
+            context.reject(session, Rejection.laterGrant(this));
         } else if (heir == null && !request.to().isEmpty()) {
             context.reject(session, Rejection.noHeir(this, request.to()));
         } else {
@@ -227,15 +250,14 @@ final class Lock {
             owner.leave(context);
             publish(type, owner, publisher, former, context);
             ownersChanged(context);
-            grantToWaiters(context);
+            context.touch(this);
             return;
         }
         removeOwner(owner, context);
         publish(type, owner.hasLeft() ? null : owner, publisher, former, context);
-        if (heir != null) {
-            heir.grant(this, former, context);
+        if (!queue.isEmpty()) {
+            context.settlement().onOwnerGone(this, former, heir);
         }
-        grantToWaiters(former, context);
         removeWhenUnused(context);
     }
 
@@ -279,19 +301,16 @@ final class Lock {
 
     private void removeOwner(Owner owner, ApplyContext context) {
         owner.cancelDeadlines(context);
+        owner.reportGrant(false, context);
         owner.session.ownedLocks.remove(this);
         owner.session.usage.locks--;
         owners.remove(owner);
     }
 
-    /** Grants the lock to the online waiters that have waited longest, as long as they have room. */
+    /** Grants the lock to the online waiters that have waited longest, as long as they have room. Only {@link Settlement} calls this. */
     void grantToWaiters(ApplyContext context) {
-        grantToWaiters(FormerOwner.NONE, context);
-    }
-
-    private void grantToWaiters(FormerOwner former, ApplyContext context) {
         for (Waiter next = nextWithRoom(context); next != null; next = nextWithRoom(context)) {
-            next.grant(this, former, context);
+            next.grant(this, context);
         }
     }
 
@@ -306,7 +325,8 @@ final class Lock {
         return next.canBegin(context) ? next : queue.firstThat(waiter -> waiter.canBegin(context));
     }
 
-    Owner grantTo(Session session, Request.GrantTerms terms, ApplyContext context) {
+    /** @param acquireId the id of the request */
+    Owner grantTo(Session session, Request.GrantTerms terms, long acquireId, ApplyContext context) {
         Owner kept = owners.keptFor(session, terms.isShared());
         if (kept != null) {
             removeOwner(kept, context);
@@ -316,9 +336,13 @@ final class Lock {
         long fencingToken = channel.nextToken(context);
         Owner owner = new Owner(this, session, fencingToken, context.moment.utcMillis(), ttlSeconds, terms);
         addOwner(owner);
-        if (!session.waiters.isEmpty()) {
-            session.waiters.values().forEach(waiter -> waiter.locks.forEach(context::grantLater));
-            context.findCirclesLater(session);
+        owner.acquiredBy(acquireId, context);
+        owner.reportGrant(true, context);
+        if (!session.waiters.isEmpty() || !queue.isEmpty()) {
+            Settlement settlement = context.settlement();
+            session.waiters.values().forEach(waiter -> waiter.locks.forEach(settlement::grantLater));
+            settlement.findCirclesLater(session);
+            settlement.findCirclesLater(this);
         }
         if (kept == null) {
             owner.restartHold(context);

@@ -109,7 +109,7 @@ public final class LockTable {
         grantsFromMillis = monotonicMillis;
         deadlines.schedule(monotonicMillis, context -> {
             for (Channel channel : channels.nonEmpty()) {
-                channel.locks.values().forEach(lock -> lock.grantToWaiters(context));
+                channel.locks.values().forEach(context::touch);
             }
         });
     }
@@ -183,6 +183,29 @@ public final class LockTable {
             }
         }
         return commands;
+    }
+
+    /**
+     * A request that waits, with all that decides which rights it needs.
+     *
+     * @param isPromoted whether it is ahead of others in its queue, for a take-over
+     */
+    public record Wait(long requestId, Request.AcquireLock request, boolean isPromoted) {}
+
+    /** @return the waits of a session, online or not */
+    public List<Wait> waitsOf(String sessionId) {
+        Session session = sessions.get(sessionId);
+        return session == null
+                ? List.of()
+                : session.waiters.values().stream().map(Waiter::toWait).toList();
+    }
+
+    /** @return the wait of a session for the lock that a request names, null for none */
+    public @Nullable Wait waitOf(String sessionId, Request request) {
+        Session session = sessions.get(sessionId);
+        Lock lock = channels.findLock(request.channel(), request.lockName());
+        Waiter waiter = session == null || lock == null ? null : session.waiterFor(lock);
+        return waiter == null ? null : waiter.toWait();
     }
 
     /** Whether the table has the reply to this request, or the session waits with it. */

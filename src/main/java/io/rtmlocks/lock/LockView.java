@@ -75,6 +75,7 @@ public record LockView(
      *
      * @param expiresInMillis how long the lock stays with an owner that is away, else 0
      * @param note the note of the owner, or an empty text
+     * @param endsInMillis how long it may still keep the lock, 0 for no limit
      */
     public record OwnerView(
             String userId,
@@ -82,10 +83,10 @@ public record LockView(
             boolean online,
             long fencingToken,
             @Since(13) long expiresInMillis,
-            @Since(13) String note)
+            @Since(13) String note, @Since(14) long endsInMillis)
             implements Described {
 
-        public static final OwnerView NONE = new OwnerView("", 0, false, 0, 0, "");
+        public static final OwnerView NONE = new OwnerView("", 0, false, 0, 0, "", 0);
 
         /** @param nowMillis the monotonic time, null to leave out countdowns */
         private static OwnerView of(Owner owner, @Nullable Long nowMillis) {
@@ -95,7 +96,7 @@ public record LockView(
                     owner.isOnline(),
                     owner.fencingToken,
                     nowMillis == null ? 0 : owner.expiresInMillis(nowMillis),
-                    owner.note());
+                    owner.note(), nowMillis == null ? 0 : owner.leftMillis(nowMillis));
         }
 
         private static List<OwnerView> listOf(Lock lock, @Nullable Session viewer, @Nullable Long nowMillis) {
@@ -118,6 +119,7 @@ public record LockView(
                     .flag("online", online)
                     .number("fencingToken", fencingToken)
                     .optionalNumber("expiresInMs", expiresInMillis)
+                    .optionalNumber("endsInMs", endsInMillis)
                     .optionalText("note", note);
         }
     }
@@ -125,7 +127,7 @@ public record LockView(
     /**
      * A waiter as other clients see it.
      *
-     * @param isDeadlocked whether the wait cannot end, see {@link Deadlocks}; looked for by {@code getLock} only
+     * @param isDeadlocked whether the wait cannot end, see {@link WaitGraph}; looked for by {@code getLock} only
      * @param message the message of the waiter to the owner, or an empty text
      */
     public record WaiterView(
@@ -144,27 +146,31 @@ public record LockView(
     /**
      * A lock that a resumed session owns: an element of {@code held} in the login reply.
      *
-     * @param keptMillis as in {@link Reply.Granted}
+     * <p>The mode and the times are as in {@link Reply.Granted}.
      */
     public record HeldLock(
             ChannelKey channel,
             String lockName,
             long fencingToken,
-            @Since(13) long keptMillis) implements Described {
+            @Since(13) long keptMillis, @Since(14) @Nullable Mode mode, @Since(14) long endsInMillis) implements Described {
         @Override
         public void describe(FieldWriter out) {
             out.channel(channel)
                     .text("lockName", lockName)
                     .number("fencingToken", fencingToken)
                     .optionalNumber("keptMs", keptMillis);
+ Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis);
         }
     }
 
     /**
      * A request of a resumed session that still waits: an element of {@code waiting} in the login reply. Position 1 is
      * next.
+     *
+     * @param endsInMillis what is left of its timeout, 0 without one
+     * @param isTakeOver whether it is ahead of others because of a take-over
      */
-    public record QueuedRequest(ChannelKey channel, String lockName, long requestId, int position)
+    public record QueuedRequest(ChannelKey channel, String lockName, long requestId, int position, @Since(14) @Nullable Mode mode, @Since(14) long endsInMillis, @Since(14) boolean isTakeOver)
             implements Described {
         @Override
         public void describe(FieldWriter out) {
@@ -172,6 +178,7 @@ public record LockView(
                     .text("lockName", lockName)
                     .number("requestId", requestId)
                     .number("position", position);
+ Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis).optionalFlag("takeOver", isTakeOver);
         }
     }
 }

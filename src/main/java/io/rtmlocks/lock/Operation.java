@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.version.Since;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,7 +28,9 @@ public enum Operation {
     REMOVE_METADATA("removeChannelMetadata", "RTMRemoveChannelMetadataOperation"),
     GET_METADATA("getChannelMetadata", "RTMGetChannelMetadataOperation"),
     GET_TICKET("getTicket", "RTMGetTicketOperation"),
-    ASK_FOR_LOCK("askForLock", "RTMAskForLockOperation");
+    ASK_FOR_LOCK("askForLock", "RTMAskForLockOperation"),
+    @Since(14)
+    CHANGE_WAIT("changeWait", "RTMChangeWaitOperation");
 
     private static final Map<String, Operation> BY_OP =
             Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Operation::op, operation -> operation));

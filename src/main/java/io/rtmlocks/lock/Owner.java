@@ -20,6 +20,9 @@ final class Owner {
     /** The terms that the session asked for. */
     Request.GrantTerms terms;
 
+    /** The highest id of the requests that have made or renewed the grant; 0 if an earlier release did. */
+    long acquireId;
+
     /** Whether the owner is among the first that clients see. */
     boolean isShown;
 
@@ -68,7 +71,33 @@ final class Owner {
                 fencingToken,
                 waitedMillis,
                 isWanted,
-                keptMillis(context));
+                keptMillis(context),
+                context.modeOf(terms),
+                endsInMillis(context));
+    }
+
+    /** @return the latest end of the grant as replies state it, 0 for none */
+    long endsInMillis(ApplyContext context) {
+        return context.hasExplicitGrants() ? leftMillis(context.moment.monotonicMillis()) : 0;
+    }
+
+    void acquiredBy(long requestId, ApplyContext context) {
+        if (context.hasExplicitGrants()) {
+            acquireId = Math.max(acquireId, requestId);
+        }
+    }
+
+    /** Whether the session has asked for the lock after the acquire that its release means. The ids of other sessions say nothing. */
+    boolean isLaterThan(Request.ReleaseLock request, Session sender) {
+        return session == sender && Request.isLater(acquireId, request.acquireId());
+    }
+
+    /** Tells the gateway of an online session that the grant begins or ends. */
+    void reportGrant(boolean isHeld, ApplyContext context) {
+        if (context.hasExplicitGrants() && session.online && !hasLeft()) {
+            Effect.GrantRef grant = new Effect.GrantRef(lock.channelKey(), lock.name(), fencingToken);
+            context.effects.add(new Effect.GrantChanged(session.gateway, session.id, grant, isHeld));
+        }
     }
 
     /** @return for how long the lock stays taken, whatever becomes of the session; 0 when it ends with the session */
@@ -105,6 +134,7 @@ final class Owner {
 
     /** The session leaves the lock, which is kept. */
     void leave(ApplyContext context) {
+        reportGrant(false, context);
         Objects.requireNonNull(keep).isLeft = true;
         context.deadlines.cancel(expiry);
         expiry = null;
@@ -136,7 +166,7 @@ final class Owner {
 
     /** Whether others wait until this owner gives the lock back. */
     boolean isBlocking() {
-        return !terms.isShared() && session.online && !hasLeft();
+        return session.online && !hasLeft();
     }
 
     /** The session subscribed to the channel of the lock, or unsubscribed. */
@@ -179,7 +209,8 @@ final class Owner {
     }
 
     /** The session acquires the lock again: its time starts anew, if nobody waits. */
-    void renew(Request.GrantTerms latest, ApplyContext context) {
+    void renew(Request.GrantTerms latest, long requestId, ApplyContext context) {
+        acquiredBy(requestId, context);
         boolean isAwaited = context.rules.nextWaiter(lock.queue) != null;
         boolean asksForWaiters = latest.withWaiters() && !terms.withWaiters();
         String formerNote = note();
@@ -207,6 +238,15 @@ final class Owner {
         isEnding = false;
         long millis = holdMillis();
         holdEnd = millis == 0 ? null : context.scheduleAfter(millis - warningMillis(), holdEndAction());
+    }
+
+    /** The lock has another longest time to hold: the time starts anew, and a client that counts on an end is told. */
+    void holdLimitChanged(ApplyContext context) {
+        boolean hadEnd = holdEnd != null;
+        restartHold(context);
+        if (context.hasExplicitGrants() && (hadEnd || holdEnd != null)) {
+            reportEnd(context);
+        }
     }
 
     /** @param latest the terms that the session asks for now */
@@ -285,7 +325,8 @@ final class Owner {
                     fencingToken,
                     losesLockSoon() ? leftMillis(context.moment.monotonicMillis()) : 0,
                     context.moment.utcMillis(),
-                    lock.takeOver == null ? null : lock.takeOver.revocation()));
+                    lock.takeOver == null ? null : lock.takeOver.revocation(),
+ losesLockSoon() ? 0 : endsInMillis(context)));
         }
     }
 

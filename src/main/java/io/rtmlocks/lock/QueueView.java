@@ -29,7 +29,7 @@ public record QueueView(
                 lock.channelKey(),
                 lock.name(),
                 lock.queue.size(),
-                lock.queue.views(waitersMax, false),
+                lock.queue.views(waitersMax, waiter -> false),
                 LockView.OwnerView.listOf(owners.subList(0, Math.min(owners.size(), WAITERS_MAX)), nowMillis));
     }
 

@@ -25,7 +25,9 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         KEY_NOT_LEGAL,
         METADATA_TOO_LARGE,
         DUPLICATE_KEY,
-        OUTDATED_REVISION
+        OUTDATED_REVISION,
+        @Since(14)
+        FORBIDDEN
     }
 
     /** The cause, sent as {@code detail.cause}. */
@@ -96,6 +98,10 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         return of(Kind.NO_SUCH_LOCK, Cause.REMOVED, "the lock was removed by '" + session.userId + "'");
     }
 
+    static Rejection forbidden() {
+        return of(Kind.FORBIDDEN, "your token no longer gives the rights for this request");
+    }
+
     // Limits
 
     static Rejection tooManyChannels() {
@@ -147,6 +153,14 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
     static Rejection notWaiting(Lock lock) {
         return notAcquired(lock, Cause.NOT_WAITING, "you do not wait for this lock");
+    }
+
+    static Rejection notPromotable(Lock lock) {
+        return notAcquired(lock, Cause.OTHER_MODE, "only a wait for one lock in 'exclusive' mode can take it over");
+    }
+
+    static Rejection laterGrant(Lock lock) {
+        return notOwner(lock, "you have acquired the lock again since the request that 'acquireId' names");
     }
 
     /** @param userId the user to whom the owner wants to release the lock */

@@ -47,6 +47,8 @@ public sealed interface Reply extends Described {
     /**
      * @param isWanted whether others wait for the lock that the session owns already
      * @param keptMillis for how long the lock stays taken, whatever becomes of the session; 0 when it ends with the session
+     * @param mode null while nodes of an earlier release are in the cluster; then no end is stated either
+     * @param endsInMillis the latest end of the grant, by the longest time to hold or a take-over; 0 for none
      */
     record Granted(
             ChannelKey channel,
@@ -56,7 +58,7 @@ public sealed interface Reply extends Described {
             long fencingToken,
             long waitedMillis,
             boolean isWanted,
-            @Since(13) long keptMillis)
+            @Since(13) long keptMillis, @Since(14) @Nullable Mode mode, @Since(14) long endsInMillis)
             implements Reply {
         @Override
         public void describeResult(FieldWriter out) {
@@ -66,11 +68,12 @@ public sealed interface Reply extends Described {
                     .number("waitedMs", waitedMillis)
                     .optionalFlag("wanted", isWanted)
                     .optionalNumber("keptMs", keptMillis);
+            Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis);
         }
     }
 
     /** The reply to a request for a list of locks. */
-    record LocksGranted(ChannelKey channel, String owner, List<GrantedLock> locks, long waitedMillis) implements Reply {
+    record LocksGranted(ChannelKey channel, String owner, List<GrantedLock> locks, long waitedMillis, @Since(14) @Nullable Mode mode) implements Reply {
         @Override
         public int cacheWeight() {
             return locks.size();
@@ -78,7 +81,7 @@ public sealed interface Reply extends Described {
 
         @Override
         public void describeResult(FieldWriter out) {
-            out.text("owner", owner).list("locks", locks).number("waitedMs", waitedMillis);
+            Mode.write(out.text("owner", owner).list("locks", locks).number("waitedMs", waitedMillis), mode);
         }
     }
 
@@ -87,13 +90,13 @@ public sealed interface Reply extends Described {
             String lockName,
             long fencingToken,
             int ttlSeconds,
-            @Since(13) long keptMillis) implements Described {
+            @Since(13) long keptMillis, @Since(14) long endsInMillis) implements Described {
         @Override
         public void describe(FieldWriter out) {
             out.text("lockName", lockName)
                     .number("fencingToken", fencingToken)
                     .number("ttl", ttlSeconds)
-                    .optionalNumber("keptMs", keptMillis);
+                    .optionalNumber("keptMs", keptMillis).optionalNumber("endsInMs", endsInMillis);
         }
     }
 
@@ -109,6 +112,9 @@ public sealed interface Reply extends Described {
 
     /** The owner of the lock gets the message of the waiter. */
     record Asked(ChannelKey channel, String lockName) implements Reply {}
+
+    @Since(14)
+    record WaitChanged(ChannelKey channel, String lockName) implements Reply {}
 
     record Released(ChannelKey channel, String lockName) implements Reply {}
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,21 @@ public sealed interface Request {
     /** Whether the request names a list of locks, which may be one lock long. */
     default boolean hasList() {
         return !lockNames().isEmpty();
+    }
+
+    /** The request without the fields that a table of this version would have to ignore. */
+    default Request forVersion(int version) {
+        return this;
+    }
+
+    /**
+     * Whether an acquire came after the one that a release, a cancel or a change of a wait means. Such a request may be delayed or repeated,
+     * and must not end what the session has asked for since.
+     *
+     * @param meantId the {@code acquireId} of that request, 0 when it names none
+     */
+    static boolean isLater(long acquireId, long meantId) {
+        return meantId != 0 && acquireId > meantId;
     }
 
     default boolean names(String lock) {
@@ -175,7 +191,33 @@ public sealed interface Request {
         }
     }
 
-    record CancelAcquire(ChannelKey channel, String lockName) implements Request {
+    /**
+     * Promotes a wait to a take-over, or demotes it.
+     *
+     * @param acquireId see {@link #isLater}
+     * @param takeOver null to demote the wait
+     */
+    @Since(14)
+    record ChangeWait(ChannelKey channel, String lockName, long acquireId, @Nullable TakeOverTerms takeOver) implements Request {
+
+        @Override
+        public Operation operation() {
+            return Operation.CHANGE_WAIT;
+        }
+    }
+
+    /** @param acquireId see {@link #isLater} */
+    record CancelAcquire(ChannelKey channel, String lockName, @Since(14) long acquireId) implements Request {
+
+        /** Ends whichever wait the session has for the lock. */
+        public CancelAcquire(ChannelKey channel, String lockName) {
+            this(channel, lockName, 0);
+        }
+
+        @Override
+        public Request forVersion(int version) {
+            return version >= FormatVersion.EXPLICIT_GRANTS ? this : new CancelAcquire(channel, lockName);
+        }
         @Override
         public Operation operation() {
             return Operation.CANCEL_ACQUIRE;
@@ -187,6 +229,7 @@ public sealed interface Request {
      * @param lockNames the locks that are released in one step, or an empty list for {@code lockName} alone
      * @param to the waiting user who gets the lock, or an empty text for the first in the queue
      * @param keep leave a lock with {@code keepSeconds} to the next session of the user
+     * @param acquireId see {@link #isLater}
      */
     record ReleaseLock(
             ChannelKey channel,
@@ -194,8 +237,13 @@ public sealed interface Request {
             long fencingToken,
             List<String> lockNames,
             String to,
-            @Since(13) boolean keep)
+            @Since(13) boolean keep, @Since(14) long acquireId)
             implements Request {
+
+        @Override
+        public Request forVersion(int version) {
+            return version >= FormatVersion.EXPLICIT_GRANTS ? this : new ReleaseLock(channel, lockName, fencingToken, lockNames, to, keep, 0);
+        }
         @Override
         public Operation operation() {
             return Operation.RELEASE_LOCK;

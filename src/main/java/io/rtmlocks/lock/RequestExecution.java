@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class RequestExecution {
             case SET_LOCK -> setLock((Request.SetLock) request);
             case ACQUIRE_LOCK -> acquireLock((Request.AcquireLock) request);
             case ASK_FOR_LOCK -> askForLock((Request.AskForLock) request);
+            case CHANGE_WAIT -> changeWait((Request.ChangeWait) request);
             case CANCEL_ACQUIRE -> cancelAcquire((Request.CancelAcquire) request);
             case RELEASE_LOCK -> releaseLock((Request.ReleaseLock) request);
             case REVOKE_LOCK -> revokeLock((Request.RevokeLock) request);
@@ -98,9 +100,34 @@ final class RequestExecution {
         });
     }
 
+    /** @return the wait of the session for the lock, unless it is later than the one that the request means */
+    private @Nullable Waiter waiterMeant(Lock lock, long acquireId) {
+        Waiter waiter = session.waiterFor(lock);
+        return waiter == null || Request.isLater(waiter.requestId, acquireId) ? null : waiter;
+    }
+
+    private void changeWait(Request.ChangeWait request) {
+        withLock(request, lock -> {
+            Waiter waiter = waiterMeant(lock, request.acquireId());
+            Request.TakeOverTerms takeOver = request.takeOver();
+            if (waiter == null) {
+                context.reject(session, Rejection.notWaiting(lock));
+            } else if (takeOver != null && (waiter.hasList || waiter.terms.isShared())) {
+                context.reject(session, Rejection.notPromotable(lock));
+            } else {
+                context.reply(session, new Reply.WaitChanged(request.channel(), request.lockName()));
+                if (takeOver == null) {
+                    waiter.demote(context);
+                } else {
+                    waiter.promote(takeOver, context);
+                }
+            }
+        });
+    }
+
     private void cancelAcquire(Request.CancelAcquire request) {
         withLock(request, lock -> {
-            Waiter waiter = session.waiterFor(lock);
+            Waiter waiter = waiterMeant(lock, request.acquireId());
             if (waiter != null) {
                 waiter.reject(Rejection.Cause.CANCELLED, "you cancelled the request", context);
             }
@@ -122,8 +149,8 @@ final class RequestExecution {
         for (String name : request.lockNames()) {
             Lock lock = channels.findLock(request.channel(), name);
             Owner own = lock == null ? null : lock.owners.releasedBy(session, request);
-            if (own == null) {
-                Rejection rejection = lock == null ? Rejection.noSuchLock(name) : Rejection.notOwner(lock, session);
+            if (own == null || own.isLaterThan(request, session)) {
+                Rejection rejection = lock == null ? Rejection.noSuchLock(name) : own == null ? Rejection.notOwner(lock, session) : Rejection.laterGrant(lock);
                 context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }

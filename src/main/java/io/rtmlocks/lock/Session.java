@@ -113,11 +113,13 @@ final class Session {
     void addWaiter(Waiter waiter) {
         waiters.put(waiter.requestId, waiter);
         usage.waiters += waiter.locks.size();
+        waiter.lock.channel().waitCounts.merge(this, 1, Integer::sum);
     }
 
     void removeWaiter(Waiter waiter) {
         waiters.remove(waiter.requestId);
         usage.waiters -= waiter.locks.size();
+        waiter.lock.channel().waitCounts.computeIfPresent(this, (session, count) -> count == 1 ? null : count - 1);
     }
 
     /** Sends {@code LOCK_LOST}, or keeps the loss until the session comes back. */

@@ -118,12 +118,20 @@ final class Sessions {
         boolean wasOnline = session.online;
         connect(session, command, context);
         session.sendMissed(context);
+        for (Command.WaitForbidden verdict : command.verdicts()) {
+            Waiter waiter = session.waiterOf(verdict.caller().requestId());
+            if (waiter != null) {
+                waiter.forbid(verdict, context);
+            }
+        }
         context.effects.add(resumed(session, known != null, context));
         session.ownedLocks.values().forEach(owner -> owner.resumed(context));
         if (!wasOnline) {
             presenceChanged(session, context);
         }
-        context.findCirclesLater(session);
+        if (!session.waiters.isEmpty()) {
+ context.settlement().findCirclesLater(session);
+}
     }
 
     /** Moves the session to the epoch and the gateway of an announcement. */
@@ -197,13 +205,12 @@ final class Sessions {
         List<LockView.HeldLock> heldLocks = new ArrayList<>();
         for (Owner owner : session.presentGrants()) {
             heldLocks.add(new LockView.HeldLock(
-                    owner.lock.channelKey(), owner.lock.name(), owner.fencingToken, owner.keptMillis(context)));
+                    owner.lock.channelKey(), owner.lock.name(), owner.fencingToken, owner.keptMillis(context), context.modeOf(owner.terms), owner.endsInMillis(context)));
         }
         List<LockView.QueuedRequest> queuedRequests = new ArrayList<>();
         for (Waiter waiter : session.waiters.values()) {
             for (Lock lock : waiter.locks) {
-                queuedRequests.add(new LockView.QueuedRequest(
-                        lock.channelKey(), lock.name(), waiter.requestId, lock.queue.positionOf(waiter)));
+                queuedRequests.add(waiter.queuedRequest(lock, context));
             }
         }
         long highestId = session.replyCache.highestCachedRequestId();

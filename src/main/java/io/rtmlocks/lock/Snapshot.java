@@ -108,7 +108,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
             Request.GrantTerms terms,
             @Nullable DeadlineState holdEnd,
             boolean isEnding,
-            @Since(13) @Nullable KeepState keep) {}
+            @Since(13) @Nullable KeepState keep, @Since(14) long acquireId) {}
 
     /** How the lock outlives its session, see {@link Keep}. */
     public record KeepState(
@@ -130,7 +130,16 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
             List<String> lockNames,
             String message,
             @Since(13) boolean isToldOfDeadlock,
-            @Since(13) @Nullable TakeOverState takeOver) {}
+            @Since(13) @Nullable TakeOverState takeOver, @Since(14) @Nullable WaitOrigin origin, @Since(14) boolean isPromoted) {}
+
+    /**
+     * How a wait began.
+     *
+     * @param arrival the index of its command, which orders the waits of a table
+     * @param creates whether the request has {@code create}, for which it needs a right
+     * @param takesOver the same for {@code takeOver}
+     */
+    public record WaitOrigin(long arrival, boolean creates, boolean takesOver) {}
 
     /** A take over of the lock by the waiter, see {@link TakeOver}. */
     public record TakeOverState(String reason, @Nullable DeadlineState noticeEnd) {}
@@ -252,7 +261,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
                 owner.terms,
                 deadlineState(owner.holdEnd),
                 owner.isEnding,
-                stateOf(owner.keep));
+                stateOf(owner.keep), owner.acquireId);
     }
 
     private static @Nullable KeepState stateOf(@Nullable Keep keep) {
@@ -271,7 +280,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
                 waiter.listedNames(),
                 waiter.message,
                 waiter.isToldOfDeadlock,
-                stateOf(waiter.takeOver()));
+                stateOf(waiter.takeOver()), waiter.origin, waiter.isPromoted);
     }
 
     private static @Nullable TakeOverState stateOf(@Nullable TakeOver takeOver) {

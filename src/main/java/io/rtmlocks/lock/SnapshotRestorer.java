@@ -62,6 +62,7 @@ final class SnapshotRestorer {
         owner.expiry = restoreDeadline(state.expiry(), owner.expiryAction());
         owner.holdEnd = restoreDeadline(state.holdEnd(), owner.holdEndAction());
         owner.isEnding = state.isEnding();
+        owner.acquireId = state.acquireId();
         if (state.keep() != null) {
             owner.keep = new Keep(owner, state.keep().isForUser());
             owner.keep.isLeft = state.keep().isLeft();
@@ -85,6 +86,8 @@ final class SnapshotRestorer {
                 session, hasList ? listed : List.of(lock), hasList, state.requestId(), state.since(), state.terms());
         waiter.withPosition = state.withPosition();
         waiter.message = state.message();
+        waiter.origin = state.origin();
+        waiter.isPromoted = state.isPromoted();
         waiter.isToldOfDeadlock = state.isToldOfDeadlock();
         session.addWaiter(waiter);
         waiter.timeout = restoreDeadline(state.timeout(), waiter.timeoutAction());

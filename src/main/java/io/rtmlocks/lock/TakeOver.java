@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   while the caller is away           | goes on       | LOCK_ENDING to the |
  *   or is released to somebody else    |               |   new owner        |
  * wait of the caller ends              | over          | LOCK_KEPT          |
+ * the caller demotes its wait          | over          | LOCK_KEPT          | has its former place
+ * the caller promotes its wait again   | never later   | LOCK_ENDING again  |
  * another take over                    | over          | LOCK_ENDING again  | waits behind the other one
  * an owner acquires the lock again     | goes on       | reply, same token  |
  * </pre>
@@ -40,16 +42,21 @@ final class TakeOver {
     /** Replaces the present take over of the lock, if any. The caller is the first in the queue. */
     static void begin(Waiter caller, Request.TakeOverTerms terms, ApplyContext context) {
         Lock lock = caller.lock;
-        if (lock.takeOver != null) {
-            context.deadlines.cancel(lock.takeOver.noticeEnd);
+        long noticeMillis = SECONDS.toMillis(terms.noticeSeconds());
+        TakeOver former = lock.takeOver;
+        if (former != null) {
+            context.deadlines.cancel(former.noticeEnd);
+            if (former.caller == caller) {
+                noticeMillis = Math.min(noticeMillis, former.leftMillis(context.moment.monotonicMillis()));
+            }
         }
         TakeOver takeOver = new TakeOver(caller, terms.reason());
         lock.takeOver = takeOver;
-        if (terms.noticeSeconds() == 0 || lock.owner() == null) {
-            takeOver.complete(context);
+        if (noticeMillis <= 0 || lock.owner() == null) {
+            context.settlement().onTakeOverDue(takeOver);
         } else {
             takeOver.noticeEnd =
-                    context.scheduleAfter(SECONDS.toMillis(terms.noticeSeconds()), takeOver.noticeEndAction());
+                    context.scheduleAfter(noticeMillis, takeOver.noticeEndAction());
             lock.owners.toList().forEach(owner -> owner.reportEnd(context));
         }
     }
@@ -57,14 +64,18 @@ final class TakeOver {
     Deadline.Action noticeEndAction() {
         return context -> {
             noticeEnd = null;
-            complete(context);
+            context.settlement().onTakeOverDue(this);
         };
     }
 
-    /** Takes the lock from its owners, if the notice is over and the caller is online. */
-    void complete(ApplyContext context) {
+    /**
+     * Takes the lock from its owners. Only {@link Settlement} calls this.
+     *
+     * @return false while the notice runs, or the caller is offline
+     */
+    boolean complete(ApplyContext context) {
         if (noticeEnd != null || !caller.session.online) {
-            return;
+            return false;
         }
         Lock lock = caller.lock;
         List<Owner> owners = lock.owners.toList();
@@ -73,10 +84,10 @@ final class TakeOver {
         owners.forEach(
                 owner -> lock.endOwnership(owner, null, LockEvent.Cause.REVOKED, caller.session.userId, context));
         context.revocation = null;
-        lock.grantToWaiters(context);
+        return true;
     }
 
-    /** The caller does not wait any more: owners that are left keep the lock. */
+    /** The caller does not take the lock over any more: owners that are left keep the lock. */
     void end(ApplyContext context) {
         context.deadlines.cancel(noticeEnd);
         caller.lock.takeOver = null;

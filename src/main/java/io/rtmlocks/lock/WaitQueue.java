@@ -19,11 +19,13 @@ final class WaitQueue implements Iterable<Waiter> {
         waiters.add(waiter);
     }
 
-    void addFirst(Waiter waiter) {
-        List<Waiter> others = toList();
-        waiters.clear();
+    /** Adds the waiter, or moves it, before the first other one that meets the condition; else to the end. */
+    void putBefore(Waiter waiter, Predicate<Waiter> isLater) {
+        waiters.remove(waiter);
+        List<Waiter> later = waiters.stream().dropWhile(isLater.negate()).toList();
+        later.forEach(waiters::remove);
         waiters.add(waiter);
-        waiters.addAll(others);
+        waiters.addAll(later);
     }
 
     void remove(Waiter waiter) {
@@ -72,10 +74,10 @@ final class WaitQueue implements Iterable<Waiter> {
         throw new IllegalArgumentException("not in this queue");
     }
 
-    List<LockView.WaiterView> views(int waitersMax, boolean isDeadlocked) {
+    List<LockView.WaiterView> views(int waitersMax, Predicate<Waiter> isDeadlocked) {
         return waiters.stream()
                 .limit(waitersMax)
-                .map(waiter -> waiter.view(isDeadlocked))
+                .map(waiter -> waiter.view(isDeadlocked.test(waiter)))
                 .toList();
     }
 

@@ -31,7 +31,13 @@ final class Waiter {
 
     boolean withPosition;
 
-    /** Whether the session got {@code DEADLOCK} for this wait, see {@link Deadlocks}. */
+    /** Null for a wait that an earlier release has begun. */
+    Snapshot.@Nullable WaitOrigin origin;
+
+    /** Whether a take-over has put it ahead of earlier waiters. It stays there when another take-over replaces that one. */
+    boolean isPromoted;
+
+    /** Whether the session got {@code DEADLOCK} for this wait, see {@link WaitGraph}. */
     boolean isToldOfDeadlock;
 
     /** Ends the wait after the request's {@code timeoutMs}; null without one. */
@@ -58,7 +64,10 @@ final class Waiter {
                 new Waiter(session, locks, request.hasList(), context.requestId(), context.moment, request.terms());
         waiter.withPosition = request.waiting().withPosition();
         session.addWaiter(waiter);
-        context.findCirclesLater(session);
+        if (context.hasExplicitGrants()) {
+            waiter.origin = new Snapshot.WaitOrigin(context.index, request.newLock().create(), request.takeOver() != null);
+        }
+        context.settlement().findCirclesLater(session);
         if (request.waiting().timeoutMillis() > 0) {
             waiter.timeout = context.scheduleAfter(request.waiting().timeoutMillis(), waiter.timeoutAction());
         }
@@ -68,10 +77,38 @@ final class Waiter {
                 waiter.reportPosition(lock, lock.queue.size(), context);
             }
         } else {
-            waiter.lock.queue.addFirst(waiter);
-            waiter.reportPosition(waiter.lock, 1, context);
-            TakeOver.begin(waiter, request.takeOver(), context);
+            waiter.promote(request.takeOver(), context);
         }
+    }
+
+    /** Orders the waits of a table; those of an earlier release come first. */
+    long arrival() {
+        return origin == null ? 0 : origin.arrival();
+    }
+
+    /** Puts the wait at the head of its queue, and begins to take the lock over. */
+    void promote(Request.TakeOverTerms takeOver, ApplyContext context) {
+        isPromoted = context.hasExplicitGrants();
+        lock.queue.putBefore(this, other -> true);
+        reportPosition(lock, 1, context);
+        context.settlement().findCirclesLater(lock);
+        TakeOver.begin(this, takeOver, context);
+    }
+
+    /** Ends the take-over, if any, and returns the wait to the place that its arrival gave it. */
+    void demote(ApplyContext context) {
+        if (isAhead()) {
+            endTakeOver(context);
+            isPromoted = false;
+            lock.queue.putBefore(this, other -> !other.isAhead() && other.arrival() > arrival());
+            reportPosition(lock, lock.queue.positionOf(this), context);
+            context.touch(lock);
+        }
+    }
+
+    /** An earlier release has noted only the present take-over. */
+    private boolean isAhead() {
+        return isPromoted || takeOver() != null;
     }
 
     private void reportPosition(Lock lock, int position, ApplyContext context) {
@@ -84,18 +121,18 @@ final class Waiter {
     /**
      * Ends the wait with a grant of all its locks.
      *
-     * @param freed the lock that has room now, and whose event names the former owner
+     * @param granting the lock whose other waiters the caller serves next, null for none
      */
-    void grant(Lock freed, Lock.FormerOwner former, ApplyContext context) {
+    void grant(@Nullable Lock granting, ApplyContext context) {
         leaveQueues(context);
-        List<Owner> owners = Acquisition.grantAll(session, locks, terms, context);
+        List<Owner> owners = Acquisition.grantAll(session, locks, terms, requestId, context);
         long waitedMillis = Math.max(0, context.moment.monotonicMillis() - since.monotonicMillis());
         context.reply(this, Acquisition.grantedReply(owners, hasList, waitedMillis, context));
         for (Owner owner : owners) {
-            owner.lock.publishAcquired(owner, owner.lock == freed ? former : Lock.FormerOwner.NONE, context);
+            owner.lock.publishAcquired(owner, context.settlement().formerOwnerOf(owner.lock), context);
             owner.lock.queueChanged(context);
-            if (terms.isShared() && owner.lock != freed) {
-                context.grantLater(owner.lock);
+            if (terms.isShared() && owner.lock != granting) {
+                context.settlement().grantLater(owner.lock);
             }
         }
     }
@@ -108,6 +145,11 @@ final class Waiter {
             }
         }
         return true;
+    }
+
+    /** Whether the lock is kept for the user of this wait, who then has it before all others. */
+    boolean isKeptFor(Lock each) {
+        return each.owners.keptFor(session, terms.isShared()) != null;
     }
 
     /** Whether this session owns a lock of the list, so that the request cannot begin before it. */
@@ -149,12 +191,17 @@ final class Waiter {
         offlineTimeout = session.online
                 ? null
                 : context.scheduleAfter(session.absenceMillis(ttlSeconds(), context), offlineTimeoutAction());
-        locks.forEach(each -> each.queueChanged(context));
-        locks.forEach(each -> each.grantToWaiters(context));
+        queuesChanged(context);
         TakeOver takeOver = takeOver();
         if (takeOver != null) {
-            takeOver.complete(context);
+            context.settlement().onTakeOverDue(takeOver);
         }
+    }
+
+    /** Those behind this wait may have room now. */
+    private void queuesChanged(ApplyContext context) {
+        locks.forEach(each -> each.queueChanged(context));
+        locks.forEach(context::touch);
     }
 
     /** @return the present take over of the lock, if it is that of this waiter */
@@ -172,29 +219,39 @@ final class Waiter {
         return locks.stream().mapToInt(each -> each.ttlSeconds).min().orElseThrow();
     }
 
-    /** Ends the wait with a rejection. Those behind it may have room now. */
+    /** Ends the wait with a rejection. */
     void reject(Rejection.Cause cause, String reason, ApplyContext context) {
         leaveQueues(context);
         Lock busy = busyLock();
-        replyRejected(busy, Rejection.notAcquired(busy, cause, reason), context);
-        locks.forEach(each -> each.queueChanged(context));
-        locks.forEach(each -> each.grantToWaiters(context));
+        context.reply(this, rejected(busy, Rejection.notAcquired(busy, cause, reason)));
+        queuesChanged(context);
+    }
+
+    /** The session has lost a right that the wait needs. */
+    void forbid(Command.WaitForbidden verdict, ApplyContext context) {
+        if (verdict.isPromotionOnly()) {
+            demote(context);
+        } else {
+            leaveQueues(context);
+            context.reply(this, rejected(lock, Rejection.forbidden()));
+            queuesChanged(context);
+        }
     }
 
     /** Ends the wait because a session removed one of its locks. The others may have room for those behind it. */
     void rejectForRemoval(Lock removed, Session remover, ApplyContext context) {
         leaveQueues(context);
-        replyRejected(removed, Rejection.removedBy(remover), context);
+        context.reply(this, rejected(removed, Rejection.removedBy(remover)));
         for (Lock each : locks) {
             if (each != removed) {
                 each.queueChanged(context);
-                context.grantLater(each);
+                context.settlement().grantLater(each);
             }
         }
     }
 
-    private void replyRejected(Lock inTheWay, Rejection rejection, ApplyContext context) {
-        context.reply(this, new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channelKey(), inTheWay.name(), rejection));
+    private Reply rejected(Lock inTheWay, Rejection rejection) {
+        return new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channelKey(), inTheWay.name(), rejection);
     }
 
     /** @return the first of its locks that has an owner, else the first */
@@ -209,6 +266,10 @@ final class Waiter {
         session.removeWaiter(this);
         context.deadlines.cancel(timeout);
         context.deadlines.cancel(offlineTimeout);
+        endTakeOver(context);
+    }
+
+    private void endTakeOver(ApplyContext context) {
         TakeOver takeOver = takeOver();
         if (takeOver != null) {
             takeOver.end(context);
@@ -222,6 +283,26 @@ final class Waiter {
     Deadline.Action offlineTimeoutAction() {
         return context ->
                 reject(Rejection.Cause.OFFLINE, "you were offline for longer than " + ttlSeconds() + " s", context);
+    }
+
+    LockView.QueuedRequest queuedRequest(Lock each, ApplyContext context) {
+        boolean isStated = context.hasExplicitGrants();
+        long leftMillis = timeout == null ? 0 : Math.max(1, timeout.dueMillis() - context.moment.monotonicMillis());
+        return new LockView.QueuedRequest(
+                each.channelKey(), each.name(), requestId, each.queue.positionOf(this), context.modeOf(terms),
+                isStated ? leftMillis : 0, isStated && isAhead());
+    }
+
+    LockTable.Wait toWait() {
+        Request.AcquireLock request = new Request.AcquireLock(
+                lock.channelKey(),
+                lock.name(),
+                listedNames(),
+                terms,
+                new Request.WaitTerms(true, 0, withPosition),
+                new Request.NewLock(origin != null && origin.creates(), 0, 0),
+                origin != null && origin.takesOver() ? new Request.TakeOverTerms(0, "") : null);
+        return new LockTable.Wait(requestId, request, isAhead());
     }
 
     LockView.WaiterView view(boolean isDeadlocked) {

@@ -151,6 +151,11 @@ final class EffectRouter implements Effect.Visitor {
     }
 
     @Override
+    public void grantChanged(Effect.GrantChanged effect) {
+        collect(effect.gateway(), effect);
+    }
+
+    @Override
     public void sessionEvent(Effect.SessionEvent effect) {
         collect(effect.gateway(), effect);
     }

@@ -53,15 +53,18 @@ final class GatewayStreams {
 
     /** Checks the rights of a session again, in case its gateway misses a check. A session without known rights is allowed nothing. */
     boolean isAllowed(String gateway, Command.ClientRequest command) {
-        GatewayStream stream = byGateway.get(gateway);
-        CommandBatch.GrantedRights granted = stream == null
-                ? null
-                : stream.rightsBySession.get(command.caller().sessionId());
+        CommandBatch.GrantedRights granted = rightsOf(gateway, command.caller().sessionId());
         return (granted == null ? Rights.NONE : granted.rights()).allowsRequest(command.request())
                 || isWaitCancelledByGateway(command);
     }
 
-    /** Not a request of the client: its gateway ends the wait of a session that has lost the right to it. */
+    /** @return the rights that the gateway has last named for the session, null for none */
+    CommandBatch.@Nullable GrantedRights rightsOf(String gateway, String sessionId) {
+        GatewayStream stream = byGateway.get(gateway);
+        return stream == null ? null : stream.rightsBySession.get(sessionId);
+    }
+
+    /** Not a request of the client: in a cluster with an earlier release, gateways end the waits that a session has lost the right to. */
     private static boolean isWaitCancelledByGateway(Command.ClientRequest command) {
         return command.request() instanceof Request.CancelAcquire
                 && command.caller().requestId() == 0;

@@ -53,6 +53,7 @@ final class ShardLeader {
     private final OperatorCommands operatorCommands = new OperatorCommands();
     private final Queue<QueuedCommand> queuedCommands = new ArrayDeque<>();
     private final Map<String, Long> downSinceMillisByGateway = new HashMap<>();
+    private final WaitRights waitRights;
     private final EffectRouter effectRouter;
     private final EarliestTimer timer;
     private boolean isAppending;
@@ -81,6 +82,7 @@ final class ShardLeader {
         this.clock = clock;
         this.context = context;
         this.gatewayStreams = new GatewayStreams(shard, bus);
+        this.waitRights = new WaitRights(table, gatewayStreams);
         this.effectRouter =
                 new EffectRouter(table, history, nanos, () -> clock.now().utcMillis(), gatewayStreams::send);
         this.timer = new EarliestTimer(context.owner(), this::onTimer);
@@ -124,6 +126,9 @@ final class ShardLeader {
         if (batch.sequenceNumber() == 0) {
             effectRouter.onStreamStarted(batch.gateway());
         }
+        for (CommandBatch.GrantedRights granted : batch.grantedRights()) {
+            waitRights.onRights(granted).forEach(verdict -> enqueue(batch, verdict));
+        }
         batch.commands().forEach(command -> enqueue(batch, command));
         if (!isAppending) {
             appendQueued();
@@ -132,12 +137,18 @@ final class ShardLeader {
 
     private void enqueue(CommandBatch batch, Command command) {
         Effect refusal = command instanceof Command.ClientRequest request ? refusal(batch.gateway(), request) : null;
-        if (refusal != null) {
+        Command verdict = refusal instanceof Effect.RequestForbidden ? waitRights.inPlaceOf((Command.ClientRequest) command) : null;
+        if (verdict != null) {
+            queuedCommands.add(new QueuedCommand(batch, verdict));
+        } else if (refusal != null) {
             effectRouter.route(batch.gateway(), List.of(refusal));
-            return;
+        } else {
+            gatewayStreams.onCommand(batch.gateway(), command);
+            Command judged = command instanceof Command.SessionOnline online
+                    ? online.withVerdicts(waitRights.onOnline(batch.gateway(), online))
+                    : command;
+            queuedCommands.add(new QueuedCommand(batch, judged));
         }
-        gatewayStreams.onCommand(batch.gateway(), command);
-        queuedCommands.add(new QueuedCommand(batch, command));
     }
 
     /** @return null if the log may get the request */
@@ -206,6 +217,16 @@ final class ShardLeader {
         if (log.isLeader()) {
             effectRouter.route(gateway, effects);
             scheduleFlush();
+            for (Command verdict : waitRights.onApplied(gateway, command)) {
+                context.runOnContext(v -> appendVerdict(gateway, verdict));
+            }
+        }
+    }
+
+    /** If the log refuses it, the next stream of the gateway brings the rights again. */
+    private void appendVerdict(String gateway, Command verdict) {
+        if (!isClosed && log.append(gateway, verdict) != ShardLog.AppendResult.ACCEPTED) {
+            gatewayStreams.close(gateway);
         }
     }
 

@@ -75,6 +75,9 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
     }
 
     @Override
+    public void grantChanged(Effect.GrantChanged effect) {}
+
+    @Override
     public void sessionEvent(Effect.SessionEvent effect) {
         deliver(effect.sessionId(), FrameWriter.event(effect));
     }

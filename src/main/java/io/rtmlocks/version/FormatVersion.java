@@ -20,6 +20,12 @@ public final class FormatVersion {
      */
     public static final int OLDEST = 11;
 
+    /**
+     * The version since which a table grants locks at the end of a command, and states what clients and gateways had to infer: the mode
+     * and the end of a grant, the acquire that made it, which grants a session has, and which waits its rights allow.
+     */
+    public static final int EXPLICIT_GRANTS = 14;
+
     /** The version that this process uses. Tests make a node behave like one of an earlier release. */
     public static final int OWN = Integer.getInteger("rtm.format.version", CURRENT);
 

@@ -71,6 +71,7 @@ public enum ErrorCode {
             case NOT_OWNER -> NOT_OWNER;
             case NOT_ACQUIRED -> NOT_ACQUIRED;
             case NO_SUCH_LOCK -> NO_SUCH_LOCK;
+            case FORBIDDEN -> FORBIDDEN;
             case ID_REUSED -> MALFORMED;
             case LOCK_GUARD -> STORAGE_LOCK_GUARD;
             case KEY_NOT_LEGAL -> STORAGE_KEY_NOT_LEGAL;

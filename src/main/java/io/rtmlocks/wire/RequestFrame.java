@@ -28,6 +28,9 @@ public final class RequestFrame {
     /** The most characters of a message, a note or a reason, which one person writes for another. */
     public static final int MESSAGE_LENGTH_MAX = 200;
 
+    /** The highest {@code attempt} of a login. */
+    public static final int LOGIN_ATTEMPT_MAX = 1_000;
+
     private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
     private static final long RELOAD_MILLIS_MAX = 60_000;
     private static final long HOLD_SECONDS_MAX = 31_536_000;
@@ -93,9 +96,16 @@ public final class RequestFrame {
         return fields.text("resumeToken", TOKEN_LENGTH_MAX);
     }
 
-    /** @return how long the page of the client takes to be back after it left, 0 if the client does not say */
-    public int reloadMillis() throws BadFrameException {
-        return (int) fields.number("reloadMs", 0, RELOAD_MILLIS_MAX);
+    /** @return how many logins the client has sent with this resume token, 0 if it does not say */
+    public int loginAttempt() throws BadFrameException {
+        return (int) fields.number("attempt", 1, LOGIN_ATTEMPT_MAX);
+    }
+
+    public LoginOptions loginOptions() throws BadFrameException {
+        return new LoginOptions(
+                (int) fields.number("reloadMs", 0, RELOAD_MILLIS_MAX),
+                fields.flag("announcesLeave", false),
+                fields.flag("withHeld", false));
     }
 
     /** @return the ticket of the user in whose name a storage is written to, null when there is none */
@@ -158,7 +168,8 @@ public final class RequestFrame {
             case SET_LOCK -> set(channel);
             case ACQUIRE_LOCK -> acquire(channel);
             case ASK_FOR_LOCK -> new Request.AskForLock(channel, lockName(), fields.message("message"));
-            case CANCEL_ACQUIRE -> new Request.CancelAcquire(channel, lockName());
+            case CANCEL_ACQUIRE -> new Request.CancelAcquire(channel, lockName(), acquireId());
+            case CHANGE_WAIT -> new Request.ChangeWait(channel, lockName(), acquireId(), takeOver());
             case RELEASE_LOCK -> release(channel);
             case REVOKE_LOCK ->
                 new Request.RevokeLock(
@@ -203,7 +214,7 @@ public final class RequestFrame {
                         fields.flag("withPosition", false)),
                 new Request.NewLock(
                         fields.flag("create", false), ttlSeconds(), fields.number("maxHolders", 0, OWNERS_MAX)),
-                takeOver());
+                takeOverOfAcquire());
     }
 
     private boolean isShared() throws BadFrameException {
@@ -221,15 +232,18 @@ public final class RequestFrame {
         }
         FrameFields takeOver =
                 fields.object(fields.get("takeOver"), "'takeOver' is an object {noticeSeconds?, reason?}");
-        long noticeSeconds = takeOver.number("noticeSeconds", 0, NOTICE_SECONDS_MAX);
-        String reason = takeOver.message("reason");
-        if (isShared() || !lockNames().isEmpty()) {
+        return new Request.TakeOverTerms(takeOver.number("noticeSeconds", 0, NOTICE_SECONDS_MAX), takeOver.message("reason"));
+    }
+
+    private Request.@Nullable TakeOverTerms takeOverOfAcquire() throws BadFrameException {
+        Request.TakeOverTerms terms = takeOver();
+        if (terms != null && (isShared() || !lockNames().isEmpty())) {
             throw fields.refused("'takeOver' is for one lock, and not for the mode \"shared\"");
         }
-        if (noticeSeconds > 0 && !fields.flag("retry", false)) {
+        if (terms != null && terms.noticeSeconds() > 0 && !fields.flag("retry", false)) {
             throw fields.refused("'noticeSeconds' needs 'retry', because the request waits");
         }
-        return new Request.TakeOverTerms(noticeSeconds, reason);
+        return terms;
     }
 
     /** Only an exclusive lock can outlive its session, and only for one of the two reasons. */
@@ -261,7 +275,7 @@ public final class RequestFrame {
         }
         String lockName = lockNames.isEmpty() ? lockName() : lockNames.get(0);
         boolean keep = fields.flag("keep", false);
-        return new Request.ReleaseLock(channel, lockName, fencingToken(), lockNames, to, keep);
+        return new Request.ReleaseLock(channel, lockName, fencingToken(), lockNames, to, keep, acquireId());
     }
 
     /** @return the list of locks, empty when the request has none */
@@ -356,6 +370,10 @@ public final class RequestFrame {
 
     private long ttlSeconds() throws BadFrameException {
         return fields.limit("ttl", -SAFE_INTEGER_MAX, SAFE_INTEGER_MAX);
+    }
+
+    private long acquireId() throws BadFrameException {
+        return fields.number("acquireId", 1, SAFE_INTEGER_MAX);
     }
 
     private long fencingToken() throws BadFrameException {

@@ -25,7 +25,7 @@ class SessionRegistryTest {
         sessions.remove(former);
 
         assertThat(sessions.byId("s")).isSameAs(returned);
-        assertThat(sessions.resume(returned.logins().resumeToken(), "alice")).isSameAs(returned);
+        assertThat(sessions.resume(returned.logins().resumeToken(), "alice", 0)).isSameAs(returned);
     }
 
     private ClientSession addSession() {

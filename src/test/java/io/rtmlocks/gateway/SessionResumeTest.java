@@ -70,7 +70,7 @@ class SessionResumeTest {
                                 .filter(each -> each instanceof Command.SessionOnline online && online.epoch() == epoch)
                                 .count()
                         == 2);
-        LockView.QueuedRequest place = new LockView.QueuedRequest(GatewayWithFakeShards.CHANNEL, "l", acquireId, 1);
+        LockView.QueuedRequest place = new LockView.QueuedRequest(GatewayWithFakeShards.CHANNEL, "l", acquireId, 1, null, 0, false);
         gateway.deliver(1, 1, resumed(alice, epoch, List.of(place)));
 
         assertThat(resumed.reply(login).getJsonArray("waiting").getJsonObject(0).getLong("requestId"))
@@ -85,7 +85,7 @@ class SessionResumeTest {
         alice.awaitReplies();
         alice.disconnect();
         awaitCommand(Command.SessionOffline.class, each -> true);
-        Reply granted = new Reply.LocksGranted(GatewayWithFakeShards.CHANNEL, "alice", List.of(), 0);
+        Reply granted = new Reply.LocksGranted(GatewayWithFakeShards.CHANNEL, "alice", List.of(), 0, null);
         gateway.deliver(
                 1, 0, new Effect.Replied("node.n", alice.sessionId, acquireId, true, new StampedReply(1, granted)));
 

@@ -76,6 +76,10 @@ final class EffectLines implements Effect.Visitor {
         lines.addAll(line.lines());
     }
 
+    /** Accompanies each beginning and end of a grant: scripts leave it out. */
+    @Override
+    public void grantChanged(Effect.GrantChanged effect) {}
+
     @Override
     public void sessionEvent(Effect.SessionEvent effect) {
         FieldText line = toSession(effect.gateway(), effect.sessionId(), typeOf(effect));

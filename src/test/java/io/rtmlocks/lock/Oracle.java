@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A simple model of PROTOCOL.md §2 to §6: a few flat lists, searched from start to end.
  *
  * <p>It computes the effects that a {@link LockTable} must have, without the sentences in refusals. {@link
- * OracleStorage} models the storage.
+ * OracleStorage} models the storage, {@link OracleCircles} the waits that cross.
  */
 final class Oracle implements Command.Visitor {
 
@@ -70,6 +73,7 @@ final class Oracle implements Command.Visitor {
         ModelSession session;
         boolean isShared;
         long fencingToken;
+        long acquireId;
         long sinceUtcMillis;
         int ttlSeconds;
         long maxHoldSeconds;
@@ -88,6 +92,10 @@ final class Oracle implements Command.Visitor {
             this.session = session;
             this.isShared = isShared;
             this.ttlSeconds = lock.ttlSeconds;
+        }
+
+        Mode mode() {
+            return isShared ? Mode.SHARED : Mode.EXCLUSIVE;
         }
 
         boolean isOnline() {
@@ -113,6 +121,14 @@ final class Oracle implements Command.Visitor {
 
         boolean isShared() {
             return terms.isShared();
+        }
+
+        ModelWaiter withTakeOverSerial(long serial) {
+            return new ModelWaiter(session, locks, list, requestId, sinceUtcMillis, sinceMonotonicMillis, withPosition, terms, message, serial);
+        }
+
+        Mode mode() {
+            return isShared() ? Mode.SHARED : Mode.EXCLUSIVE;
         }
 
         ModelWaiter with(boolean newPosition, long newSinceMonotonicMillis, String newMessage) {
@@ -172,8 +188,11 @@ final class Oracle implements Command.Visitor {
 
     private List<Effect> effects = new ArrayList<>();
 
-    /** Locks whose waiters may have room because of something that happened to another lock. */
+    /** Locks whose waiters may have room at the end of the command. */
     private final List<ModelLock> locksToGrant = new ArrayList<>();
+
+    private final Map<ModelLock, Lock.FormerOwner> formerOwners = new HashMap<>();
+    private @Nullable ModelWaiter heir;
 
     /** The waits whose sessions know that they cannot end. */
     private final List<WaiterKey> toldDeadlocks = new ArrayList<>();
@@ -197,12 +216,34 @@ final class Oracle implements Command.Visitor {
         previousMoment = moment;
         moment = newMoment;
         command.accept(this);
-        while (!locksToGrant.isEmpty()) {
-            grantToWaiters(locksToGrant.remove(0), null, null);
-        }
-        tellOfDeadlocks();
+        settle();
         evictEmptyChannels();
         return effects;
+    }
+
+    /** The end of each command. */
+    private void settle() {
+        List.copyOf(locksToGrant).stream().filter(lock -> lock.takeOver != null).forEach(this::takeFromOwners);
+        if (heir != null) {
+            grantTo(heir, heir.firstLock());
+        }
+        do {
+            while (!locksToGrant.isEmpty()) {
+                grantToWaiters(locksToGrant.remove(0));
+            }
+        } while (passInCircles());
+        if (waiters.stream().anyMatch(this::canBegin)) {
+            throw new IllegalStateException("a waiter could have its locks: " + waiters);
+        }
+        tellOfDeadlocks();
+        heir = null;
+        formerOwners.clear();
+    }
+
+    private void touch(ModelLock lock) {
+        if (!queue(lock).isEmpty()) {
+            locksToGrant.add(lock);
+        }
     }
 
     long nextTimerMillis() {
@@ -328,6 +369,15 @@ final class Oracle implements Command.Visitor {
 
     private boolean hasTimer(String kind, Object subject) {
         return timers.stream().anyMatch(timer -> timer.kind.equals(kind) && timer.subject.equals(subject));
+    }
+
+    /** @return 0 without such a timer */
+    private long leftMillis(String kind, Object subject) {
+        return timers.stream()
+                .filter(timer -> timer.kind.equals(kind) && timer.subject.equals(subject))
+                .mapToLong(timer -> timer.dueMillis - moment.monotonicMillis())
+                .findFirst()
+                .orElse(0);
     }
 
     private void cancelTimer(String kind, Object subject) {
@@ -497,7 +547,7 @@ final class Oracle implements Command.Visitor {
 
     // What happens to locks
 
-    private ModelHolder grant(ModelLock lock, ModelSession session, Request.GrantTerms terms) {
+    private ModelHolder grant(ModelLock lock, ModelSession session, Request.GrantTerms terms, long acquireId) {
         ModelHolder kept = keptFor(lock, session, terms.isShared());
         List<Timer> keptTimers = timers.stream()
                 .filter(timer -> kept != null && timer.subject == kept)
@@ -514,7 +564,9 @@ final class Oracle implements Command.Visitor {
         holder.maxHoldSeconds = terms.maxHoldSeconds();
         holder.withWaiters = terms.withWaiters();
         holder.note = terms.note() != null ? terms.note() : kept == null ? "" : kept.note;
+        holder.acquireId = acquireId;
         holders.add(holder);
+        reportGrant(holder, true);
         if (kept == null) {
             restartHold(holder);
             restartKeep(holder, terms);
@@ -525,6 +577,13 @@ final class Oracle implements Command.Visitor {
         }
         waitersOf(session).forEach(waiter -> locksToGrant.addAll(waiter.locks));
         return holder;
+    }
+
+    private void reportGrant(ModelHolder holder, boolean isHeld) {
+        if (holder.session.online && !holder.isLeft) {
+            Effect.GrantRef grant = new Effect.GrantRef(holder.lock.channel, holder.lock.name, holder.fencingToken);
+            effects.add(new Effect.GrantChanged(holder.session.gateway, holder.session.id, grant, isHeld));
+        }
     }
 
     /** Who has left a lock to this user. */
@@ -619,7 +678,8 @@ final class Oracle implements Command.Visitor {
                     holder.fencingToken,
                     hasTimer("end", holder) || takeOver != null ? endsInMillis(holder) : 0,
                     moment.utcMillis(),
-                    takeOver == null ? null : takeOver.revocation));
+                    takeOver == null ? null : takeOver.revocation,
+ hasTimer("end", holder) || takeOver != null ? 0 : endsInMillis(holder)));
         }
     }
 
@@ -631,8 +691,7 @@ final class Oracle implements Command.Visitor {
                 holder.ttlSeconds,
                 holder.fencingToken,
                 Math.max(0, waitedMillis),
-                false,
-                keptMillis(holder));
+false, keptMillis(holder), holder.mode(), endsInMillis(holder));
     }
 
     private Reply granted(List<ModelHolder> granted, boolean isList, long sinceMonotonicMillis) {
@@ -643,12 +702,13 @@ final class Oracle implements Command.Visitor {
         }
         List<Reply.GrantedLock> locks = granted.stream()
                 .map(each ->
-                        new Reply.GrantedLock(each.lock.name, each.fencingToken, each.ttlSeconds, keptMillis(each)))
+                        new Reply.GrantedLock(each.lock.name, each.fencingToken, each.ttlSeconds, keptMillis(each), endsInMillis(each)))
                 .toList();
-        return new Reply.LocksGranted(first.lock.channel, first.session.userId, locks, waitedMillis);
+        return new Reply.LocksGranted(first.lock.channel, first.session.userId, locks, waitedMillis, first.mode());
     }
 
     private void remove(ModelHolder holder) {
+        reportGrant(holder, false);
         holders.remove(holder);
         cancelTimer("expire", holder);
         cancelTimer("warn", holder);
@@ -663,11 +723,7 @@ final class Oracle implements Command.Visitor {
     }
 
     private long keepLeftMillis(ModelHolder holder) {
-        return timers.stream()
-                .filter(timer -> timer.kind.equals("keep") && timer.subject == holder)
-                .mapToLong(timer -> timer.dueMillis - moment.monotonicMillis())
-                .findFirst()
-                .orElse(0);
+        return leftMillis("keep", holder);
     }
 
     /** As replies show it. */
@@ -683,17 +739,24 @@ final class Oracle implements Command.Visitor {
     private void endOwnership(ModelHolder holder, LockEvent.Type type, LockEvent.Cause cause, String publisher) {
         ModelLock lock = holder.lock;
         if (isOutlasted(holder, cause)) {
+            reportGrant(holder, false);
             holder.isLeft = true;
             holder.withWaiters = false;
             cancelTimer("expire", holder);
             publish(type, lock, holder, publisher, holder.session.userId, cause);
             ownersChanged(lock);
-            grantToWaiters(lock, null, null);
+            touch(lock);
             return;
         }
         remove(holder);
         publish(type, lock, holder.isLeft ? null : holder, publisher, holder.session.userId, cause);
-        grantToWaiters(lock, holder.session.userId, cause);
+        ownerGone(holder, cause);
+    }
+
+    private void ownerGone(ModelHolder holder, LockEvent.Cause cause) {
+        ModelLock lock = holder.lock;
+        formerOwners.put(lock, new Lock.FormerOwner(holder.session.userId, cause));
+        touch(lock);
         if (lock.isTemporary && owner(lock) == null) {
             setTimer(limits.sessionRetentionMillis(), "unused", lock);
         }
@@ -749,36 +812,29 @@ final class Oracle implements Command.Visitor {
     }
 
     /** In the order of the queue, each that is online and can have all its locks. */
-    private void grantToWaiters(ModelLock lock, @Nullable String previousOwner, LockEvent.@Nullable Cause cause) {
-        for (ModelWaiter waiter : queue(lock)) {
-            if (!waiter.session.online) {
-                continue;
-            }
-            if (!waiter.locks.stream().allMatch(each -> isAvailable(each, waiter.session, waiter.isShared()))) {
-                continue;
-            }
-            grantTo(waiter, lock, previousOwner, cause);
-        }
+    private void grantToWaiters(ModelLock lock) {
+        queue(lock).stream().filter(this::canBegin).findFirst().ifPresent(waiter -> {
+            grantTo(waiter, lock);
+            grantToWaiters(lock);
+        });
     }
 
-    /** @param lock the one that has just become free */
-    private void grantTo(
-            ModelWaiter waiter, ModelLock lock, @Nullable String previousOwner, LockEvent.@Nullable Cause cause) {
+    private boolean canBegin(ModelWaiter waiter) {
+        return waiter.session.online && waiter.locks.stream().allMatch(each -> isAvailable(each, waiter.session, waiter.isShared()));
+    }
+
+    /** @param lock the one whose other waiters come next, null for none */
+    private void grantTo(ModelWaiter waiter, @Nullable ModelLock lock) {
         remove(waiter);
         List<ModelHolder> granted = waiter.locks.stream()
-                .map(each -> grant(each, waiter.session, waiter.terms))
+                .map(each -> grant(each, waiter.session, waiter.terms, waiter.requestId))
                 .toList();
         reply(waiter, granted(granted, !waiter.list.isEmpty(), waiter.sinceMonotonicMillis));
         for (ModelHolder holder : granted) {
             boolean isThis = holder.lock == lock;
             String user = waiter.session.userId;
-            publish(
-                    LockEvent.Type.ACQUIRED,
-                    holder.lock,
-                    holder,
-                    user,
-                    isThis ? previousOwner : null,
-                    isThis ? cause : null);
+            Lock.FormerOwner former = formerOwners.getOrDefault(holder.lock, Lock.FormerOwner.NONE);
+            publish(LockEvent.Type.ACQUIRED, holder.lock, holder, user, former.userId(), former.cause());
             warn(holder);
             queueChanged(holder.lock);
             if (!isThis && waiter.isShared()) {
@@ -803,6 +859,10 @@ final class Oracle implements Command.Visitor {
         waiters.remove(waiter);
         cancelTimer("timeout", new WaiterKey(waiter.session, waiter.requestId));
         cancelTimer("lapse", new WaiterKey(waiter.session, waiter.requestId));
+        endTakeOver(waiter);
+    }
+
+    private void endTakeOver(ModelWaiter waiter) {
         ModelLock lock = waiter.firstLock();
         if (isTakingOver(waiter, lock)) {
             cancelTimer("notice", lock);
@@ -817,14 +877,16 @@ final class Oracle implements Command.Visitor {
 
     private void beginTakeOver(ModelWaiter waiter, Request.TakeOverTerms terms) {
         ModelLock lock = waiter.firstLock();
+        long noticeMillis = Math.min(
+                terms.noticeSeconds() * MILLIS_PER_SECOND, isTakingOver(waiter, lock) ? leftMillis("notice", lock) : Long.MAX_VALUE);
         cancelTimer("notice", lock);
         lock.takeOver = new ModelTakeOver(
                 new WaiterKey(waiter.session, waiter.requestId), new Revocation(waiter.session.userId, terms.reason()));
-        if (owner(lock) != null && terms.noticeSeconds() > 0) {
-            setTimer(terms.noticeSeconds() * MILLIS_PER_SECOND, "notice", lock);
+        if (owner(lock) != null && noticeMillis > 0) {
+            setTimer(noticeMillis, "notice", lock);
             holdersOf(lock).forEach(this::reportEnd);
         } else {
-            takeFromOwners(lock);
+            touch(lock);
         }
     }
 
@@ -836,7 +898,6 @@ final class Oracle implements Command.Visitor {
             owners.forEach(owner -> sendLoss(owner, LockEvent.Cause.REVOKED));
             owners.forEach(
                     owner -> endOwnership(owner, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, caller.userId));
-            grantToWaiters(lock, null, null);
         }
     }
 
@@ -856,7 +917,7 @@ final class Oracle implements Command.Visitor {
                         cause,
                         currentOwner(lock)));
         waiter.locks.forEach(this::queueChanged);
-        waiter.locks.forEach(each -> grantToWaiters(each, null, null));
+        waiter.locks.forEach(each -> touch(each));
     }
 
     /** The ttl runs while the owner is away, or out of the channel; it starts anew each time. */
@@ -884,6 +945,7 @@ final class Oracle implements Command.Visitor {
             case SET_LOCK -> setLock((Request.SetLock) request);
             case ACQUIRE_LOCK -> acquireLock((Request.AcquireLock) request);
             case ASK_FOR_LOCK -> askForLock((Request.AskForLock) request);
+            case CHANGE_WAIT -> changeWait((Request.ChangeWait) request);
             case CANCEL_ACQUIRE -> cancelAcquire((Request.CancelAcquire) request);
             case RELEASE_LOCK -> releaseLock((Request.ReleaseLock) request);
             case REVOKE_LOCK -> revokeLock((Request.RevokeLock) request);
@@ -997,7 +1059,13 @@ final class Oracle implements Command.Visitor {
             lock = isNew ? createLock(session, command, command.ttlSeconds()) : lock;
             if (lock != null && command.maxHoldSeconds() != 0 && (isNew || command.updateExisting())) {
                 lock.maxHoldSeconds = Math.max(0, command.maxHoldSeconds());
-                holdersOf(lock).forEach(this::restartHold);
+                for (ModelHolder holder : holdersOf(lock)) {
+                    boolean hadEnd = holdLeftMillis(holder) > 0;
+                    restartHold(holder);
+                    if (hadEnd || holdLeftMillis(holder) > 0) {
+                        reportEnd(holder);
+                    }
+                }
             }
             if (lock != null && command.maxHolders() != 0 && (isNew || command.updateExisting())) {
                 lock.maxHolders = Math.max(0, command.maxHolders());
@@ -1007,7 +1075,7 @@ final class Oracle implements Command.Visitor {
             }
             if (lock != null && (isNew || command.updateExisting())) {
                 publish(LockEvent.Type.SET, lock, null, session.userId, null, null);
-                grantToWaiters(lock, null, null);
+                touch(lock);
             }
         });
     }
@@ -1077,9 +1145,9 @@ final class Oracle implements Command.Visitor {
                             own.fencingToken,
                             0,
                             !isNext,
-                            keptMillis(own)));
+                            keptMillis(own), own.mode(), endsInMillis(own)));
         } else if (isAvailable(lock, session, command.terms().isShared())) {
-            ModelHolder holder = grant(lock, session, command.terms());
+            ModelHolder holder = grant(lock, session, command.terms(), caller().requestId());
             reply(session, command, granted(holder, 0));
             publish(LockEvent.Type.ACQUIRED, lock, holder, session.userId, null, null);
             warn(holder);
@@ -1098,6 +1166,7 @@ final class Oracle implements Command.Visitor {
 
     /** An owner can ask later to be told who waits. */
     private void noteWithWaiters(ModelHolder own, Request.AcquireLock command) {
+        own.acquireId = Math.max(own.acquireId, caller().requestId());
         String formerNote = own.note;
         own.note = command.terms().note() == null ? own.note : command.terms().note();
         if (command.terms().withWaiters() && !own.withWaiters) {
@@ -1207,7 +1276,7 @@ final class Oracle implements Command.Visitor {
         } else if (addMissing(session, wanted, command)) {
             if (busy == null) {
                 List<ModelHolder> granted = wanted.stream()
-                        .map(lock -> grant(lock, session, command.terms()))
+                        .map(lock -> grant(lock, session, command.terms(), caller().requestId()))
                         .toList();
                 reply(session, command, granted(granted, true, moment.monotonicMillis()));
                 for (ModelHolder holder : granted) {
@@ -1354,9 +1423,80 @@ final class Oracle implements Command.Visitor {
         });
     }
 
+    private @Nullable ModelWaiter waiterUpTo(long acquireId, ModelSession session, ModelLock lock) {
+        ModelWaiter waiter = findWaiter(session, lock);
+        return waiter != null && (acquireId == 0 || waiter.requestId <= acquireId) ? waiter : null;
+    }
+
+    private void changeWait(Request.ChangeWait command) {
+        withLock(command, (session, lock) -> {
+            ModelWaiter waiter = waiterUpTo(command.acquireId(), session, lock);
+            if (waiter == null) {
+                rejectFor(lock, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.NOT_WAITING);
+            } else if (command.takeOver() == null) {
+                reply(session, command, new Reply.WaitChanged(lock.channel, lock.name));
+                demote(waiter);
+            } else if (waiter.isShared() || !waiter.list.isEmpty()) {
+                rejectFor(lock, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.OTHER_MODE);
+            } else {
+                reply(session, command, new Reply.WaitChanged(lock.channel, lock.name));
+                beginTakeOver(move(waiter, ++lastTakeOverSerial), command.takeOver());
+            }
+        });
+    }
+
+    private void demote(ModelWaiter waiter) {
+        if (waiter.takeOverSerial > 0) {
+            endTakeOver(waiter);
+            touch(move(waiter, 0).firstLock());
+        }
+    }
+
+    private ModelWaiter move(ModelWaiter waiter, long takeOverSerial) {
+        ModelWaiter moved = waiter.withTakeOverSerial(takeOverSerial);
+        waiters.set(waiters.indexOf(waiter), moved);
+        reportPositions(moved);
+        return moved;
+    }
+
+    @Override
+    public void waitForbidden(Command.WaitForbidden command) {
+        ModelSession session = findSession(command.caller().sessionId());
+        long id = command.caller().requestId();
+        if (session == null || session.epoch != command.caller().epoch()) {
+            return;
+        }
+        if (!forbid(session, command) && session.online && !command.isPromotionOnly()) {
+            StampedReply refusal = new StampedReply(moment.utcMillis(), forbidden(command.channel(), command.lockName()));
+            sendReply(session, id, cachedRepliesOf(session).stream()
+                    .filter(cached -> cached.requestId == id)
+                    .map(CachedReply::stampedReply)
+                    .findFirst()
+                    .orElse(refusal));
+        }
+    }
+
+    /** @return whether the session has that wait */
+    private boolean forbid(ModelSession session, Command.WaitForbidden verdict) {
+        ModelWaiter waiter = findWaiter(session, verdict.caller().requestId());
+        if (waiter != null && verdict.isPromotionOnly()) {
+            demote(waiter);
+        } else if (waiter != null) {
+            remove(waiter);
+            reply(waiter, forbidden(waiter.firstLock().channel, waiter.firstLock().name));
+            waiter.locks.forEach(this::queueChanged);
+            waiter.locks.forEach(this::touch);
+        }
+        return waiter != null;
+    }
+
+    private static Reply forbidden(ChannelKey channel, String lockName) {
+        return rejectedReply(Operation.ACQUIRE_LOCK, channel, lockName, Rejection.Kind.FORBIDDEN, null, null);
+    }
+
     private void cancelAcquire(Request.CancelAcquire command) {
         withLock(command, (session, lock) -> {
-            ModelWaiter waiter = findWaiter(session, lock);
+            ModelWaiter waiter = waiterUpTo(command.acquireId(), session, lock);
             if (waiter != null) {
                 rejectWaiter(waiter, Rejection.Cause.CANCELLED);
             }
@@ -1389,7 +1529,7 @@ final class Oracle implements Command.Visitor {
         ModelLock lock = own.lock;
         int place = holders.indexOf(own);
         holders.remove(own);
-        ModelWaiter heir = queue(lock).stream()
+        heir = queue(lock).stream()
                 .filter(waiter -> waiter.session.online && waiter.session.userId.equals(command.to()))
                 .filter(waiter -> waiter.list.isEmpty() && hasRoom(lock, waiter.isShared()))
                 .findFirst()
@@ -1403,13 +1543,14 @@ final class Oracle implements Command.Visitor {
         remove(own);
         ModelHolder left = own.isLeft ? null : own;
         publish(LockEvent.Type.RELEASED, lock, left, session.userId, session.userId, LockEvent.Cause.RELEASED);
-        grantTo(heir, lock, session.userId, LockEvent.Cause.RELEASED);
-        grantToWaiters(lock, session.userId, LockEvent.Cause.RELEASED);
+        ownerGone(own, LockEvent.Cause.RELEASED);
     }
 
     private @Nullable ModelHolder releasedBy(ModelLock lock, ModelSession session, Request.ReleaseLock command) {
         ModelHolder own = findHolder(lock, session);
-        return own == null && !command.keep() ? keptFor(lock, session, false) : own;
+        ModelHolder meant = own == null && !command.keep() ? keptFor(lock, session, false) : own;
+        boolean isLater = meant != null && meant.session == session && command.acquireId() > 0 && meant.acquireId > command.acquireId();
+        return isLater ? null : meant;
     }
 
     private void releaseList(ModelSession session, Request.ReleaseLock command) {
@@ -1502,12 +1643,13 @@ final class Oracle implements Command.Visitor {
     }
 
     private List<LockView> lockViews(ChannelKey channel, boolean withQueue) {
-        return locksIn(channel).stream().map(lock -> lockView(lock, withQueue)).toList();
+        Set<ModelWaiter> stuck = withQueue ? circles().stuck() : null;
+        return locksIn(channel).stream().map(lock -> lockView(lock, stuck)).toList();
     }
 
-    private LockView lockView(ModelLock lock, boolean withQueue) {
+    /** @param stuck null to leave out the queue */
+    private LockView lockView(ModelLock lock, @Nullable Set<ModelWaiter> stuck) {
         ModelHolder owner = owner(lock);
-        boolean isDeadlocked = withQueue && owner != null && isDeadlocked(owner.session, lock.channel);
         boolean isShared = owner != null && owner.isShared;
         return new LockView(
                 lock.name,
@@ -1519,10 +1661,10 @@ final class Oracle implements Command.Visitor {
                                 owner.isOnline(),
                                 owner.fencingToken,
                                 expiresInMillis(owner),
-                                owner.note),
+                                owner.note, endsInMillis(owner)),
                 lock.ttlSeconds,
                 queue(lock).size(),
-                withQueue ? waiterViews(lock, 100, isDeadlocked) : null,
+                stuck == null ? null : waiterViews(lock, 100, stuck),
                 new LockLimits(lock.maxHoldSeconds, lock.maxHolders),
                 owner == null ? 0 : endsInMillis(owner),
                 isShared ? holdersOf(lock).size() : 0,
@@ -1538,7 +1680,7 @@ final class Oracle implements Command.Visitor {
                         holder.isOnline(),
                         holder.fencingToken,
                         expiresInMillis(holder),
-                        holder.note))
+                        holder.note, endsInMillis(holder)))
                 .toList();
     }
 
@@ -1552,79 +1694,74 @@ final class Oracle implements Command.Visitor {
         return Math.max(ttlMillis, isKept ? keptMillis(holder) : 0);
     }
 
-    /** Whether the owner waits in the channel for an exclusive owner that waits, and so on without an end. */
-    private boolean isDeadlocked(ModelSession owner, ChannelKey channel) {
-        List<ModelSession> stuck = new ArrayList<>(sessions);
-        while (stuck.removeIf(session -> waitersOf(session).stream()
-                .filter(waiter -> waiter.isIn(channel))
-                .flatMap(waiter -> waiter.locks.stream())
-                .noneMatch(lock -> owner(lock) != null
-                        && !owner(lock).isShared
-                        && !owner(lock).isLeft
-                        && owner(lock).session.online
-                        && stuck.contains(owner(lock).session)))) {}
-        return stuck.contains(owner);
+    /** The waits as they are now, for the model of circles. */
+    private OracleCircles<ModelWaiter> circles() {
+        return new OracleCircles<>(List.copyOf(waiters), waiter -> waiter.locks.stream()
+                .filter(lock -> keptFor(lock, waiter.session, waiter.isShared()) == null)
+                .map(lock -> obstacle(waiter, lock))
+                .toList());
     }
 
-    /** The sessions whose locks one session waits for in a channel. */
-    private Stream<ModelSession> blockers(ModelSession session, ChannelKey channel) {
-        return waitersOf(session).stream()
-                .filter(waiter -> waiter.isIn(channel))
-                .flatMap(waiter -> waiter.locks.stream())
-                .filter(lock -> isBlocked(session, lock))
-                .map(lock -> owner(lock).session);
+    private OracleCircles.Obstacle<ModelWaiter> obstacle(ModelWaiter waiter, ModelLock lock) {
+        List<OracleCircles.Blocker<ModelWaiter>> blockers = holdersOf(lock).stream()
+                .filter(holder -> !hasRoom(lock, waiter.isShared()) && holder.session.online && !holder.isLeft)
+                .map(holder -> new OracleCircles.Blocker<>(holder.session.userId, waitersOf(holder.session).stream()
+                        .filter(each -> each.isIn(lock.channel))
+                        .toList()))
+                .toList();
+        boolean isSeat = waiter.isShared() && owner(lock) != null && owner(lock).isShared;
+        ModelWaiter first = waiter.session.online ? firstOnline(lock) : null;
+        return new OracleCircles.Obstacle<>(lock.name, blockers, isSeat ? Math.max(1, lock.maxHolders) : 1, first == waiter ? null : first);
     }
 
-    private boolean isBlocked(ModelSession session, ModelLock lock) {
-        ModelHolder owner = owner(lock);
-        return owner != null && !owner.isShared && !owner.isLeft && owner.session.online && owner.session != session;
+    private @Nullable ModelWaiter firstOnline(ModelLock lock) {
+        return queue(lock).stream().filter(waiter -> waiter.session.online).findFirst().orElse(null);
     }
 
-    /** Whether the first session waits for the last one, for one that waits for the last one, and so on. */
-    private boolean waitsFor(ModelSession first, ModelSession last, ChannelKey channel) {
-        List<ModelSession> reached = new ArrayList<>(blockers(first, channel).toList());
-        for (int i = 0; i < reached.size(); i++) {
-            blockers(reached.get(i), channel)
-                    .filter(session -> !reached.contains(session))
-                    .forEach(reached::add);
+    /** In the order of their arrival, the waits with room pass those that wait for their sessions. Returns whether any did. */
+    private boolean passInCircles() {
+        OracleCircles<ModelWaiter> circles = circles();
+        boolean hasPassed = false;
+        for (ModelWaiter waiter : List.copyOf(waiters)) {
+            boolean mayPass = circles.isOnCircleThroughSessionOf(waiter, waiter)
+                    && waiter.locks.stream().allMatch(lock -> keptFor(lock, waiter.session, waiter.isShared()) != null
+                            || (hasRoom(lock, waiter.isShared()) && circles.isOnCircleThroughSessionOf(firstOnline(lock), waiter)));
+            if (mayPass) {
+                grantTo(waiter, null);
+                hasPassed = true;
+            }
         }
-        return reached.contains(last);
+        return hasPassed;
     }
 
     /** Each session in a circle hears of each of its waits there once. */
     private void tellOfDeadlocks() {
         toldDeadlocks.removeIf(told -> findWaiter(told.session, told.requestId) == null);
-        waiters.stream()
+        Map<ModelWaiter, OracleCircles.Deadlock> deadlocks = circles().deadlocks();
+        deadlocks.keySet().stream()
                 .filter(waiter -> !toldDeadlocks.contains(new WaiterKey(waiter.session, waiter.requestId)))
                 .sorted(Comparator.comparing((ModelWaiter waiter) -> waiter.session.id)
                         .thenComparing(ModelWaiter::requestId))
-                .forEach(waiter -> waiter.locks.stream()
-                        .filter(lock -> isBlocked(waiter.session, lock)
-                                && waitsFor(owner(lock).session, waiter.session, lock.channel))
-                        .findFirst()
-                        .ifPresent(lock -> tellOfDeadlock(waiter, lock)));
+                .forEach(waiter -> tellOfDeadlock(waiter, deadlocks.get(waiter)));
     }
 
-    private void tellOfDeadlock(ModelWaiter waiter, ModelLock lock) {
+    private void tellOfDeadlock(ModelWaiter waiter, OracleCircles.Deadlock deadlock) {
         toldDeadlocks.add(new WaiterKey(waiter.session, waiter.requestId));
         effects.add(new Effect.Deadlocked(
                 waiter.session.gateway,
                 waiter.session.id,
-                lock.channel,
-                lock.name,
-                waiter.requestId,
-                owner(lock).session.userId,
+waiter.firstLock().channel, deadlock.lockName(), waiter.requestId, deadlock.owner(),
                 moment.utcMillis()));
     }
 
-    private List<LockView.WaiterView> waiterViews(ModelLock lock, int waitersMax, boolean isDeadlocked) {
+    private List<LockView.WaiterView> waiterViews(ModelLock lock, int waitersMax, Set<ModelWaiter> stuck) {
         return queue(lock).stream()
                 .limit(waitersMax)
                 .map(waiter -> new LockView.WaiterView(
                         waiter.session.userId,
                         waiter.sinceUtcMillis,
                         waiter.session.online,
-                        isDeadlocked,
+stuck.contains(waiter),
                         waiter.isShared(),
                         waiter.message))
                 .toList();
@@ -1637,7 +1774,7 @@ final class Oracle implements Command.Visitor {
             return null;
         }
         List<LockView.OwnerView> holderViews = withHolders ? holderViews(lock) : List.of();
-        return new QueueView(channel, name, queue(lock).size(), waiterViews(lock, waitersMax, false), holderViews);
+        return new QueueView(channel, name, queue(lock).size(), waiterViews(lock, waitersMax, Set.of()), holderViews);
     }
 
     List<QueueView.WaiterPosition> waiterPositions(ChannelKey channel, String name) {
@@ -1821,6 +1958,7 @@ final class Oracle implements Command.Visitor {
         session.gateway = command.gateway();
         List.of("forget", "replies").forEach(kind -> cancelTimer(kind, present));
         sendKeptEffects(session);
+        command.verdicts().forEach(verdict -> forbid(present, verdict));
         long highestId = cachedRepliesOf(session).stream()
                 .mapToLong(cachedReply -> cachedReply.requestId)
                 .max()
@@ -1844,10 +1982,7 @@ final class Oracle implements Command.Visitor {
             for (ModelWaiter each : waitersOf(session)) {
                 cancelTimer("lapse", new WaiterKey(each.session, each.requestId));
                 each.locks.forEach(this::queueChanged);
-                each.locks.forEach(lock -> grantToWaiters(lock, null, null));
-                if (isTakingOver(each, each.firstLock())) {
-                    takeFromOwners(each.firstLock());
-                }
+                each.locks.forEach(lock -> touch(lock));
             }
         }
     }
@@ -1876,7 +2011,7 @@ final class Oracle implements Command.Visitor {
     private List<LockView.HeldLock> heldLocks(ModelSession session) {
         return holdersOf(session).stream()
                 .map(holder -> new LockView.HeldLock(
-                        holder.lock.channel, holder.lock.name, holder.fencingToken, keptMillis(holder)))
+                        holder.lock.channel, holder.lock.name, holder.fencingToken, keptMillis(holder), holder.mode(), endsInMillis(holder)))
                 .toList();
     }
 
@@ -1887,8 +2022,13 @@ final class Oracle implements Command.Visitor {
                                 lock.channel,
                                 lock.name,
                                 waiter.requestId,
-                                queue(lock).indexOf(waiter) + 1)))
+                                queue(lock).indexOf(waiter) + 1, waiter.mode(), timeoutMillis(waiter), waiter.takeOverSerial > 0)))
                 .toList();
+    }
+
+    private long timeoutMillis(ModelWaiter waiter) {
+        WaiterKey key = new WaiterKey(waiter.session, waiter.requestId);
+        return hasTimer("timeout", key) ? Math.max(1, leftMillis("timeout", key)) : 0;
     }
 
     /** What the session has stays for so long at least. Countdowns that run have as much time. */
@@ -1953,7 +2093,7 @@ final class Oracle implements Command.Visitor {
                     "lapse",
                     new WaiterKey(session, waiter.requestId));
             waiter.locks.forEach(this::queueChanged);
-            waiter.locks.forEach(lock -> grantToWaiters(lock, null, null));
+            waiter.locks.forEach(lock -> touch(lock));
         }
     }
 
@@ -2005,7 +2145,7 @@ final class Oracle implements Command.Visitor {
                 }
             }
             case "end" -> expire((ModelHolder) timer.subject, LockEvent.Cause.MAX_HOLD);
-            case "notice" -> takeFromOwners((ModelLock) timer.subject);
+            case "notice" -> touch((ModelLock) timer.subject);
             case "timeout" -> rejectWaiter(findWaiter(timer), Rejection.Cause.TIMEOUT);
             case "lapse" -> rejectWaiter(findWaiter(timer), Rejection.Cause.OFFLINE);
             case "unused" -> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.invariant.ObservedState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Random commands, most of them valid. Sessions come and go, repeat requests, reuse ids, and send with the epoch of
  * earlier connections.
  *
- * <p>It learns tokens and revisions from the effects, as clients do.
+ * <p>Each option is drawn by itself, so that all features meet; only combinations that a gateway refuses are left out. It learns tokens and
+ * revisions from the effects, as clients do.
  */
 final class RandomCommands {
 
@@ -26,7 +28,7 @@ final class RandomCommands {
 
     private record SentRequest(String session, long requestId, Request request) {}
 
-    private record Grant(String session, Reply.Granted granted, List<String> list) {}
+    private record Grant(String session, String userId, ChannelKey channel, String lockName, long token) {}
 
     private final RunConfig config;
     private final SplittableRandom random;
@@ -67,16 +69,8 @@ final class RandomCommands {
     }
 
     private void learnGrants(String session, Reply reply) {
-        if (reply instanceof Reply.Granted granted) {
-            grants.add(new Grant(session, granted, List.of()));
-        } else if (reply instanceof Reply.LocksGranted granted) {
-            List<String> names =
-                    granted.locks().stream().map(Reply.GrantedLock::lockName).toList();
-            for (Reply.GrantedLock lock : granted.locks()) {
-                Reply.Granted one = new Reply.Granted(
-                        granted.channel(), lock.lockName(), granted.owner(), 0, lock.fencingToken(), 0, false, 0);
-                grants.add(new Grant(session, one, names));
-            }
+        for (Reply.Granted granted : ObservedState.grantsIn(reply)) {
+            grants.add(new Grant(session, granted.owner(), granted.channel(), granted.lockName(), granted.fencingToken()));
         }
     }
 
@@ -99,7 +93,7 @@ final class RandomCommands {
     }
 
     private void advanceTime() {
-        int dice = random.nextInt(PERCENT);
+        int dice = chance(config.extraAcquirePercent()) ? PERCENT : random.nextInt(PERCENT);
         long millis = 0;
         if (dice < 20) {
             millis = random.nextLong(1, 50);
@@ -120,6 +114,9 @@ final class RandomCommands {
     }
 
     private Command command(String session) {
+        if (chance(2)) {
+            return chance(85) ? forbid(session) : new Command.LimitsChanged(config.limitsOfLeader(random.nextLong()));
+        }
         if (!online.getOrDefault(session, false)) {
             return chance(60) ? online(session) : chance(70) ? request(session) : offlineOrLogout(session);
         }
@@ -138,7 +135,8 @@ final class RandomCommands {
         long epoch = epoch(session) + (chance(80) ? 1 : chance(70) ? 0 : -1);
         epochs.merge(session, epoch, Math::max);
         online.put(session, true);
-        return new Command.SessionOnline(session, epoch, config.userOf(session), chance(50) ? "g1" : "g2");
+        List<Command.WaitForbidden> verdicts = chance(20) && forbid(session) instanceof Command.WaitForbidden verdict ? List.of(verdict) : List.of();
+        return new Command.SessionOnline(session, epoch, config.userOf(session), chance(50) ? "g1" : "g2", verdicts);
     }
 
     private Command offlineOrLogout(String session) {
@@ -179,6 +177,14 @@ final class RandomCommands {
     private Request randomRequest(String session) {
         ChannelKey channel = pick(config.channels());
         String lock = pick(config.locks());
+        if (chance(config.extraAcquirePercent())) {
+            return acquire(channel, lock);
+        }
+        if (chance(8)) {
+            return chance(35)
+                    ? new Request.CancelAcquire(channel, lock, acquireId(session))
+                    : new Request.ChangeWait(channel, lock, acquireId(session), chance(60) ? takeOver() : null);
+        }
         int dice = random.nextInt(PERCENT);
         if (dice < 34) {
             return acquire(channel, lock);
@@ -209,14 +215,13 @@ final class RandomCommands {
                     channel, lock, owner, new Revocation(otherFlag ? "Maria" : "", flag ? "a break" : ""));
         }
         if (dice < 68) {
-            return flag
-                    ? new Request.CancelAcquire(channel, lock)
-                    : new Request.AskForLock(channel, lock, otherFlag ? "may I?" : "");
+            return new Request.AskForLock(channel, lock, flag ? "may I?" : "");
         }
         if (dice < 70) {
-            return new Request.GetLock(channel, flag, otherFlag ? lock : "", 0);
+            long token = grants.isEmpty() || chance(70) ? 0 : pick(grants).token;
+            return chance(70) ? new Request.GetLock(channel, chance(80), "", 0) : new Request.GetLock(channel, false, lock, token);
         }
-        return dice < 73 ? new Request.Subscribe(channel, true, flag, otherFlag) : new Request.Unsubscribe(channel);
+        return dice < 73 ? new Request.Subscribe(channel, chance(80), flag, otherFlag) : new Request.Unsubscribe(channel);
     }
 
     private long ttl() {
@@ -231,20 +236,19 @@ final class RandomCommands {
         long ttl = ttl();
         long hold = chance(80) ? 0 : random.nextLong(1, 120);
         boolean isShared = chance(40);
-        List<String> list = chance(25) ? randomList() : List.of();
-        String name = list.isEmpty() ? lock : list.get(0);
+        List<String> list = chance(30) ? randomList(lock) : List.of();
         boolean withWaiters = chance(40);
-        long maxHolders = hold % 4;
+        long maxHolders = chance(60) ? 0 : random.nextLong(1, 4);
         Request.TakeOverTerms takeOver = isShared || !list.isEmpty() || chance(70) ? null : takeOver();
         long keep = chance(75) ? 0 : random.nextLong(1, 120);
         long minHold = chance(85) ? 0 : random.nextLong(1, 90);
         String note = chance(70) ? null : chance(50) ? "" : "reads page " + random.nextInt(9);
         return new Request.AcquireLock(
                 channel,
-                name,
+                lock,
                 list,
                 new Request.GrantTerms(isShared, hold, withWaiters, keep, minHold, note),
-                new Request.WaitTerms(mayWait || takeOver != null, timeout, withPosition),
+                new Request.WaitTerms(mayWait || (takeOver != null && takeOver.noticeSeconds() > 0), timeout, withPosition),
                 new Request.NewLock(create, ttl, maxHolders),
                 takeOver,
                 chance(85) ? 0 : random.nextLong(1, 4));
@@ -255,9 +259,9 @@ final class RandomCommands {
     }
 
     /** Some locks in any order. */
-    private List<String> randomList() {
-        Set<String> names = new LinkedHashSet<>();
-        for (int i = random.nextInt(4); i >= 0; i--) {
+    private List<String> randomList(String first) {
+        Set<String> names = new LinkedHashSet<>(List.of(first));
+        for (int i = random.nextInt(4); i > 0; i--) {
             names.add(pick(config.locks()));
         }
         return List.copyOf(names);
@@ -272,19 +276,30 @@ final class RandomCommands {
         return null;
     }
 
+    /** Half of them name a lock that the session has had, or too few would succeed. The options do not depend on how it got that lock. */
     private Request release(String session, ChannelKey channel, String lock) {
-        Grant grant = recentGrant(session);
-        boolean keep = chance(20);
-        if (grant == null) {
-            return new Request.ReleaseLock(channel, lock, 0, List.of(), "", keep);
+        Grant grant = chance(60) ? recentGrant(session) : null;
+        ChannelKey target = grant == null ? channel : grant.channel;
+        String name = grant == null ? lock : grant.lockName;
+        List<String> list = chance(30) ? randomList(name) : List.of();
+        long token = !list.isEmpty() || grants.isEmpty() || chance(60) ? 0 : (grant == null ? pick(grants) : grant).token;
+        String to = !list.isEmpty() || chance(75) ? "" : config.userOf(pick(config.sessions()));
+        return new Request.ReleaseLock(target, name, token, list, to, chance(20), acquireId(session));
+    }
+
+    /** Any recent id of the session, or none. */
+    private long acquireId(String session) {
+        return chance(50) ? 0 : Math.max(1, lastIds.getOrDefault(session, 0L) - random.nextLong(6));
+    }
+
+    /** Names a recent request of the session, whether that waits or not. */
+    private Command forbid(String session) {
+        SentRequest sent = previousRequest(session);
+        if (sent == null || !(sent.request instanceof Request.AcquireLock acquire)) {
+            return new Command.Tick();
         }
-        Reply.Granted granted = grant.granted;
-        if (!grant.list.isEmpty() && chance(70)) {
-            return new Request.ReleaseLock(granted.channel(), grant.list.get(0), 0, grant.list, "", keep);
-        }
-        long token = chance(50) ? 0 : granted.fencingToken();
-        String to = chance(70) ? "" : config.userOf(pick(config.sessions()));
-        return new Request.ReleaseLock(granted.channel(), granted.lockName(), token, List.of(), to, keep);
+        Caller caller = new Caller(session, epoch(session) + (chance(70) ? 0 : chance(70) ? 1 : -1), sent.requestId);
+        return new Command.WaitForbidden(caller, acquire.channel(), acquire.lockName(), chance(50));
     }
 
     private Request write(int dice, String session, ChannelKey channel, String lock) {
@@ -292,9 +307,9 @@ final class RandomCommands {
             return new Request.GetMetadata(channel);
         }
         Grant grant = chance(50) ? recentGrant(session) : null;
-        ChannelKey target = grant == null ? channel : grant.granted.channel();
-        String guardLockName = grant != null ? grant.granted.lockName() : chance(30) ? lock : "";
-        long token = grant != null && chance(50) ? grant.granted.fencingToken() : 0;
+        ChannelKey target = grant == null ? channel : grant.channel;
+        String guardLockName = grant != null ? grant.lockName : chance(30) ? lock : "";
+        long token = grant != null && chance(50) ? grant.token : 0;
         Operation operation =
                 pick(List.of(Operation.SET_METADATA, Operation.UPDATE_METADATA, Operation.REMOVE_METADATA));
         boolean isRemoveAll = operation == Operation.REMOVE_METADATA && chance(20);
@@ -306,7 +321,7 @@ final class RandomCommands {
                 target, operation, changes, majorRevision, new Request.LockGuard(guardLockName, token, isShared, ""));
         return ticket == null
                 ? write
-                : write.inNameOf(ticket.granted.owner(), ticket.granted.lockName(), ticket.granted.fencingToken());
+                : write.inNameOf(ticket.userId, ticket.lockName, ticket.token);
     }
 
     private long revision() {

@@ -40,7 +40,7 @@ public final class Requests {
     }
 
     public static Request.ReleaseLock release(ChannelKey channel, String lockName) {
-        return new Request.ReleaseLock(channel, lockName, 0, List.of(), "", false);
+        return new Request.ReleaseLock(channel, lockName, 0, List.of(), "", false, 0);
     }
 
     public static Request.RevokeLock revoke(ChannelKey channel, String lockName) {

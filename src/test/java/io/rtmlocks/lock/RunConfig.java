@@ -5,10 +5,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** The names and limits of a random run: few names, so that sessions compete, and often low limits. */
-record RunConfig(long seed, TableLimits limits, List<ChannelKey> channels, List<String> locks, List<String> sessions) {
+/**
+ * The names and limits of a random run: few names, so that sessions compete, and often low limits.
+ *
+ * @param extraAcquirePercent above 0 in a crowded run: more acquires and less time between them, so that waits cross
+ */
+record RunConfig(long seed, TableLimits limits, List<ChannelKey> channels, List<String> locks, List<String> sessions, int extraAcquirePercent) {
 
     private static final int LARGE_ONE_IN = 8;
+    private static final int CROWDED_ONE_IN = 3;
     private static final int SESSIONS_PER_USER = 2;
     private static final TableLimits NARROW = new TableLimits(10, 40, 15, 2, 2, 2, 1, 2, 24, 12, 60_000, 300_000, 2);
 
@@ -16,9 +21,12 @@ record RunConfig(long seed, TableLimits limits, List<ChannelKey> channels, List<
         SplittableRandom random = new SplittableRandom(seed);
         boolean isLarge = random.nextInt(LARGE_ONE_IN) == 0;
         TableLimits limits = random.nextBoolean() ? TableLimits.STANDARD : NARROW;
+        if (random.nextInt(CROWDED_ONE_IN) == 0) {
+            return new RunConfig(seed, TableLimits.STANDARD, channels(1), names("lock", 7), names("s", 8), 50);
+        }
         return isLarge
-                ? new RunConfig(seed, limits, channels(5), names("lock", 8), names("s", 24))
-                : new RunConfig(seed, limits, channels(2), names("lock", 3), names("s", 6));
+                ? new RunConfig(seed, limits, channels(5), names("lock", 8), names("s", 24), 0)
+                : new RunConfig(seed, limits, channels(2), names("lock", 3), names("s", 6), 0);
     }
 
     private static List<ChannelKey> channels(int count) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,13 +12,15 @@ import java.util.Map;
  *
  * <pre>
  * online | offline | gone             epoch= of the connection, else the present one (online: the next); online at=g2
- *                                     offline return=30s
+ *                                     offline return=30s; online forbid=3 for a wait that its rights do not allow
  * setLock L                           ttl= keep update hold=60 seats=3 (-1 for no limit)
  * acquireLock L                       retry timeout=5s withPosition create ttl= seats=3 hold=60 shared withWaiters
  *                                     keep=900 minHold=60 note=typo atMost=4 takeOver notice=20 reason=lunch
  * askForLock L                        message=please
- * cancelAcquire L | removeLock L      | onlyIfFree
- * releaseLock L | revokeLock L        token=t1 to=bob keep | owner=bob reason=break by=Maria
+ * changeWait L                        takeOver notice=20 reason=lunch acquire=3
+ * forbidden #3 L                      promotion: the verdict of the leader on a wait
+ * cancelAcquire L | removeLock L      acquire=3 | onlyIfFree
+ * releaseLock L | revokeLock L        token=t1 acquire=3 to=bob keep | owner=bob reason=break by=Maria
  * getTicket L                         token=t1
  * getLock | subscribe | unsubscribe   withQueue | noLock withStorage withQueue
  * setChannelMetadata k:v k:v@3        major= lock=L token=t1 shared; update… alike; remove… k k@3, or nothing for all
@@ -47,6 +50,10 @@ final class SessionCommands {
                 new Command.SessionOffline(
                         session, epoch(session, line), ScriptLine.millis(line.option("return", "0ms")));
             case "gone" -> new Command.SessionLogout(session, epoch(session, line));
+            case "forbidden" -> {
+                Caller caller = new Caller(session, epoch(session, line), Long.parseLong(line.word().substring(1)));
+                yield new Command.WaitForbidden(caller, line.channel(), line.word(), line.flag("promotion"));
+            }
             case "again" -> retry(session, line);
             default -> new Command.ClientRequest(caller(session, line), request(verb, line));
         };
@@ -60,7 +67,10 @@ final class SessionCommands {
         long epoch = line.number("epoch", epochs.getOrDefault(session, 0L) + 1);
         epochs.put(session, epoch);
         String user = session.replaceAll("/.*", "");
-        return new Command.SessionOnline(session, epoch, user, line.option("at", ScriptNames.DEFAULT_GATEWAY));
+        long forbiddenId = line.number("forbid", 0);
+        Command.WaitForbidden verdict = new Command.WaitForbidden(new Caller(session, epoch, forbiddenId), line.channel(), "", false);
+        return new Command.SessionOnline(
+                session, epoch, user, line.option("at", ScriptNames.DEFAULT_GATEWAY), forbiddenId == 0 ? List.of() : List.of(verdict));
     }
 
     private Caller caller(String session, ScriptLine line) {
@@ -94,12 +104,13 @@ final class SessionCommands {
                         line.number("seats", 0));
             case "acquireLock" -> acquire(channel, line);
             case "askForLock" -> new Request.AskForLock(channel, line.word(), line.option("message", ""));
-            case "cancelAcquire" -> new Request.CancelAcquire(channel, line.word());
+            case "cancelAcquire" -> new Request.CancelAcquire(channel, line.word(), line.number("acquire", 0));
+            case "changeWait" -> new Request.ChangeWait(channel, line.word(), line.number("acquire", 0), takeOver(line));
             case "releaseLock" -> {
                 String name = line.word();
                 boolean keep = line.flag("keep");
                 yield new Request.ReleaseLock(
-                        channel, firstOf(name), token(line), listOf(name), line.option("to", ""), keep);
+                        channel, firstOf(name), token(line), listOf(name), line.option("to", ""), keep, line.number("acquire", 0));
             }
             case "revokeLock" -> revoke(channel, line);
             case "removeLock" -> new Request.RemoveLock(channel, line.word(), line.flag("onlyIfFree"));
@@ -115,7 +126,6 @@ final class SessionCommands {
 
     private static Request acquire(ChannelKey channel, ScriptLine line) {
         String name = line.word();
-        Request.TakeOverTerms takeOver = new Request.TakeOverTerms(line.number("notice", 0), line.option("reason", ""));
         return new Request.AcquireLock(
                 channel,
                 firstOf(name),
@@ -132,8 +142,13 @@ final class SessionCommands {
                         ScriptLine.millis(line.option("timeout", "0ms")),
                         line.flag("withPosition")),
                 new Request.NewLock(line.flag("create"), line.number("ttl", 0), line.number("seats", 0)),
-                line.flag("takeOver") ? takeOver : null,
+                takeOver(line),
                 line.number("atMost", 0));
+    }
+
+    private static Request.@Nullable TakeOverTerms takeOver(ScriptLine line) {
+        Request.TakeOverTerms terms = new Request.TakeOverTerms(line.number("notice", 0), line.option("reason", ""));
+        return line.flag("takeOver") ? terms : null;
     }
 
     private static String firstOf(String name) {

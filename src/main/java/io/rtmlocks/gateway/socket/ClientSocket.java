@@ -21,8 +21,12 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** How a connection ended. */
     public enum Closure {
+        /** Close code 1000, of the client or of a proxy. */
         NORMAL,
+        /** Close code 1001: a browser whose page goes, or a proxy that stops. */
         GOING_AWAY,
+        /** Close code 4001, which only a client sends. */
+        ANNOUNCED,
         /** The node stops, and closed the connection. */
         DRAINED,
         OTHER;
@@ -37,7 +41,8 @@ public final class ClientSocket implements FrameTransport.Receiver {
         static Closure ofClientCode(short code) {
             return switch (code) {
                 case DONE -> NORMAL;
-                case LEFT, PAGE_LEFT -> GOING_AWAY;
+                case LEFT -> GOING_AWAY;
+                case PAGE_LEFT -> ANNOUNCED;
                 default -> OTHER;
             };
         }

@@ -28,6 +28,26 @@ public record AppliedCommand(Moment moment, Command command, List<Effect> effect
         return effects.stream().filter(kind::isInstance).map(kind::cast);
     }
 
+    /** The verdicts of the leader on waits, whether they took effect or not. */
+    List<Command.WaitForbidden> verdicts() {
+        if (command instanceof Command.SessionOnline online) {
+            return online.verdicts();
+        }
+        return command instanceof Command.WaitForbidden verdict ? List.of(verdict) : List.of();
+    }
+
+    /** Whether the request has joined queues, or is in them: they change before it has a reply. */
+    boolean hasQueued() {
+        return effects.stream()
+                .takeWhile(effect -> !(effect instanceof Effect.Replied || effect instanceof Effect.GrantChanged))
+                .anyMatch(Effect.QueueChanged.class::isInstance)
+                && (replies(caller().sessionId(), caller().requestId()) == 0 || !isRenewal());
+    }
+
+    private boolean isRenewal() {
+        return effects(Effect.GrantChanged.class).findAny().isEmpty();
+    }
+
     /** The replies to a request of a session. */
     long replies(String sessionId, long requestId) {
         return effects(Effect.Replied.class)

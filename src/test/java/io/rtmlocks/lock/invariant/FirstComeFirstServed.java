@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
@@ -8,10 +12,12 @@ import java.util.List;
 
 /**
  * A lock goes to the online waiter that has waited longest; a new request never overtakes it (PROTOCOL.md §4, rule 3). Only a session
- * that owns another lock for which that one waits may pass it, and a user to whom the owner releases the lock. Who takes the lock over
+ * for which that one waits, directly or through others, may pass it, and a user to whom the owner releases the lock. Who takes the lock over
  * comes first, and so does the user for whom the lock is kept.
  */
 final class FirstComeFirstServed implements Invariant {
+
+    private final Map<ObservedState.WaiterKey, Set<String>> awaitedSessions = new HashMap<>();
 
     @Override
     public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
@@ -25,18 +31,29 @@ final class FirstComeFirstServed implements Invariant {
                 ObservedState.Kept kept = observed.kept(lock);
                 boolean isKept = kept != null && kept.isFor(granted.owner());
                 if (granted.fencingToken() > observed.highestToken(lock) && !isHandedOver && !isKept) {
-                    check(replied, observed.onlineWaiters(lock), observed);
+                    check(replied, lock, observed);
                 }
             }
         }
     }
 
-    private void check(Effect.Replied grant, List<ObservedState.WaiterKey> waiters, ObservedState observed) {
+    private void check(Effect.Replied grant, ObservedState.LockKey lock, ObservedState observed) {
+        List<ObservedState.WaiterKey> waiters = observed.onlineWaiters(lock);
         ObservedState.WaiterKey winner = new ObservedState.WaiterKey(grant.sessionId(), grant.requestId());
-        if (!waiters.isEmpty()
-                && !waiters.get(0).equals(winner)
-                && !observed.waitsFor(waiters.get(0), winner.sessionId())) {
+        if (waiters.isEmpty() || waiters.get(0).equals(winner)) {
+            return;
+        }
+        // Several waits may pass in one step, by the circles as they were before the first did.
+        observed.queues().forEach((each, queue) -> queue.forEach(waiter -> awaitedSessions
+                .computeIfAbsent(waiter, any -> new HashSet<>())
+                .addAll(observed.awaitedSessions(waiter, each.channel()))));
+        if (!awaitedSessions.get(waiters.get(0)).contains(winner.sessionId())) {
             fail("%s was granted before %s", winner, waiters);
         }
+    }
+
+    @Override
+    public void afterCommand(AppliedCommand applied, ObservedState observed) {
+        awaitedSessions.clear();
     }
 }

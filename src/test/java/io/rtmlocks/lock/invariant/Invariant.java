@@ -28,7 +28,9 @@ public interface Invariant {
                 new OnlineOwnersKeepTheirLock(),
                 new LockLostBeforeNextGrant(sessionRetentionMillis),
                 new OneReplyPerRequest(sessionRetentionMillis),
-                new NoFreeLockWithOnlineWaiter());
+                new NoFreeLockWithOnlineWaiter(),
+ new GrantsComeLast(),
+ new GatewaysKnowTheGrants());
     }
 
     default void fail(String message, Object... arguments) {

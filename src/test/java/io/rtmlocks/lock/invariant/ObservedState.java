@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
+import io.rtmlocks.lock.Caller;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
@@ -28,7 +32,12 @@ public final class ObservedState {
     public record LockKey(ChannelKey channel, String name) {}
 
     /** A waiting request. */
-    record WaiterKey(String sessionId, long requestId) {}
+    record WaiterKey(String sessionId, long requestId) {
+
+        static WaiterKey of(Caller caller) {
+            return new WaiterKey(caller.sessionId(), caller.requestId());
+        }
+    }
 
     /** A session: its epoch, and since when it is offline. */
     static final class SessionState {
@@ -85,6 +94,12 @@ public final class ObservedState {
     private final Map<String, SessionState> sessions = new LinkedHashMap<>();
     private final Map<GrantKey, Ownership> owners = new LinkedHashMap<>();
     private final Map<LockKey, List<WaiterKey>> queues = new LinkedHashMap<>();
+    /** Each wait that has begun, in the order of the requests. */
+    private final List<WaiterKey> arrivals = new ArrayList<>();
+
+    /** The waits that a take-over has put ahead, the latest first. */
+    private final List<WaiterKey> promotions = new ArrayList<>();
+
     private final Map<LockKey, Long> highestTokens = new LinkedHashMap<>();
     private Effect.@Nullable Replied lastGrant;
     private long lastMonotonicMillis;
@@ -96,11 +111,12 @@ public final class ObservedState {
         if (applied.request() instanceof Request.AcquireLock acquire && acquire.takeOver() != null) {
             recordTakeOver(acquire, applied);
         }
+        recordChangedWaits(applied);
+        recordWaiter(applied);
         for (Effect effect : applied.effects()) {
             invariants.forEach(invariant -> invariant.beforeEffect(effect, applied, this));
             recordEffect(effect, applied);
         }
-        recordWaiter(applied);
         owners.forEach((lock, owner) -> updateTtlStart(owner, applied));
         lastMonotonicMillis = applied.moment().monotonicMillis();
         invariants.forEach(invariant -> invariant.afterCommand(applied, this));
@@ -212,21 +228,52 @@ public final class ObservedState {
         List<WaiterKey> queue =
                 queues.computeIfAbsent(new LockKey(acquire.channel(), acquire.lockName()), any -> new ArrayList<>());
         if (isAccepted && !queue.contains(waiter)) {
-            queue.add(0, waiter);
+            queue.add(waiter);
+            arrive(waiter);
+            move(waiter, true);
         }
+    }
+
+    private void arrive(WaiterKey waiter) {
+        promotions.remove(waiter);
+        arrivals.remove(waiter);
+        arrivals.add(waiter);
+    }
+
+    /** A command that has moved a wait says that its queue has changed; a repeated one does not. */
+    private void recordChangedWaits(AppliedCommand applied) {
+        if (applied.effects(Effect.QueueChanged.class).findAny().isEmpty()) {
+            return;
+        }
+        if (applied.request() instanceof Request.ChangeWait change) {
+            queues.get(new LockKey(change.channel(), change.lockName())).stream()
+                    .filter(waiter -> waiter.sessionId.equals(applied.caller().sessionId()))
+                    .findFirst()
+                    .ifPresent(waiter -> move(waiter, change.takeOver() != null));
+        }
+        applied.verdicts().stream()
+                .filter(Command.WaitForbidden::isPromotionOnly)
+                .forEach(verdict -> move(WaiterKey.of(verdict.caller()), false));
+    }
+
+    private void move(WaiterKey waiter, boolean isPromoted) {
+        promotions.remove(waiter);
+        if (isPromoted) {
+            promotions.add(0, waiter);
+        }
+        queues.values().forEach(queue -> queue.sort(Comparator.comparingInt(
+                each -> promotions.contains(each) ? promotions.indexOf(each) - promotions.size() : arrivals.indexOf(each))));
     }
 
     private static boolean isIdReuseRejection(Reply reply) {
         return reply.rejection() != null && reply.rejection().kind() == Rejection.Kind.ID_REUSED;
     }
 
-    /** An accepted acquire without a reply is waiting. */
+    /** An acquire that joins a queue may be granted at the end of the same command. */
     private void recordWaiter(AppliedCommand applied) {
         if (applied.request() instanceof Request.AcquireLock acquire
                 && applied.effects(Effect.SessionNotOnline.class).findAny().isEmpty()
-                && applied.replies(
-                                applied.caller().sessionId(), applied.caller().requestId())
-                        == 0) {
+                && applied.hasQueued()) {
             WaiterKey waiter =
                     new WaiterKey(applied.caller().sessionId(), applied.caller().requestId());
             List<String> names = acquire.lockNames().isEmpty() ? List.of(acquire.lockName()) : acquire.lockNames();
@@ -235,6 +282,7 @@ public final class ObservedState {
                         queues.computeIfAbsent(new LockKey(acquire.channel(), name), any -> new ArrayList<>());
                 if (!queue.contains(waiter)) {
                     queue.add(waiter);
+                    arrive(waiter);
                 }
             }
         }
@@ -254,18 +302,27 @@ public final class ObservedState {
                                 lock.ttlSeconds(),
                                 lock.fencingToken(),
                                 0,
-                                false,
-                                0))
+false, 0, all.mode(), lock.endsInMillis()))
                         .toList()
                 : List.of();
     }
 
-    /** Whether the session owns a lock that the waiter asks for. */
-    boolean waitsFor(WaiterKey waiter, String sessionId) {
-        return queues.entrySet().stream()
-                .filter(queue -> queue.getValue().contains(waiter))
-                .flatMap(queue -> owners(queue.getKey()))
-                .anyMatch(owner -> owner.sessionId.equals(sessionId));
+    /** The sessions that own a lock which the waiter asks for, or for which their waits and the first waiters in its queues wait in turn. */
+    Set<String> awaitedSessions(WaiterKey waiter, ChannelKey channel) {
+        Set<String> awaited = new HashSet<>();
+        List<WaiterKey> reached = new ArrayList<>(List.of(waiter));
+        for (int i = 0; i < reached.size(); i++) {
+            Set<WaiterKey> next = new HashSet<>();
+            for (LockKey lock : queues.keySet()) {
+                if (lock.channel.equals(channel) && queues.get(lock).contains(reached.get(i))) {
+                    owners(lock).forEach(owner -> awaited.add(owner.sessionId));
+                    onlineWaiters(lock).stream().limit(1).forEach(next::add);
+                }
+            }
+            queues.keySet().forEach(lock -> onlineWaiters(lock).stream().filter(each -> awaited.contains(each.sessionId)).forEach(next::add));
+            next.stream().filter(each -> !reached.contains(each)).forEach(reached::add);
+        }
+        return awaited;
     }
 
     /** Whether each lock that the waiter asks for is free, and has nobody online before it. */
@@ -377,6 +434,9 @@ public final class ObservedState {
                 keptLocks.put(lock, new Kept(event.owner(), event.fencingToken(), isForUser, untilMillis));
             }
         }
+
+        @Override
+        public void grantChanged(Effect.GrantChanged effect) {}
 
         @Override
         public void lockLost(Effect.LockLost effect) {}

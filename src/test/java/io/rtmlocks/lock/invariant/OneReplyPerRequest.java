@@ -50,6 +50,9 @@ final class OneReplyPerRequest implements Invariant {
     }
 
     private static boolean isRequestOf(AppliedCommand applied, ObservedState.WaiterKey request) {
+        if (applied.command() instanceof Command.WaitForbidden verdict) {
+            return request.equals(ObservedState.WaiterKey.of(verdict.caller()));
+        }
         return applied.command() instanceof Command.ClientRequest command
                 && command.caller().sessionId().equals(request.sessionId())
                 && command.caller().requestId() == request.requestId();

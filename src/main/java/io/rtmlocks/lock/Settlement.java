@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.version.FormatVersion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The final step of a command, which alone grants locks to waiters. The command only notes which locks it has touched, so none of its steps
+ * can meet an owner that an earlier step has replaced.
+ *
+ * <pre>
+ * 1. take-overs whose notice is over take the locks from their owners
+ * 2. the waiter to whom an owner has released a lock gets it
+ * 3. each touched lock goes to its waiters, as far as it has room
+ * 4. waits that only the order of the queues keeps in a circle pass the waiters before them; if any did, step 3 follows again
+ * 5. sessions in the remaining circles get DEADLOCK
+ * </pre>
+ *
+ * <p>Replicas of earlier releases do steps 1 to 3 in the middle of a command, and know no step 4. Until the table has {@link
+ * FormatVersion#EXPLICIT_GRANTS} this one does the same, or the replicas would differ.
+ */
+final class Settlement {
+
+    /** The {@link FormatVersion} since which sessions get {@code DEADLOCK}. */
+    private static final int DEADLOCK_SINCE = 13;
+
+    private static final Comparator<Effect.Deadlocked> REPORT_ORDER =
+            Comparator.comparing(Effect.Deadlocked::sessionId).thenComparingLong(Effect.Deadlocked::requestId);
+
+    private final ApplyContext context;
+    private final boolean isDeferring;
+    private final Deque<Lock> locksToGrant = new ArrayDeque<>();
+    private final Map<Lock, Lock.FormerOwner> formerOwners = new HashMap<>();
+
+    // Where a new circle of waits may be
+    private final Set<Lock> changedLocks = new LinkedHashSet<>();
+    private final Set<Session> changedSessions = new HashSet<>();
+
+    private @Nullable Waiter heir;
+
+    Settlement(ApplyContext context) {
+        this.context = context;
+        this.isDeferring = context.hasExplicitGrants();
+    }
+
+    /** The lock may have room for waiters, or its take-over may be due. */
+    void touch(Lock lock) {
+        if (isDeferring) {
+            grantLater(lock);
+        } else {
+            lock.grantToWaiters(context);
+        }
+    }
+
+    /** As {@link #touch}, where earlier releases wait for the end of the command as well. */
+    void grantLater(Lock lock) {
+        if (locksToGrant.peekLast() != lock) {
+            locksToGrant.add(lock);
+        }
+    }
+
+    /**
+     * An owner has left the lock.
+     *
+     * @param newHeir the waiter that comes before all others, null for none
+     */
+    void onOwnerGone(Lock lock, Lock.FormerOwner former, @Nullable Waiter newHeir) {
+        formerOwners.put(lock, former);
+        if (isDeferring) {
+            heir = newHeir;
+        } else if (newHeir != null) {
+            newHeir.grant(lock, context);
+        }
+        touch(lock);
+    }
+
+    /** The notice of the take-over is over, or its caller is back. */
+    void onTakeOverDue(TakeOver takeOver) {
+        if (isDeferring || takeOver.complete(context)) {
+            touch(takeOver.caller.lock);
+        }
+    }
+
+    /** @return the owner that has left the lock in this command */
+    Lock.FormerOwner formerOwnerOf(Lock lock) {
+        return formerOwners.getOrDefault(lock, Lock.FormerOwner.NONE);
+    }
+
+    /** The lock has other owners than before, or another waiter is the first. */
+    void findCirclesLater(Lock lock) {
+        if (isDeferring) {
+            changedLocks.add(lock);
+        }
+    }
+
+    /** The session owns or waits for more than before. */
+    void findCirclesLater(Session session) {
+        if (context.knows(DEADLOCK_SINCE) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
+            changedSessions.add(session);
+        }
+    }
+
+    void run() {
+        if (isDeferring) {
+            for (Lock lock : List.copyOf(locksToGrant)) {
+                if (lock.takeOver != null) {
+                    boolean unused = lock.takeOver.complete(context);
+                }
+            }
+        }
+        if (heir != null) {
+            heir.grant(heir.lock, context);
+        }
+        WaitGraph graph;
+        do {
+            while (!locksToGrant.isEmpty()) {
+                Lock lock = locksToGrant.remove();
+                findCirclesLater(lock);
+                lock.grantToWaiters(context);
+            }
+            graph = WaitGraph.around(changedSessions, changedLocks, isDeferring);
+        } while (resolveCircles(graph));
+        reportCircles(graph);
+    }
+
+    /** @return whether a wait was granted */
+    private boolean resolveCircles(WaitGraph graph) {
+        boolean hasGranted = false;
+        if (isDeferring && !context.holdsGrants) {
+            for (Waiter waiter : graph.waitersOnCircles()) {
+                if (graph.mayPass(waiter)) {
+                    waiter.grant(null, context);
+                    hasGranted = true;
+                }
+            }
+        }
+        return hasGranted;
+    }
+
+    private void reportCircles(WaitGraph graph) {
+        List<Effect.Deadlocked> events = new ArrayList<>();
+        graph.deadlocks().forEach((waiter, owner) -> {
+            if (!waiter.isToldOfDeadlock) {
+                waiter.isToldOfDeadlock = true;
+                events.add(new Effect.Deadlocked(
+                        waiter.session.gateway,
+                        waiter.session.id,
+                        owner.lock.channelKey(),
+                        owner.lock.name(),
+                        waiter.requestId,
+                        owner.session.userId,
+                        context.moment.utcMillis()));
+            }
+        });
+        events.sort(REPORT_ORDER);
+        context.effects.addAll(events);
+    }
+}

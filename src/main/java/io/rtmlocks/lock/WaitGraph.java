@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Who waits for whom in a channel (PROTOCOL.md §4, crossed locks).
+ *
+ * <pre>
+ * node   | needs
+ * -------+---------------------------------------------------------------------------------------------
+ * Wait   | the Room of each of its locks that has none for it; the first online Wait in each queue
+ * Room   | the Holder of each owner; for a seat of a shared lock, enough of them
+ * Holder | each Wait of its session in the channel: a session is taken to release nothing while it waits
+ * </pre>
+ *
+ * <p>A circle with an edge between two waits exists only because of the order of a queue, and a wait that {@linkplain #mayPass passes}
+ * resolves it. A circle of owners alone is a {@linkplain #deadlocks deadlock}. An owner that is offline is in no circle, because its locks
+ * expire.
+ *
+ * <p>The graph has only what can be reached from the given sessions and locks, so its cost depends on the sessions involved.
+ */
+final class WaitGraph {
+
+    private static final WaitGraph EMPTY = new WaitGraph(List.of(), true);
+
+    private static final Comparator<Waiter> ARRIVAL_ORDER = Comparator.comparingLong(Waiter::arrival)
+            .thenComparing(waiter -> waiter.session.id)
+            .thenComparingLong(waiter -> waiter.requestId);
+
+    private sealed interface Node {}
+
+    private record Wait(Waiter waiter) implements Node {}
+
+    /** @param isSeat whether a place beside the other owners is enough */
+    private record Room(Lock lock, boolean isSeat) implements Node {
+
+        static Room of(Lock lock, Waiter waiter) {
+            return new Room(lock, waiter.terms.isShared() && lock.isShared());
+        }
+    }
+
+    private record Holder(Session session, Channel channel) implements Node {}
+
+    private final Collection<Node> starts;
+
+    /** Earlier releases see exclusive owners only, and report only circles through the starts. */
+    private final boolean isComplete;
+
+    private final Dependencies<Node> graph;
+    private final BiPredicate<Node, Node> isOnSameCircle;
+
+    private WaitGraph(Collection<Node> starts, boolean isComplete) {
+        this.starts = starts;
+        this.isComplete = isComplete;
+        this.graph = new Dependencies<>(starts, this::needsOf);
+        this.isOnSameCircle = graph.circles();
+    }
+
+    /** @return a graph with every circle that a change of these sessions and locks may have closed, or in which it may have made room */
+    static WaitGraph around(Collection<Session> sessions, Collection<Lock> locks, boolean isComplete) {
+        Set<Node> starts = new HashSet<>();
+        for (Session session : sessions) {
+            session.waiters.values().forEach(waiter -> starts.add(new Holder(session, waiter.lock.channel())));
+        }
+        for (Lock lock : locks) {
+            Waiter first = lock.queue.firstOnline();
+            if (first == null) {
+                continue;
+            }
+            if (first.hasList) {
+                starts.add(new Wait(first));
+            }
+            lock.waitingOwners().forEach(owner -> starts.add(new Holder(owner.session, lock.channel())));
+            Owner owner = lock.owner();
+            if (owner != null && owner.hasLeft()) {
+                lock.queue.stream()
+                        .filter(waiter -> waiter.isKeptFor(lock))
+                        .forEach(waiter -> starts.add(new Wait(waiter)));
+            }
+        }
+        return starts.isEmpty() ? EMPTY : new WaitGraph(starts, isComplete);
+    }
+
+    /** @return tells whether a wait of the channel is in a deadlock, or behind one */
+    static Predicate<Waiter> stuckIn(Channel channel) {
+        List<Node> waits = channel.locks.values().stream()
+                .flatMap(lock -> lock.queue.stream().limit(LockView.QUEUE_SHOWN_MAX))
+                .<Node>map(Wait::new)
+                .toList();
+        WaitGraph all = new WaitGraph(waits, true);
+        Set<Node> stuck = all.graph
+                .filter((node, needed) -> !isOrder(node, needed) || !all.isOnSameCircle.test(node, needed))
+                .stuck(WaitGraph::spareOf);
+        return waiter -> stuck.contains(new Wait(waiter));
+    }
+
+    private List<Node> needsOf(Node node) {
+        if (node instanceof Wait wait) {
+            return needsOf(wait.waiter);
+        }
+        if (node instanceof Room room) {
+            return room.lock.waitingOwners().stream()
+                    .filter(owner -> isComplete || !owner.terms.isShared())
+                    .<Node>map(owner -> new Holder(owner.session, room.lock.channel()))
+                    .toList();
+        }
+        Holder holder = (Holder) node;
+        return holder.session.waiters.values().stream()
+                .filter(waiter -> waiter.lock.channel() == holder.channel)
+                .<Node>map(Wait::new)
+                .toList();
+    }
+
+    private List<Node> needsOf(Waiter waiter) {
+        List<Node> needs = new ArrayList<>();
+        for (Lock lock : waiter.locks) {
+            if (waiter.isKeptFor(lock)) {
+                continue;
+            }
+            if (!lock.hasRoom(waiter.terms.isShared())) {
+                needs.add(Room.of(lock, waiter));
+            }
+            Waiter first = lock.queue.firstOnline();
+            if (isComplete && waiter.session.online && first != null && first != waiter) {
+                needs.add(new Wait(first));
+            }
+        }
+        return needs;
+    }
+
+    /** Whether the edge stands for the order of a queue. */
+    private static boolean isOrder(Node node, Node needed) {
+        return node instanceof Wait && needed instanceof Wait;
+    }
+
+    private static long spareOf(Node node) {
+        return node instanceof Room room && room.isSeat ? room.lock.limits.maxHolders() - 1 : 0;
+    }
+
+    private Stream<Waiter> waiters() {
+        return graph.nodes().stream().filter(Wait.class::isInstance).map(node -> ((Wait) node).waiter);
+    }
+
+    /** @return the waits that others wait for through their sessions, in the order of their arrival */
+    List<Waiter> waitersOnCircles() {
+        return graph.nodes().isEmpty()
+                ? List.of()
+                : waiters()
+                        .filter(waiter -> isOnCircleWith(waiter, waiter))
+                        .sorted(ARRIVAL_ORDER)
+                        .toList();
+    }
+
+    private boolean isOnCircleWith(Waiter other, Waiter waiter) {
+        return isOnSameCircle.test(new Wait(other), new Holder(waiter.session, waiter.lock.channel()));
+    }
+
+    /** Whether all locks have room for the wait, and the first waiter of each cannot begin before the session of the wait goes on. */
+    boolean mayPass(Waiter waiter) {
+        return waiter.locks.stream()
+                .allMatch(lock -> waiter.isKeptFor(lock)
+                        || (lock.hasRoom(waiter.terms.isShared())
+                                && isOnCircleWith(Objects.requireNonNull(lock.queue.firstOnline()), waiter)));
+    }
+
+    /** @return the waits in circles of owners that cannot open by themselves, each with the first such owner that it waits for */
+    Map<Waiter, Owner> deadlocks() {
+        if (graph.nodes().isEmpty()) {
+            return Map.of();
+        }
+        Dependencies<Node> ownership = graph.filter((node, needed) -> !isOrder(node, needed));
+        BiPredicate<Node, Node> isOnOwnersCircle = ownership.circles();
+        Set<Node> stuck = ownership.filter(isOnOwnersCircle).stuck(WaitGraph::spareOf);
+        BiPredicate<Node, Node> isStuckOn =
+                (node, needed) -> stuck.contains(needed) && isOnOwnersCircle.test(node, needed);
+        Map<Room, Owner> firstOwners = new HashMap<>();
+        Map<Waiter, Owner> deadlocks = new HashMap<>();
+        waiters().forEach(waiter -> {
+            Wait wait = new Wait(waiter);
+            if (stuck.contains(wait)
+                    && (isComplete || starts.stream().anyMatch(start -> isOnOwnersCircle.test(start, wait)))) {
+                Room room = (Room) needsOf(waiter).stream()
+                        .filter(needed -> needed instanceof Room && isStuckOn.test(wait, needed))
+                        .findFirst()
+                        .orElseThrow();
+                deadlocks.put(waiter, firstOwners.computeIfAbsent(room, key -> firstOwner(room, isStuckOn)));
+            }
+        });
+        return deadlocks;
+    }
+
+    private static Owner firstOwner(Room room, BiPredicate<Node, Node> isStuckOn) {
+        return room.lock.waitingOwners().stream()
+                .filter(owner -> isStuckOn.test(room, new Holder(owner.session, room.lock.channel())))
+                .min(Comparator.comparingLong(owner -> owner.fencingToken))
+                .orElseThrow();
+    }
+}

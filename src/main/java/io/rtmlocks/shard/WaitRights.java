@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard;
+
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.lock.Caller;
+import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.Request;
+import io.rtmlocks.version.FormatVersion;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges the waits of a session by its present rights. Only the table has the real requests, because a wait outlives the gateway at which
+ * it began. A verdict is a command for the log.
+ *
+ * <p>The leader asks when rights arrive and when a session comes online, and again after commands that may have been under way at that
+ * moment. While the table has an earlier format there are no verdicts, and gateways cancel the waits
+ * that they know to be forbidden.
+ */
+final class WaitRights {
+
+    private final LockTable table;
+    private final GatewayStreams streams;
+
+    WaitRights(LockTable table, GatewayStreams streams) {
+        this.table = table;
+        this.streams = streams;
+    }
+
+    private boolean isInForce() {
+        return table.version() >= FormatVersion.EXPLICIT_GRANTS;
+    }
+
+    private boolean canForbid(CommandBatch.GrantedRights granted) {
+        return !granted.rights().isUnrestricted() && isInForce();
+    }
+
+    List<Command.WaitForbidden> onRights(CommandBatch.GrantedRights granted) {
+        return canForbid(granted) ? judge(table.waitsOf(granted.sessionId()), granted) : List.of();
+    }
+
+    /** @return the verdicts that the table applies as it brings the session online */
+    List<Command.WaitForbidden> onOnline(String gateway, Command.SessionOnline online) {
+        CommandBatch.GrantedRights granted = streams.rightsOf(gateway, online.sessionId());
+        return granted == null ? List.of() : onRights(granted);
+    }
+
+    /** @param gateway the one that sent the command */
+    List<Command.WaitForbidden> onApplied(String gateway, Command command) {
+        if (command instanceof Command.SessionOnline online) {
+            return onOnline(gateway, online);
+        }
+        if (command instanceof Command.ClientRequest client
+                && (mayWait(client.request()) || client.request() instanceof Request.ChangeWait)) {
+            CommandBatch.GrantedRights granted = streams.rightsOf(gateway, client.caller().sessionId());
+            if (granted != null && canForbid(granted)) {
+                LockTable.Wait wait = table.waitOf(granted.sessionId(), client.request());
+                return wait == null ? List.of() : judge(List.of(wait), granted);
+            }
+        }
+        return List.of();
+    }
+
+    /**
+     * A gateway repeats a request that may wait also when the session has lost the right to it: the table may have granted it before.
+     *
+     * @return the verdict that takes the place of such a request; null for a request that the leader simply refuses
+     */
+    @Nullable
+    Command inPlaceOf(Command.ClientRequest forbidden) {
+        Request request = forbidden.request();
+        return mayWait(request) && isInForce()
+                ? new Command.WaitForbidden(forbidden.caller(), request.channel(), request.lockName(), false)
+                : null;
+    }
+
+    private static boolean mayWait(Request request) {
+        return request instanceof Request.AcquireLock acquire && acquire.waiting().retry();
+    }
+
+    private static List<Command.WaitForbidden> judge(List<LockTable.Wait> waits, CommandBatch.GrantedRights granted) {
+        return waits.stream().map(wait -> judge(wait, granted)).filter(Objects::nonNull).toList();
+    }
+
+    private static Command.@Nullable WaitForbidden judge(LockTable.Wait wait, CommandBatch.GrantedRights granted) {
+        Rights rights = granted.rights();
+        Request request = wait.request();
+        boolean mayWait = rights.allowsRequest(request);
+        if (mayWait && (!wait.isPromoted() || rights.allows(Operation.REVOKE_LOCK, request.channel().name(), request.lockName()))) {
+            return null;
+        }
+        Caller caller = new Caller(granted.sessionId(), granted.epoch(), wait.requestId());
+        return new Command.WaitForbidden(caller, request.channel(), request.lockName(), mayWait);
+    }
+}

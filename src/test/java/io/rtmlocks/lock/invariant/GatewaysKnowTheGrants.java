@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.invariant;
+
+import io.rtmlocks.lock.Effect;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** From the effects for a session alone, its gateway knows exactly which grants it has while it is online (PROTOCOL.md §2, heartbeat). */
+final class GatewaysKnowTheGrants implements Invariant {
+
+    private final Map<String, Set<Effect.GrantRef>> reported = new HashMap<>();
+
+    @Override
+    public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
+        if (effect instanceof Effect.Resumed resumed) {
+            Set<Effect.GrantRef> grants = new HashSet<>();
+            resumed.heldLocks().forEach(held -> grants.add(new Effect.GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+            reported.put(resumed.sessionId(), grants);
+        } else if (effect instanceof Effect.GrantChanged change && change.isHeld()) {
+            reported.get(change.sessionId()).add(change.grant());
+        } else if (effect instanceof Effect.GrantChanged change) {
+            reported.get(change.sessionId()).remove(change.grant());
+        }
+    }
+
+    @Override
+    public void afterCommand(AppliedCommand applied, ObservedState observed) {
+        reported.forEach((sessionId, grants) -> {
+            Set<Effect.GrantRef> held = observed.owners().entrySet().stream()
+                    .filter(owned -> owned.getValue().sessionId.equals(sessionId))
+                    .map(Map.Entry::getKey)
+                    .map(key -> new Effect.GrantRef(key.lock().channel(), key.lock().name(), key.fencingToken()))
+                    .collect(Collectors.toSet());
+            if (observed.isOnline(sessionId) && !held.equals(grants)) {
+                fail("the gateway of %s knows of %s, and it has %s", sessionId, grants, held);
+            }
+        });
+    }
+}

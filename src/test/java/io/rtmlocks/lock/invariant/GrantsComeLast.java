@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.invariant;
+
+import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.LockEvent;
+
+/** No command ends a grant after it has made one, so none of its steps meets an owner that an earlier step has replaced. */
+final class GrantsComeLast implements Invariant {
+
+    @Override
+    public void afterCommand(AppliedCommand applied, ObservedState observed) {
+        applied.effects(Effect.LockEventPublished.class)
+                .map(Effect.LockEventPublished::event)
+                .dropWhile(event -> event.type() != LockEvent.Type.ACQUIRED)
+                .filter(event -> event.type() != LockEvent.Type.ACQUIRED)
+                .forEach(event -> fail("%s follows a grant", event));
+    }
+}
