@@ -61,6 +61,8 @@ channels:
       listAcquired: {$ref: "#/components/messages/listAcquired"}
       cancelAcquire: {$ref: "#/components/messages/cancelAcquire"}
       cancelled: {$ref: "#/components/messages/cancelled"}
+      changeWait: {$ref: "#/components/messages/changeWait"}
+      waitChanged: {$ref: "#/components/messages/waitChanged"}
       releaseLock: {$ref: "#/components/messages/releaseLock"}
       released: {$ref: "#/components/messages/released"}
       releaseList: {$ref: "#/components/messages/releaseList"}
@@ -185,6 +187,13 @@ operations:
     reply:
       channel: {$ref: "#/channels/rtm"}
       messages: [{$ref: "#/channels/rtm/messages/cancelled"}, {$ref: "#/channels/rtm/messages/failure"}]
+  changeWait:
+    action: receive
+    channel: {$ref: "#/channels/rtm"}
+    messages: [{$ref: "#/channels/rtm/messages/changeWait"}]
+    reply:
+      channel: {$ref: "#/channels/rtm"}
+      messages: [{$ref: "#/channels/rtm/messages/waitChanged"}, {$ref: "#/channels/rtm/messages/failure"}]
   releaseLock:
     action: receive
     channel: {$ref: "#/channels/rtm"}
@@ -382,6 +391,18 @@ components:
       enum: [exclusive, shared]
       default: exclusive
       description: Alone, or together with others that ask for the same.
+    ModeStated:
+      enum: [exclusive, shared]
+      description: Absent while nodes of an earlier release are in the cluster.
+    EndsIn:
+      type: integer
+      minimum: 1
+      description: Milliseconds until the grant ends at the latest, by the longest time to hold or a take-over. Absent without such an end.
+    AcquireId:
+      type: integer
+      minimum: 1
+      maximum: 9007199254740991
+      description: The `id` of an acquireLock. The request leaves alone what an acquireLock with a higher `id` has asked for.
 
     # --- parts of messages
     Holder:
@@ -392,6 +413,7 @@ components:
         since: {$ref: "#/components/schemas/UtcMillis"}
         online: {type: boolean}
         expiresInMs: {type: integer, minimum: 1, description: How long an owner that is offline keeps the lock.}
+        endsInMs: {$ref: "#/components/schemas/EndsIn"}
         fencingToken: {$ref: "#/components/schemas/FencingToken"}
         note: {$ref: "#/components/schemas/Note"}
     Note: {type: string, maxLength: 200, description: What the owner says to all who see the lock.}
@@ -438,6 +460,16 @@ components:
         lockName: {$ref: "#/components/schemas/Name"}
         fencingToken: {$ref: "#/components/schemas/FencingToken"}
         keptMs: {type: integer, minimum: 1, description: "How long it stays taken, whatever becomes of the session."}
+        mode: {$ref: "#/components/schemas/ModeStated"}
+        endsInMs: {$ref: "#/components/schemas/EndsIn"}
+    Grant:
+      type: object
+      required: [channel, channelType, lockName, fencingToken]
+      properties:
+        channel: {$ref: "#/components/schemas/Name"}
+        channelType: {$ref: "#/components/schemas/ChannelType"}
+        lockName: {$ref: "#/components/schemas/Name"}
+        fencingToken: {$ref: "#/components/schemas/FencingToken"}
     Wait:
       type: object
       required: [channel, channelType, lockName, requestId, position]
@@ -447,6 +479,9 @@ components:
         lockName: {$ref: "#/components/schemas/Name"}
         requestId: {$ref: "#/components/schemas/RequestId"}
         position: {type: integer, minimum: 1, description: 1 is next.}
+        mode: {$ref: "#/components/schemas/ModeStated"}
+        endsInMs: {type: integer, minimum: 1, description: What is left of the `timeoutMs` of the wait.}
+        takeOver: {const: true, description: The wait is ahead of others because of a take-over.}
     Item:
       type: object
       required: [value, revision, updated, authorUid]
@@ -490,7 +525,7 @@ components:
         cause:
           enum: [BUSY, TIMEOUT, CANCELLED, UNSUBSCRIBED, LOGOUT, OFFLINE, REMOVED, QUEUE_FULL, TOO_MANY_LOCKS,
             TOO_MANY_CHANNELS, TOO_MANY_SUBSCRIPTIONS, TOO_MANY_IN_FLIGHT, NO_SUCH_KEY, TOO_MANY_HELD, TOO_MANY_WAITS, OTHER_MODE,
-            PARTLY_OWNED, NOT_WAITING, TOO_MANY_IN_CHANNEL, TOO_MANY_BYTES, DISK_FULL, UPGRADING]
+            PARTLY_OWNED, NOT_WAITING, TOO_MANY_IN_CHANNEL, TOO_MANY_BYTES, DISK_FULL, UPGRADING, OUTDATED_LOGIN]
         owner: {$ref: "#/components/schemas/UserIdOrNobody"}
         since: {$ref: "#/components/schemas/UtcMillis"}
         waiters: {$ref: "#/components/schemas/Count"}
@@ -513,6 +548,11 @@ components:
           resumeToken: {$ref: "#/components/schemas/Token"}
           reloadMs: {type: integer, minimum: 0, maximum: 60000,
             description: "How long the page of this client takes to be back after it left. Its locks wait so long, at most 30 s."}
+          attempt: {type: integer, minimum: 1, maximum: 1000,
+            description: "Counts the logins with this resumeToken. One that arrives after a later attempt is refused."}
+          announcesLeave: {type: boolean, default: false,
+            description: "The client leaves by logout or close code 4001 only. A close with 1000 or 1001 then releases nothing."}
+          withHeld: {type: boolean, default: false, description: "Heartbeats list the grants of the session."}
       examples:
         - name: login
           summary: A new session.
@@ -526,6 +566,12 @@ components:
         - name: loginAgain
           summary: Coming back to a session after a cut of the network.
           payload: {id: 20, op: login, userId: alice, resumeToken: qx3vY8-first.k2}
+        - name: loginSecondAttempt
+          summary: The first attempt to come back has had no reply.
+          payload: {id: 21, op: login, userId: alice, resumeToken: qx3vY8-first.k2, attempt: 2, announcesLeave: true, withHeld: true}
+        - name: loginFirstAttempt
+          summary: The network has delayed it.
+          payload: {id: 20, op: login, userId: alice, resumeToken: qx3vY8-first.k2, attempt: 1, announcesLeave: true, withHeld: true}
         - name: loginWithToken
           summary: To a server that asks for a token.
           payload: {id: 1, op: login, userId: alice, token: alice.for-a-minute}
@@ -562,8 +608,8 @@ components:
           summary: A session that holds one lock and waits for another.
           payload: {id: 20, errorCode: 0, timestamp: 1764100000000, userId: alice, sessionId: Zk1xw0bD3yQ5,
             resumeToken: qx3vY8-second.m7, resumed: true, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1,
-            held: [{channel: room, channelType: MESSAGE, lockName: seat-12, fencingToken: 1806438400000000}],
-            waiting: [{channel: room, channelType: MESSAGE, lockName: seat-13, requestId: 4, position: 1}]}
+            held: [{channel: room, channelType: MESSAGE, lockName: seat-12, fencingToken: 1806438400000000, mode: exclusive}],
+            waiting: [{channel: room, channelType: MESSAGE, lockName: seat-13, requestId: 4, position: 1, mode: exclusive}]}
     logout:
       summary: "Ends the session: its locks are released, its waits end, and the connection is closed with 1000."
       payload:
@@ -816,27 +862,33 @@ components:
           waitedMs: {$ref: "#/components/schemas/Count"}
           wanted: {const: true, description: The session owned the lock already, and others wait for it.}
           keptMs: {type: integer, minimum: 1, description: "How long it stays taken, whatever becomes of the session. Absent: it ends with it."}
+          mode: {$ref: "#/components/schemas/ModeStated"}
+          endsInMs: {$ref: "#/components/schemas/EndsIn"}
       examples:
         - name: acquired
           summary: It was free.
           payload: {id: 5, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
-            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0}
+            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, mode: exclusive}
         - name: acquiredAndKept
           summary: It outlives the session.
           payload: {id: 2, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
-            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, keptMs: 900000}
+            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, keptMs: 900000, mode: exclusive}
         - name: acquiredAfterWaiting
           summary: It was released by the one before.
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
-            owner: bob, ttl: 30, fencingToken: 1806438400000001, waitedMs: 1840}
+            owner: bob, ttl: 30, fencingToken: 1806438400000001, waitedMs: 1840, mode: exclusive}
         - name: acquiredAgain
           summary: The client owned it already, and others wait.
           payload: {id: 6, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
-            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, wanted: true}
+            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, wanted: true, mode: exclusive}
+        - name: acquiredForASecond
+          summary: The request has `maxHoldSeconds`.
+          payload: {id: 2, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
+            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, endsInMs: 1000, mode: exclusive}
         - name: acquiredAndMade
           summary: It was missing.
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
-            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0}
+            owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, mode: exclusive}
     acquireList:
       summary: Asks for several locks of a channel, all or none.
       payload:
@@ -886,12 +938,14 @@ components:
                 fencingToken: {$ref: "#/components/schemas/FencingToken"}
                 ttl: {$ref: "#/components/schemas/Ttl"}
                 keptMs: {type: integer, minimum: 1, description: "How long it stays taken, whatever becomes of the session."}
+                endsInMs: {$ref: "#/components/schemas/EndsIn"}
           waitedMs: {$ref: "#/components/schemas/Count"}
+          mode: {$ref: "#/components/schemas/ModeStated"}
       examples:
         - name: listAcquired
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, owner: alice,
             locks: [{lockName: seat-12, fencingToken: 1806438400000000, ttl: 30}, {lockName: seat-13,
-            fencingToken: 1806438400000001, ttl: 30}], waitedMs: 0}
+            fencingToken: 1806438400000001, ttl: 30}], waitedMs: 0, mode: exclusive}
     cancelAcquire:
       summary: Ends a wait.
       description: The acquireLock that waits is answered with -14007, `detail.cause` CANCELLED.
@@ -904,9 +958,10 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockName: {$ref: "#/components/schemas/Name"}
+          acquireId: {$ref: "#/components/schemas/AcquireId"}
       examples:
         - name: cancelAcquire
-          payload: {id: 4, op: cancelAcquire, channel: room, lockName: seat-12}
+          payload: {id: 4, op: cancelAcquire, channel: room, lockName: seat-12, acquireId: 3}
     cancelled:
       summary: Whether there was a wait to end.
       payload:
@@ -924,6 +979,45 @@ components:
         - name: cancelled
           payload: {id: 4, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             cancelled: true}
+    changeWait:
+      summary: Promotes a wait to a take-over, or demotes it to the place that it had.
+      payload:
+        type: object
+        required: [id, op, channel, lockName]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          op: {const: changeWait}
+          channel: {$ref: "#/components/schemas/Name"}
+          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
+          lockName: {$ref: "#/components/schemas/Name"}
+          acquireId: {$ref: "#/components/schemas/AcquireId"}
+          takeOver:
+            type: object
+            description: As in acquireLock. Absent to demote the wait.
+            properties:
+              noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0, description: How long the owner keeps the lock.}
+              reason: {type: string, maxLength: 200, description: What the owner is told.}
+      examples:
+        - name: promoteWait
+          payload: {id: 3, op: changeWait, channel: room, lockName: seat-12, acquireId: 2,
+            takeOver: {noticeSeconds: 20, reason: it goes to print}}
+        - name: demoteWait
+          payload: {id: 4, op: changeWait, channel: room, lockName: seat-12, acquireId: 2}
+    waitChanged:
+      summary: The wait has been changed. The grant is the reply to the acquireLock that waits.
+      payload:
+        type: object
+        required: [id, errorCode, timestamp, channel, channelType, lockName]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          errorCode: {$ref: "#/components/schemas/Success"}
+          timestamp: {$ref: "#/components/schemas/UtcMillis"}
+          channel: {$ref: "#/components/schemas/Name"}
+          channelType: {$ref: "#/components/schemas/ChannelType"}
+          lockName: {$ref: "#/components/schemas/Name"}
+      examples:
+        - name: waitPromoted
+          payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12}
     releaseLock:
       summary: Gives a lock back.
       description: The next waiter is granted in the same step.
@@ -937,6 +1031,7 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockName: {$ref: "#/components/schemas/Name"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
+          acquireId: {$ref: "#/components/schemas/AcquireId"}
           to: {$ref: "#/components/schemas/Name"}
           keep: {type: boolean, default: false, description: "Leave it to the next session of the user, as a logout does."}
       examples:
@@ -976,9 +1071,11 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockNames: {$ref: "#/components/schemas/LockNames"}
+          acquireId: {$ref: "#/components/schemas/AcquireId"}
+          keep: {type: boolean, default: false, description: "Leave them to the next session of the user, as a logout does."}
       examples:
         - name: releaseList
-          payload: {id: 7, op: releaseLock, channel: room, lockNames: [seat-12, seat-13]}
+          payload: {id: 7, op: releaseLock, channel: room, lockNames: [seat-12, seat-13], acquireId: 3}
     listReleased:
       summary: None of these locks is yours any more.
       payload:
@@ -1120,6 +1217,7 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelType"}
           lockName: {$ref: "#/components/schemas/Name"}
           ticket: {type: string, description: "A JSON Web Token, signed with ES256."}
+          endsInMs: {$ref: "#/components/schemas/EndsIn"}
       examples:
         - name: ticket
           payload: {id: 15, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
@@ -1301,7 +1399,8 @@ components:
             RTMHeartbeatOperation, RTMSubscribeOperation, RTMUnsubscribeOperation, RTMSetLockOperation, RTMAcquireOperation,
             RTMCancelAcquireOperation, RTMReleaseLockOperation, RTMRevokeLockOperation, RTMGetLockOperation,
             RTMRemoveLockOperation, RTMSetChannelMetadataOperation, RTMUpdateChannelMetadataOperation,
-            RTMRemoveChannelMetadataOperation, RTMGetChannelMetadataOperation, RTMGetTicketOperation, RTMAskForLockOperation, RTMOperation]}
+            RTMRemoveChannelMetadataOperation, RTMGetChannelMetadataOperation, RTMGetTicketOperation, RTMAskForLockOperation,
+            RTMChangeWaitOperation, RTMOperation]}
           reason: {type: string, minLength: 1, description: "A sentence for a person."}
           channel: {type: string}
           channelType: {$ref: "#/components/schemas/ChannelType"}
@@ -1419,6 +1518,10 @@ components:
           summary: The first request must be login.
           payload: {id: 1, errorCode: -10002, timestamp: 1764100000000, operation: RTMPingOperation, reason: "log in first",
             retryable: false}
+        - name: loginOutdated
+          summary: A later attempt has the session.
+          payload: {id: 20, errorCode: -14009, timestamp: 1764100000000, operation: RTMLoginOperation,
+            reason: "the session has had a login with a later attempt: use that connection", detail: {cause: OUTDATED_LOGIN}, retryable: true}
         - name: loggedInAlready
           summary: A connection speaks for one session.
           payload: {id: 2, errorCode: -10017, timestamp: 1764100000000, operation: RTMLoginOperation,
@@ -1462,7 +1565,8 @@ components:
         - name: waitNotAllowedAnyMore
           summary: The token that was renewed does not give the right to wait for this.
           payload: {id: 8, errorCode: -14010, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "your token does not give the rights for this here: acquire", retryable: false}
+            reason: "your token no longer gives the rights for this request", channel: room, channelType: MESSAGE, lockName: seat-12,
+            retryable: false}
         - name: notAllowedInStorage
           payload: {id: 3, errorCode: -12020, timestamp: 1764100000000, operation: RTMGetChannelMetadataOperation,
             reason: "your token does not give the rights for this here: storage.read", retryable: false}
@@ -1576,8 +1680,8 @@ components:
           summary: He came to share the lock with Alice.
           payload: {event: lock, eventType: ACQUIRED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: alice, ttl: 30,
             fencingToken: 1806438400000001, publisher: bob, mode: shared, holderCount: 2, holders: [{userId: alice,
-            since: 1764100000000, online: true, fencingToken: 1806438400000000}, {userId: bob, since: 1764100000000, online: true,
-            fencingToken: 1806438400000001}], seq: 3, timestamp: 1764100000000}
+            since: 1764100000000, online: true, fencingToken: 1806438400000000, endsInMs: 60000}, {userId: bob, since: 1764100000000,
+            online: true, fencingToken: 1806438400000001, endsInMs: 60000}], seq: 3, timestamp: 1764100000000}
         - name: releasedByAlice
           summary: She gave it back.
           payload: {event: lock, eventType: RELEASED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 30,
@@ -1725,7 +1829,7 @@ components:
           payload: {event: session, type: LOCK_ENDING, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, endsInMs: 20000, revokedBy: bob, reason: it goes to print, timestamp: 1764100000000}
     lockKept:
-      summary: Nobody takes the lock over any more.
+      summary: Nobody takes the lock over any more, or its longest time to hold has changed.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, fencingToken, timestamp]
@@ -1736,6 +1840,7 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelType"}
           lockName: {$ref: "#/components/schemas/Name"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
+          endsInMs: {$ref: "#/components/schemas/EndsIn"}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: takeOverGivenUp
@@ -1865,7 +1970,12 @@ components:
             close with 1001 the highest that it had heard when quorum was last true.}
           quorum: {type: boolean, description: "False when this node has lost the cluster: then acked proves nothing."}
           returnMs: {type: integer, minimum: 1, description: "Before a close with 1001, for how long the locks wait for the client at least."}
+          held: {type: array, maxItems: 500, items: {$ref: "#/components/schemas/Grant"},
+            description: "All grants of a session that asked `withHeld`. One that the client got earlier and that is missing has ended."}
       examples:
+        - name: heartbeatWithHeld
+          payload: {event: heartbeat, n: 1, acked: 0, quorum: true,
+            held: [{channel: room, channelType: MESSAGE, lockName: seat-12, fencingToken: 1806438400000000}]}
         - name: lastHeartbeat
           payload: {event: heartbeat, n: 9, acked: 8, quorum: true, returnMs: 30000}
         - name: heartbeat
@@ -2048,7 +2158,8 @@ x-scenarios:
   the longest time to hold:
     steps:
       - alice asks {"id":1,"op":"login","userId":"alice"}
-      - alice asks {"id":2,"op":"acquireLock","channel":"room","lockName":"seat-12","create":true,"ttl":30,"maxHoldSeconds":1}
+      - alice sends {"id":2,"op":"acquireLock","channel":"room","lockName":"seat-12","create":true,"ttl":30,"maxHoldSeconds":1}
+      - alice gets acquiredForASecond
       - alice gets lockEnding
       - alice gets lockEnded
 
@@ -2063,6 +2174,31 @@ x-scenarios:
       - alice gets takeOverGivenUp
       - bob sends takeOver
       - alice gets lockTakenOver
+
+  a wait that becomes a take-over:
+    steps:
+      - alice asks {"id":1,"op":"login","userId":"alice"}
+      - alice asks {"id":2,"op":"acquireLock","channel":"room","lockName":"seat-12","create":true,"ttl":30}
+      - bob asks {"id":1,"op":"login","userId":"bob"}
+      - bob sends {"id":2,"op":"acquireLock","channel":"room","lockName":"seat-12","retry":true}
+      - bob sends promoteWait
+      - bob gets waitPromoted
+      - alice gets lockTakenOverSoon
+      - bob sends demoteWait
+      - alice gets takeOverGivenUp
+
+  a login that arrives late:
+    settings: {session.heartbeatMs: 1000}
+    steps:
+      - alice sends login
+      - alice gets loggedIn
+      - alice asks {"id":2,"op":"acquireLock","channel":"room","lockName":"seat-12","create":true,"ttl":30}
+      - alice-again sends loginSecondAttempt
+      - alice-again gets heartbeatWithHeld
+      - alice-late sends loginFirstAttempt
+      - alice-late gets loginOutdated
+      - alice-again sends ping
+      - alice-again gets pong
 
   going and coming back:
     steps:

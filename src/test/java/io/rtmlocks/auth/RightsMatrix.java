@@ -32,6 +32,7 @@ public final class RightsMatrix {
             Map.entry(Operation.CANCEL_ACQUIRE, "acquire"),
             Map.entry(Operation.GET_TICKET, "acquire"),
             Map.entry(Operation.ASK_FOR_LOCK, "acquire"),
+            Map.entry(Operation.CHANGE_WAIT, "acquire"),
             Map.entry(Operation.RELEASE_LOCK, "release"),
             Map.entry(Operation.REVOKE_LOCK, "revoke"),
             Map.entry(Operation.REMOVE_LOCK, "remove"),
@@ -98,6 +99,7 @@ public final class RightsMatrix {
             case SUBSCRIBE -> new Request.Subscribe(ROOM, true, false, false);
             case GET_LOCK -> new Request.GetLock(ROOM, false, "", 0);
             case ASK_FOR_LOCK -> new Request.AskForLock(ROOM, DOOR, "");
+            case CHANGE_WAIT -> new Request.ChangeWait(ROOM, DOOR, 0, null);
             case GET_TICKET -> new Request.GetLock(ROOM, false, DOOR, 0);
             case SET_LOCK -> new Request.SetLock(ROOM, DOOR, 30, true, false, 0, 0);
             case ACQUIRE_LOCK -> Requests.acquireExisting(ROOM, DOOR, null);

@@ -40,7 +40,7 @@ final class LoadSession {
         return LoadSocket.connect(net, endpoint, session::onText, session::onEnd)
                 .compose(socket -> {
                     session.socket = socket;
-                    return session.send("\"op\":\"login\",\"userId\":\"" + user + '"')
+                    return session.send("\"op\":\"login\",\"withHeld\":true,\"userId\":\"" + user + '"')
                             .map(session);
                 });
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** The values of {@code detail.cause} that the gateway writes: quoted words in capitals in its sources. */
 final class GatewayCauses {
     private static final Path GATEWAY = Path.of("src/main/java/io/rtmlocks/gateway");
-    private static final Pattern CAUSE = Pattern.compile("\"(TOO_[A-Z_]+|DISK_FULL|UPGRADING)\"");
+    private static final Pattern CAUSE = Pattern.compile("\"(TOO_[A-Z_]+|DISK_FULL|UPGRADING|OUTDATED_LOGIN)\"");
 
     private GatewayCauses() {}
 

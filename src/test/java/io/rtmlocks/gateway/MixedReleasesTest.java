@@ -63,6 +63,21 @@ class MixedReleasesTest {
         expectAcquireInShard();
     }
 
+    /** A release must never be refused, so it goes without the field. */
+    @Test
+    void acquireId_isLeftOutUntilTheShardKnowsIt() {
+        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS - 1);
+
+        alice.sendLock("releaseLock", "a", "acquireId", 7);
+        alice.sendLock("acquireLock", "a");
+        expectAcquireInShard();
+
+        assertThat(gateway.receivedCommands())
+                .anyMatch(command -> command instanceof Command.ClientRequest client
+                        && client.request() instanceof Request.ReleaseLock release
+                        && release.acquireId() == 0);
+    }
+
     @Test
     void knownRequest_isSent() {
         gateway.announceLeader(2, VERSION - 1);

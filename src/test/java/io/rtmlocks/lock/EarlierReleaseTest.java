@@ -49,7 +49,7 @@ class EarlierReleaseTest {
         if (Boolean.getBoolean("rtm.format.write")) {
             write();
         }
-        byte[] content = new GZIPInputStream(new ByteArrayInputStream(Files.readAllBytes(fileOf(version)))).readAllBytes();
+        byte[] content = read(version);
         BinaryReader in = new BinaryReader(content);
         BinaryWriter out = new BinaryWriter(version);
         for (int run = 0; run < RUNS; run++) {
@@ -70,6 +70,48 @@ class EarlierReleaseTest {
                     .isTrue();
         }
         assertThat(out.toBytes()).isEqualTo(content);
+    }
+
+    /** Owners, waits and take-overs that an earlier release began lack what this one notes about them. */
+    @ParameterizedTest
+    @ValueSource(ints = {12, 13})
+    void tableOfEarlierRelease_goesOnAfterTheUpgrade(int version) throws IOException, BadMessageException {
+        BinaryReader in = new BinaryReader(read(version));
+        for (int run = 0; run < RUNS; run++) {
+            LockTable table = new LockTable(TableLimits.STANDARD);
+            Moment moment = new Moment(0, 0);
+            for (int i = 1; i <= COMMANDS_PER_RUN; i++) {
+                moment = MOMENT.decode(in);
+                table.apply(i, moment, COMMAND.decode(in));
+                in.number();
+            }
+            table.apply(table.lastIndex() + 1, moment, new Command.VersionRaised(FormatVersion.CURRENT));
+            goOn(table);
+        }
+    }
+
+    /** Each session comes back, demotes or promotes each of its waits, and logs out. */
+    private static void goOn(LockTable table) throws BadMessageException {
+        Moment moment = new Moment(0, table.lastMonotonicMillis);
+        long id = 1_000_000;
+        List<Snapshot.SessionState> sessions = table.snapshot().sessions();
+        for (Snapshot.SessionState session : sessions) {
+            long epoch = session.epoch() + 1;
+            table.apply(table.lastIndex() + 1, moment, new Command.SessionOnline(session.id(), epoch, session.userId(), "g"));
+            for (LockTable.Wait wait : table.waitsOf(session.id())) {
+                Request.TakeOverTerms takeOver = wait.isPromoted() ? null : new Request.TakeOverTerms(10, "");
+                Request change = new Request.ChangeWait(wait.request().channel(), wait.request().lockName(), 0, takeOver);
+                table.apply(table.lastIndex() + 1, moment, new Command.ClientRequest(new Caller(session.id(), epoch, ++id), change));
+            }
+        }
+        Snapshot upgraded = table.snapshot();
+        assertThat(SnapshotCodec.decode(SnapshotCodec.encode(upgraded, Integer.MAX_VALUE)).toTable().snapshot()).isEqualTo(upgraded);
+        sessions.forEach(session -> table.apply(table.lastIndex() + 1, moment, new Command.SessionLogout(session.id(), session.epoch() + 1)));
+        assertThat(table.counts().waiters()).isZero();
+    }
+
+    private static byte[] read(int version) throws IOException {
+        return new GZIPInputStream(new ByteArrayInputStream(Files.readAllBytes(fileOf(version)))).readAllBytes();
     }
 
     private static void write() throws IOException {

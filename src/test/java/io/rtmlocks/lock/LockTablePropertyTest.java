@@ -4,6 +4,7 @@ package io.rtmlocks.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.FirstSeed;
 import java.util.EnumSet;
 import java.util.List;
@@ -16,12 +17,14 @@ import org.junit.jupiter.api.Test;
  * For any sequence of commands, the lock table keeps all invariants, agrees with the {@link Oracle}, and continues
  * equally from a snapshot and from a replay of its commands.
  *
- * <p>{@code -Drtm.seed=N} runs one seed, {@code -Drtm.runs=N} runs N new ones.
+ * <p>{@code -Drtm.seed=N} runs one seed, {@code -Drtm.runs=N} runs N new ones. {@code -Drtm.commands=N} applies so many new commands
+ * without the checks, which is much faster, to search for one that throws.
  */
 class LockTablePropertyTest {
 
     static final int COMMANDS_PER_RUN = 500;
     static final int RUNS = 400;
+    private static final int UNCHECKED_COMMANDS = 300_000;
 
     private static final Set<RandomRun.Check> ALL_CHECKS = EnumSet.allOf(RandomRun.Check.class);
 
@@ -37,6 +40,39 @@ class LockTablePropertyTest {
         for (int i = 0; i < runs; i++) {
             run(seeds.nextLong());
         }
+    }
+
+    @Test
+    void manyRandomCommands_throwNothing() {
+        SplittableRandom seeds = new SplittableRandom(FirstSeed.of("rtm.commands"));
+        for (int left = Integer.getInteger("rtm.commands", UNCHECKED_COMMANDS); left > 0; left -= COMMANDS_PER_RUN) {
+            RunConfig config = RunConfig.of(seeds.nextLong());
+            RandomRun.Failure failure = RandomRun.run(config, COMMANDS_PER_RUN, RandomRun.TestSubject.CORRECT, Set.of());
+            if (failure != null) {
+                fail(failureReport(config, failure));
+            }
+        }
+    }
+
+    /** A new kind of request, or a new field of one, fails this test until the generator draws it. */
+    @Test
+    void randomCommands_drawEveryRequestAndEveryField() {
+        CommandCoverage kinds = new CommandCoverage();
+        FieldCoverage fields = new FieldCoverage();
+        for (long seed = 0; seed < RUNS / 20; seed++) {
+            RandomCommands commands = new RandomCommands(RunConfig.of(seed));
+            LockTable table = new LockTable(TableLimits.STANDARD);
+            table.raiseVersion(FormatVersion.CURRENT);
+            for (int i = 1; i <= COMMANDS_PER_RUN; i++) {
+                Step step = commands.next();
+                kinds.markUsed(step.command());
+                fields.add(step.command());
+                commands.learnFrom(table.apply(i, step.moment(), step.command()));
+            }
+        }
+
+        assertThat(kinds.unused()).filteredOn(CommandCoverage::isCommand).containsExactly(Command.VersionRaised.class);
+        assertThat(fields.constantFields()).isEmpty();
     }
 
     /** Shows that the random commands of the first test reach everything. */

@@ -32,6 +32,22 @@ class LongWaitChainTest {
         assertThat(acquire(2 * PAIRS - 1, 0)).anyMatch(Effect.Deadlocked.class::isInstance);
     }
 
+    /** A search that calls itself for each step would overflow the stack. */
+    @Test
+    void chainOfManySessions_circleIsFoundWhenItCloses() {
+        int sessions = TableLimits.STANDARD.locksPerChannelMax();
+        apply(new Command.VersionRaised(FormatVersion.CURRENT));
+        for (int session = 0; session < sessions; session++) {
+            apply(new Command.SessionOnline("s" + session, 1, "u" + session, "g"));
+            acquire(session, session);
+        }
+        for (int session = 0; session < sessions - 1; session++) {
+            acquire(session, session + 1);
+        }
+
+        assertThat(acquire(sessions - 1, 0)).filteredOn(Effect.Deadlocked.class::isInstance).hasSize(sessions);
+    }
+
     private List<Effect> acquire(int session, int lock) {
         Caller caller = new Caller("s" + session, 1, lock + 1);
         return apply(new Command.ClientRequest(caller, Requests.acquire(CHANNEL, "l" + lock, true, 0)));
