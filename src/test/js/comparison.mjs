@@ -1,66 +1,102 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends the same random requests to the service in memory and to a node, and compares all frames after each.
- * Arguments: the URL of a node without rate limits, a seed, and the number of requests. Prints the first difference.
+ * Sends the same random requests to the service in memory and to a node, and compares all frames after each. Prints the first difference,
+ * and what was never sent or seen.
+ *
+ * The argument is a file with `url` (a node with one shard and no rate limits), its `settings`, the first `seed`, the number of `rounds`,
+ * and the `fields` of all requests, such as "acquireLock.takeOver.reason". Each round has a seed, a channel and users of its own.
  */
+import { readFileSync } from "node:fs";
 import { LockService } from "../../main/js/testing/index.js";
+import { RandomRequests, USERS } from "./random-requests.mjs";
 
-const [url, seed, count] = [process.argv[2], Number(process.argv[3]), Number(process.argv[4])];
-const USERS = ["alice", "bob", "bob", "carol"];
-const CHANNEL = `comparison-${seed}-${Date.now()}`;
-const LOCKS = ["a", "b", "c"];
-const BAD_NAMES = ["", "_a", "a\u0007", "\ud800", "é".repeat(129), 7, null];
+const { url, settings, seed, rounds, fields } = JSON.parse(readFileSync(process.argv[2], "utf8"));
+const STEPS_PER_ROUND = 100;
 /** Values that differ from run to run: only their type is compared. */
-const IS_VOLATILE = /^(timestamp|since|updated|waitedMs|expiresInMs|endsInMs|keptMs|sessionId|resumeToken|node|ticket)$/;
+const IS_VOLATILE = /^(timestamp|since|updated|waitedMs|sessionId|resumeToken|node|ticket)$/;
+/** Times that run down are compared in units that are longer than a round. */
+const IS_COUNTDOWN = /^(expiresInMs|endsInMs|keptMs)$/;
+const COUNTDOWN_UNIT_MS = 100_000;
+/** The clock decides when these are sent, and how many. The scenarios of asyncapi.yaml compare them. */
+const TIMED_EVENTS = ["heartbeat", "QUEUE", "WAITING", "LOCK_WANTED"];
+/** Without these the requests were too tame. */
+const WANTED_EVENTS = ["DEADLOCK", "LOCK_ENDING", "LOCK_KEPT", "LOCK_LOST"];
+/** The ids of the requests that only observe. */
+const FIRST_PROBE_ID = 1_000_000;
 
-let state = seed;
-const random = (max) => {
-  state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-  return Math.floor((state / 2 ** 32) * max);
-};
-const pick = (list) => list[random(list.length)];
-const maybe = (fields) => (random(3) ? {} : fields);
+const missing = new Set([...fields, ...WANTED_EVENTS]);
 
+/** One session after another of a user. */
 class Client {
+  frames = [];
+  #waits = new Map();
+  /** The resume token of the last login reply, and the one that this login used. */
+  #resumeTokens = {};
+
   constructor(side, userId) {
-    Object.assign(this, { side, userId, frames: [], waits: new Map() });
+    Object.assign(this, { side, userId });
   }
 
-  async connect(id) {
-    this.socket = new this.side.WebSocket(this.side.url, "rtm-locks.v1");
-    this.socket.onmessage = ({ data }) => this.onFrame(JSON.parse(data));
-    await new Promise((resolve) => (this.socket.onopen = resolve));
-    const { resumeToken } = this;
-    const reply = await this.ask({ id, op: "login", userId: this.userId, resumeToken });
-    this.resumeToken = reply.resumeToken;
+  /** Sends a request, and waits for its reply if that cannot be told from the order of frames. */
+  async perform(request) {
+    if (request.op === "login") return this.#login({ ...request, userId: this.userId });
+    if (request.op === "close") return this.#close(request.code);
+    // To sign or verify a ticket takes a moment, so these replies may come after later ones.
+    if (!["logout", "getTicket", "renewToken"].includes(request.op) && !request.ticket) return this.#send(request, this.socket);
+    const { ticket } = await this.ask(request);
+    this.side.ticket = ticket ?? this.side.ticket;
+    if (request.op !== "logout") return;
+    this.socket = undefined;
+    this.#resumeTokens = {};
   }
 
-  onFrame(frame) {
-    this.waits.get(frame.id)?.(frame);
-    if (frame.event !== "heartbeat") this.frames.push(frame);
-  }
-
-  ask(frame) {
+  ask(request, socket = this.socket) {
     return new Promise((resolve) => {
-      this.waits.set(frame.id, resolve);
-      this.send(frame);
+      this.#waits.set(request.id, resolve);
+      this.#send(request, socket);
     });
   }
 
-  send(frame) {
-    this.socket.send(JSON.stringify(frame, (key, value) => (key === "fencingToken" ? this.side.tokens[value] ?? value : value)));
+  #send(request, socket) {
+    const { tokens, ticket } = this.side;
+    const made = { fencingToken: (number) => tokens[number], ticket: () => ticket, resumeToken: (which) => this.#resumeTokens[which] };
+    if (request.id < FIRST_PROBE_ID) noteSent(request.op, request);
+    socket.send(JSON.stringify(request, (key, value) => (key in made ? made[key](value) : value)));
   }
 
-  /** Ends the session; the next login begins another one. */
-  async logout(id) {
-    await this.ask({ id, op: "logout" });
-    this.resumeToken = undefined;
+  #onFrame(frame) {
+    this.#waits.get(frame.id)?.(frame);
+    if (!TIMED_EVENTS.includes(frame.type ?? frame.eventType ?? frame.event)) this.frames.push(frame);
+    missing.delete(frame.type);
   }
 
-  async disconnect() {
-    const closed = new Promise((resolve) => (this.socket.onclose = resolve));
-    this.socket.close(4000);
-    if (this.side.isNode) await closed;
+  /** On a new connection. The former one stays if the login is refused. */
+  async #login(request) {
+    const socket = new this.side.WebSocket(url, "rtm-locks.v1");
+    socket.onmessage = ({ data }) => this.#onFrame(JSON.parse(data));
+    await new Promise((resolve) => (socket.onopen = resolve));
+    const reply = await this.ask(request, socket);
+    if (reply.errorCode) return socket.close();
+    this.#resumeTokens = { latest: reply.resumeToken, used: reply.resumed ? this.#resumeTokens[request.resumeToken] : reply.resumeToken };
+    this.socket = socket;
+    if (reply.resumed) return;
+    this.beacon = { channel: `${this.side.channel}-${request.id}`, lockName: "online" };
+    await this.ask({ id: this.side.nextProbeId(), op: "acquireLock", ...this.beacon, create: true });
+    this.#forgetProbes();
+  }
+
+  #forgetProbes() {
+    this.frames = this.frames.filter(({ id }) => !(id >= FIRST_PROBE_ID));
+  }
+
+  /** A shard hears of a close later than the client, and then shows it at the lock that the session has for this purpose. */
+  async #close(code) {
+    const { observer } = this.side;
+    this.socket.close(code);
+    this.socket = undefined;
+    const isOnline = async () => (await observer.ask({ id: this.side.nextProbeId(), op: "getLock", ...this.beacon })).locks[0]?.ownerOnline;
+    while (await isOnline());
+    observer.#forgetProbes();
   }
 }
 
@@ -68,107 +104,107 @@ class Client {
 class Side {
   /** Each fencing token, in the order of the grants. */
   tokens = [0];
+  /** The latest one. */
+  ticket = "";
+  #probeId = FIRST_PROBE_ID;
 
-  constructor(WebSocket, url, isNode) {
-    Object.assign(this, { WebSocket, url, isNode });
-    this.clients = USERS.map((userId) => new Client(this, userId));
+  constructor(WebSocket, channel, users) {
+    Object.assign(this, { WebSocket, channel });
+    this.observer = new Client(this, `observer-${channel}`);
+    this.clients = [...users.map((userId) => new Client(this, userId)), this.observer];
   }
 
-  comparable(frame) {
-    return JSON.parse(JSON.stringify(frame), (key, value) => {
-      if (IS_VOLATILE.test(key)) return typeof value;
-      if (key !== "fencingToken") return typeof value === "string" ? value.replace(/\d{9,}/g, "N") : value;
-      return this.tokens.indexOf(value);
-    });
-  }
-
-  /** Requests name the new tokens by their numbers from now on. */
-  noteTokens(frames) {
-    const seen = JSON.stringify(frames).matchAll(/"fencingToken":(\d+)/g);
-    const added = new Set([...seen].map(([, token]) => Number(token)).filter((token) => !this.tokens.includes(token)));
-    this.tokens.push(...[...added].sort((a, b) => a - b));
+  nextProbeId() {
+    return this.#probeId++;
   }
 
   /** The frames of each client since the last call, when the shard has answered all of them: first `sender`, who may be overtaken. */
-  async collect(id, sender) {
-    for (const client of [sender, ...this.clients.filter((each) => each !== sender)]) await client.ask({ id, op: "getLock", channel: CHANNEL, withQueue: true });
+  async collect(sender) {
+    const probeOf = (client) => (client === this.observer ? { op: "getLock", withQueue: true } : { op: "getChannelMetadata" });
+    const look = (client) => client.socket && client.ask({ id: this.nextProbeId(), channel: this.channel, ...probeOf(client) });
+    await look(sender);
+    await Promise.all(this.clients.filter((client) => client !== sender).map(look));
     const lists = this.clients.map(({ frames }) => frames.splice(0));
-    this.noteTokens(lists);
-    return lists.map((frames) => frames.map((frame) => JSON.stringify(sortKeys(this.comparable(frame)))).sort());
+    this.#noteTokens(lists);
+    return lists.map((frames) => frames.map((frame) => JSON.stringify(this.#comparable(frame))));
+  }
+
+  /** Requests and comparisons name the tokens by their numbers. */
+  #noteTokens(frames) {
+    const seen = new Set(this.#tokensIn(frames));
+    this.tokens.push(...[...seen].filter((token) => !this.tokens.includes(token)).sort((a, b) => a - b));
+  }
+
+  /** Tokens of different channels have no order, so only those of the round's channel count. */
+  #tokensIn(value) {
+    if (!value || typeof value !== "object" || this.#isElsewhere(value)) return [];
+    return [value.fencingToken ?? 0, ...Object.values(value).flatMap((each) => this.#tokensIn(each))];
+  }
+
+  #isElsewhere({ channel = this.channel, channelType = "MESSAGE" }) {
+    return channel !== this.channel || channelType !== "MESSAGE";
+  }
+
+  #comparable(value, key) {
+    if (IS_VOLATILE.test(key) || (key === "id" && value >= FIRST_PROBE_ID)) return typeof value;
+    if (IS_COUNTDOWN.test(key)) return Math.ceil(value / COUNTDOWN_UNIT_MS);
+    if (key === "fencingToken") return this.tokens.indexOf(value);
+    if (typeof value === "string") return value.replace(/\d{15,}/g, "N");
+    if (Array.isArray(value)) return value.map((each) => this.#comparable(each));
+    if (!value || typeof value !== "object") return value;
+    const names = Object.keys(value).filter((name) => name !== "fencingToken" || !this.#isElsewhere(value));
+    return Object.fromEntries(names.sort().map((name) => [name, this.#comparable(value[name], name)]));
   }
 }
 
-const sortKeys = (value) => {
-  if (Array.isArray(value)) return value.map(sortKeys);
-  if (!value || typeof value !== "object") return value;
-  return Object.fromEntries(Object.keys(value).sort().map((key) => [key, sortKeys(value[key])]));
+const noteSent = (path, value) => {
+  missing.delete(path);
+  for (const each of [value].flat())
+    if (each && typeof each === "object") for (const [name, inner] of Object.entries(each)) noteSent(`${path}.${name}`, inner);
 };
 
-const lockName = () => (random(40) ? pick(LOCKS) : pick(BAD_NAMES));
-const oneOrMore = () => (random(3) ? { lockName: lockName() } : { lockNames: LOCKS.filter(() => random(2)).reverse() });
-const mode = () => maybe({ mode: pick(["shared", "exclusive", "shared", "both"]) });
-const token = (tokens) => maybe({ fencingToken: random(tokens) });
-const text = () => pick(["", "May I?", "é".repeat(200), "a".repeat(201), 7]);
-const takeOver = () => pick([{}, { reason: text() }, { noticeSeconds: 50 }, { noticeSeconds: 60, reason: "It is late" }, { noticeSeconds: 61 }, 7]);
-const outliving = () =>
-  pick([{ keepSeconds: 900 }, { keepSeconds: 900 }, { minHoldSeconds: 900 }, { keepSeconds: 1, minHoldSeconds: 1 }, { keepSeconds: 0 }]);
-const data = () => [{ key: pick(["k", "l", "é"]), value: pick(["1", "ü"]), ...maybe({ revision: random(4) - 1 }) }];
+/** @returns the first difference, with the requests that led to it */
+const playRound = async (roundSeed) => {
+  const channel = `round-${roundSeed}-${Date.now().toString(36)}`;
+  const users = USERS.map((name) => `${name}-${channel.slice(-5)}`);
+  const random = new RandomRequests(roundSeed, channel, users);
+  const service = new LockService({ settings });
+  const sides = [service.WebSocket, globalThis.WebSocket].map((WebSocket) => new Side(WebSocket, channel, users));
+  const sent = [];
 
-const REQUESTS = {
-  setLock: () => ({ lockName: lockName(), ...maybe({ ttl: pick([1, 20, 1000, "x"]) }), ...maybe({ maxHolders: random(3) }),
-    ...maybe({ maxHoldSeconds: pick([0, 100]) }), ifExists: pick(["error", "keep", "update"]) }),
-  acquireLock: () => ({ ...oneOrMore(), ...mode(), retry: !!random(3), create: !!random(4), ...maybe({ maxHoldSeconds: 50 }),
-    ...maybe({ maxHolders: random(3) }), ...maybe({ takeOver: takeOver() }),
-    ...maybe(outliving()), ...maybe({ note: text() }) }),
-  cancelAcquire: () => ({ lockName: lockName() }),
-  askForLock: () => ({ lockName: lockName(), ...maybe({ message: text() }) }),
-  releaseLock: (tokens) => ({ ...oneOrMore(), ...token(tokens), ...maybe({ to: pick(USERS) }), ...maybe({ keep: !!random(3) }) }),
-  revokeLock: () => ({ lockName: lockName(), ...maybe({ owner: pick(USERS) }), ...maybe({ reason: text() }) }),
-  removeLock: () => ({ lockName: lockName(), onlyIfFree: !!random(2) }),
-  getTicket: (tokens) => ({ lockName: lockName(), ...token(tokens) }),
-  subscribe: () => ({ withStorage: !!random(2), withLock: !!random(4) }),
-  unsubscribe: () => ({}),
-  setChannelMetadata: (tokens) => ({ data: data(), ...maybe({ lockName: lockName(), ...token(tokens), ...mode() }), ...maybe({ majorRevision: random(5) - 1 }) }),
-  updateChannelMetadata: () => ({ data: [...data(), ...data()] }),
-  removeChannelMetadata: () => maybe({ data: data() }),
-  getChannelMetadata: () => ({}),
+  const step = async (who, request) => {
+    sent.push({ who, request });
+    const [memory, node] = await Promise.all(sides.map(async (side) => {
+      await side.clients[who].perform(request);
+      return side.collect(side.clients[who]);
+    }));
+    const other = memory.findIndex((frames, i) => frames.join() !== node[i].join());
+    if (other < 0) return undefined;
+    const story = sent.map((each) => `${each.who}: ${JSON.stringify(each.request)}`);
+    return [`seed ${roundSeed}`, ...story, `client ${other} in memory:`, ...memory[other], "from the node:", ...node[other]].join("\n");
+  };
+
+  const draw = (who, id) => {
+    const own = sent.filter((each) => each.who === who && each.request.channel).map(({ request }) => request);
+    if (!sides[0].clients[who].socket) return { id, ...random.next({}, "login") };
+    if (own.length && !random.below(40)) return random.pick(own.slice(-3));
+    const acquireIds = own.filter(({ op }) => op === "acquireLock").map((request) => request.id);
+    return { id, ...random.next({ tokenCount: sides[0].tokens.length, acquireIds }) };
+  };
+
+  const observer = users.length;
+  let difference = await step(observer, { id: 1, op: "login" });
+  difference ??= await step(observer, { id: 2, op: "subscribe", channel, withStorage: true });
+  for (let id = 3; id < STEPS_PER_ROUND + 3 && !difference; id++) {
+    const who = random.below(users.length);
+    difference = await step(who, draw(who, id));
+  }
+  for (const { socket } of sides[1].clients) socket?.close(1000);
+  await service.stop();
+  return difference;
 };
-const OPS = [...Object.keys(REQUESTS), "acquireLock", "acquireLock", "acquireLock", "releaseLock", "releaseLock"];
 
-const service = new LockService({ settings: { "lock.ttlDefaultSeconds": 30 } });
-const sides = [new Side(service.WebSocket, "ws://memory/rtm"), new Side(globalThis.WebSocket, url, true)];
-let id = 1;
-for (const side of sides) for (const client of side.clients) await client.connect(id);
-
-const sent = [];
 let difference;
-for (let i = 0; i < count && !difference; i++) {
-  const who = random(USERS.length);
-  const op = pick(OPS);
-  const request = random(30) ? { id: ++id, op, channel: CHANNEL, ...REQUESTS[op](sides[0].tokens.length) } : undefined;
-  const isOver = !request && !random(3);
-  sent.push(`${who} ${USERS[who]}: ${JSON.stringify(request) ?? (isOver ? "logs out" : "comes back")}`);
-  const nextId = (id += 3);
-  const lists = [];
-  for (const side of sides) {
-    const client = side.clients[who];
-    // To sign takes a moment, so that reply may come after later ones.
-    if (op === "getTicket" && request) await client.ask(request);
-    else if (request) client.send(request);
-    else {
-      if (isOver) await client.logout(nextId - 2);
-      else await client.disconnect();
-      await client.connect(nextId - 1);
-    }
-    lists.push(await side.collect(nextId, client));
-  }
-  USERS.forEach((userId, each) => {
-    const [memory, node] = lists.map((list) => list[each]);
-    const extra = memory.filter((frame) => !node.includes(frame));
-    const missing = node.filter((frame) => !memory.includes(frame));
-    if (extra.length || missing.length || memory.length !== node.length)
-      difference ??= [...sent.slice(-25), `${each} ${userId} in memory:`, ...extra, "from the node:", ...missing].join("\n");
-  });
-}
-if (difference) console.log(difference);
-process.exit(difference ? 1 : 0);
+for (let round = 0; round < rounds && !difference; round++) difference = await playRound(seed + round);
+const failure = difference ?? (missing.size ? `never sent or seen: ${[...missing].join(", ")}` : "");
+process.stdout.write(failure, () => process.exit(failure ? 1 : 0));

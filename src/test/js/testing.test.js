@@ -331,3 +331,41 @@ test("changeWait_promotesAndDemotes_withoutLosingThePlace", withClock(async (ser
   const { id } = await carol.ask("changeWait", { takeOver: {} });
   assert.deepEqual(carol.frames.slice(-2).map((frame) => [frame.id, frame.owner]), [[id, undefined], [20, "carol"]]);
 }));
+
+test("releaseOfAList_withAKeptLock_servesTheWaitingSessionOfTheUser", withClock(async (service) => {
+  const [closed, first, third] = await connectAll(service, "alice", "alice", "alice");
+  const lockNames = ["a", "b"];
+  await closed.ask("acquireLock", { lockName: "b", keepSeconds: 900 });
+  await closed.ask("logout");
+  await first.ask("acquireLock", { lockName: "a" });
+  await third.ask("acquireLock", { id: 20, lockNames, retry: true });
+
+  assert.equal((await first.ask("releaseLock", { lockNames })).errorCode, 0);
+
+  const { locks } = third.frames.find(({ id }) => id === 20);
+  assert.deepEqual(locks.map(({ keptMs }) => keptMs), [undefined, undefined], "the release has ended the keep");
+  assert.equal((await third.ask("releaseLock", { lockNames })).errorCode, 0);
+}));
+
+test("wait_onACircleOfListsOverFreeLocks_passesThem", withClock(async (service) => {
+  const [alice, bob, carol, dave] = await connectAll(service, "alice", "bob", "carol", "dave");
+  await alice.ask("acquireLock", { lockName: "a" });
+  await bob.ask("acquireLock", { lockNames: ["a", "b"], retry: true });
+  await carol.ask("acquireLock", { lockNames: ["b", "c"], retry: true });
+
+  assert.equal(await dave.ask("acquireLock", { lockName: "c", retry: true }), undefined, "nobody waits for dave");
+  assert.equal((await alice.ask("acquireLock", { lockName: "c", retry: true })).owner, "alice");
+}));
+
+for (const [mode, isDeadlock] of [["exclusive", true], ["shared", false]])
+  test(`circleThroughOneOfTwoSharedOwners_is${isDeadlock ? "A" : "No"}Deadlock_for_${mode}`, withClock(async (service) => {
+    const [alice, bob, carol, dave] = await connectAll(service, "alice", "bob", "carol", "dave");
+    for (const client of [alice, bob]) await client.ask("acquireLock", { mode: "shared", maxHolders: 2 });
+    await carol.ask("acquireLock", { lockName: "a" });
+    await carol.ask("acquireLock", { mode, retry: true });
+    for (const client of [bob, dave]) await client.ask("acquireLock", { lockName: "a", retry: true });
+
+    const told = [alice, bob, carol, dave].map(({ events }) => events("DEADLOCK").map(({ owner }) => owner).join());
+    assert.deepEqual(told, isDeadlock ? ["", "carol", "bob", ""] : ["", "", "", ""]);
+    assert.deepEqual((await viewOf(alice, "a")).queue.map(({ deadlock }) => !!deadlock), [isDeadlock, isDeadlock]);
+  }));

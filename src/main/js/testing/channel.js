@@ -1,20 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A channel: its locks and storage, its events, and the deadlocks among its waiters (`lock/Deadlocks.java`). */
+/** A channel: its locks, its storage and its events. */
 import { Refusal } from "./requests.js";
 import { Storage } from "./storage.js";
+import { WaitGraph } from "./wait-graph.js";
 
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./session.js").Session} Session */
-/** @typedef {{ waiter: import("./waiter.js").Waiter, lock: Lock, owner: Session }} BlockedWait */
-
-/** These sessions, and all that wait for them directly or through others. @param {Session[]} sessions @param {BlockedWait[]} waits */
-const withAllBehind = (sessions, waits) => {
-  const found = new Set(sessions);
-  for (const session of found) for (const { waiter, owner } of waits) if (owner === session) found.add(waiter.session);
-  return found;
-};
-
-const inCircles = (/** @type {BlockedWait[]} */ waits) =>
-  waits.filter(({ waiter, owner }) => withAllBehind([waiter.session], waits).has(owner));
 
 export class Channel {
   /** @type {Map<string, Lock>} */
@@ -37,8 +27,8 @@ export class Channel {
     return lock;
   }
 
-  /** @param {Lock[]} locks new ones @param {Session} session */
-  add(locks, { userId }) {
+  /** @param {Lock[]} locks new ones */
+  add(locks) {
     if (!locks.length) return;
     const { size } = this.locks;
     const { "limits.locksPerChannel": locksMax } = this.service.settings;
@@ -47,10 +37,7 @@ export class Channel {
       const reason = `the channel has ${size} locks, and limits.locksPerChannel allows ${locksMax}: remove one first`;
       throw new Refusal(-14001, reason, { cause: "TOO_MANY_LOCKS" });
     }
-    for (const lock of locks) {
-      this.locks.set(lock.ref.lockName, lock);
-      lock.publish("SET", { publisher: userId });
-    }
+    for (const lock of locks) this.locks.set(lock.ref.lockName, lock);
   }
 
   /** A channel counts when it has locks or storage. */
@@ -70,9 +57,8 @@ export class Channel {
   }
 
   views(withQueue = false) {
-    const waits = withQueue ? this.blockedWaits() : [];
-    const deadlocked = withAllBehind(inCircles(waits).map(({ owner }) => owner), waits);
-    return [...this.locks.values()].map((lock) => lock.view(withQueue, deadlocked));
+    const deadlocked = withQueue ? new WaitGraph(this).deadlocked() : undefined;
+    return [...this.locks.values()].map((lock) => lock.view(deadlocked));
   }
 
   storageEvent(/** @type {string} */ eventType, /** @type {string} */ publisher) {
@@ -86,28 +72,5 @@ export class Channel {
     if (withLock) session.send({ event: "lock", eventType: "SNAPSHOT", ...ref, snapshot: this.views(), seq, timestamp: service.now });
     if (withStorage) session.send(this.storageEvent("SNAPSHOT", ""));
     if (withQueue) for (const lock of this.locks.values()) if (lock.waiters.length) session.send(lock.notifier.queueEvent());
-  }
-
-  // Deadlocks
-
-  /** The waits for a lock that an online session owns alone. @returns {BlockedWait[]} */
-  blockedWaits() {
-    return [...this.locks.values()].flatMap((lock) => {
-      const [owner] = lock.owners;
-      const isBlocking = owner && !owner.isShared && !owner.isLeft && owner.session.isOnline;
-      return isBlocking ? lock.waiters.map((waiter) => ({ waiter, lock, owner: owner.session })) : [];
-    });
-  }
-
-  /** Reports each wait in a circle once to its session. */
-  reportDeadlocks() {
-    const waits = inCircles(this.blockedWaits())
-      .sort((a, b) => a.waiter.request.id - b.waiter.request.id || a.waiter.locks.indexOf(a.lock) - b.waiter.locks.indexOf(b.lock));
-    for (const { waiter, lock, owner } of waits) {
-      if (waiter.isDeadlockReported) continue;
-      waiter.isDeadlockReported = true;
-      const event = { event: "session", type: "DEADLOCK", ...lock.ref, requestId: waiter.request.id, owner: owner.userId };
-      waiter.session.send({ ...event, timestamp: this.service.now });
-    }
   }
 }

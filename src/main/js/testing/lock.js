@@ -96,10 +96,7 @@ export class Lock {
       const addedMs = Math.max(0, this.ttl - owner.ttl) * 1000;
       owner.ttl = Math.max(owner.ttl, this.ttl);
       if (addedMs && owner.expiry) owner.startExpiry(owner.expiresAt - this.service.now + addedMs);
-      if (maxHoldSeconds === undefined) continue;
-      const { endsAt } = owner;
-      owner.restartHold();
-      if (owner.endsAt !== endsAt) owner.reportEnd();
+      if (maxHoldSeconds !== undefined) owner.holdLimitChanged();
     }
   }
 
@@ -156,36 +153,39 @@ export class Lock {
       owner.terms.withWaiters = false;
       this.publish(eventType, { publisher, ...former }, owner);
       this.notifier.changed();
-      return this.grantToWaiters();
+      return this.touch();
     }
     this.removeOwner(owner);
     this.publish(eventType, { publisher, ...former, ...revocation }, owner.isLeft ? undefined : owner);
-    heir?.grantFromQueue(this, former);
-    this.grantToWaiters(former);
+    this.service.settlement.formerOwners.set(this, former);
+    this.service.settlement.heir = heir;
+    this.touch();
     this.removeWhenUnused();
   }
 
-  /** The owners learn of their loss before subscribers do. @param {Owner[]} owners @param {string} publisher @param {object} revocation */
-  revoke(owners, publisher, revocation) {
+  /**
+   * The owners learn of their loss first, then the caller, then the subscribers.
+   * @param {Owner[]} owners @param {string} publisher @param {object} revocation @param {() => void} [reply]
+   */
+  revoke(owners, publisher, revocation, reply) {
     const revoked = [...owners];
     for (const owner of revoked) owner.sendLoss("REVOKED", revocation);
+    reply?.();
     for (const owner of revoked) this.endOwnership(owner, "RELEASED", "REVOKED", { publisher, revocation });
   }
 
-  /** First come, first served, as long as there is room. @param {object} [former] how the lock became free */
-  grantToWaiters(former) {
-    const findNext = () => this.waiters.find((waiter) => waiter.session.isOnline && !waiter.firstUnavailable());
-    for (let next = findNext(); next; next = findNext()) next.grantFromQueue(this, former);
-    this.service.grantPending();
+  /** Waiters may have room at the end of the command. */
+  touch() {
+    this.service.settlement.touched.push(this);
   }
 
   // Views
 
-  /** @param {boolean} withQueue @param {Set<Session>} deadlocked */
-  view(withQueue, deadlocked) {
+  /** @param {Set<Waiter>} [deadlocked] for a view with the queue */
+  view(deadlocked) {
     const { owners, waiters } = this;
     const [owner] = owners;
-    const deadlock = deadlocked.has(owner?.session) || undefined;
+    const shown = waiters.slice(0, QUEUE_SHOWN_MAX);
     return {
       lockName: this.ref.lockName,
       owner: owner?.session.userId ?? "",
@@ -200,7 +200,7 @@ export class Lock {
       maxHolders: this.maxHolders || undefined,
       ...(owner?.isShared && { mode: "shared", holderCount: owners.length, holders: owners.map((each) => each.view()) }),
       note: owner?.terms.note || undefined,
-      queue: withQueue ? waiters.slice(0, QUEUE_SHOWN_MAX).map((waiter) => ({ ...waiter.view(), deadlock })) : undefined,
+      queue: deadlocked && shown.map((waiter) => ({ ...waiter.view(), deadlock: deadlocked.has(waiter) || undefined })),
     };
   }
 

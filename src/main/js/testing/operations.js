@@ -3,7 +3,7 @@
 import { Lock } from "./lock.js";
 import { GatewayRefusal, Refusal } from "./requests.js";
 import { Storage } from "./storage.js";
-import { ticketOf, userOfTicket } from "./tickets.js";
+import { readTicket, ticketOf, userOfTicket } from "./tickets.js";
 import { Waiter, queuesChanged } from "./waiter.js";
 
 /** @typedef {import("./session.js").Session} Session @typedef {import("./channel.js").Channel} Channel */
@@ -13,10 +13,10 @@ import { Waiter, queuesChanged } from "./waiter.js";
 const writeStorage = (session, request, channel) => {
   const { storage, service } = channel;
   const { "limits.metadataBytes": bytesMax } = service.settings;
+  const claims = request.ticket !== undefined && readTicket(request, channel);
   Storage.check(request, bytesMax);
-  let { userId } = session;
-  if (request.ticket !== undefined) userId = userOfTicket(request, channel);
-  else if (request.lockName) guardOf(session, request, channel);
+  const userId = claims ? userOfTicket(claims, channel) : session.userId;
+  if (!claims && request.lockName) guardOf(session, request, channel);
   channel.checkRoomInShard();
   const revisionBefore = storage.majorRevision;
   const metadata = storage.write(request, { userId, now: service.now, bytesMax });
@@ -35,15 +35,14 @@ export const OPERATIONS = {
     const { lockName, ifExists } = request;
     const known = channel.locks.get(lockName);
     const lock = known ?? new Lock(channel, lockName, request);
-    if (!known) channel.add([lock], session);
+    if (!known) channel.add([lock]);
     lock.makeLasting();
     if (known && ifExists === "error") throw new Refusal(-14004, `the lock '${lockName}' is already set`);
-    if (known && ifExists === "update") {
-      lock.update(request);
-      lock.publish("SET", { publisher: session.userId });
-    }
+    const isUpdate = known && ifExists === "update";
+    if (isUpdate) lock.update(request);
     session.reply(request, { ttl: lock.ttl });
-    lock.grantToWaiters();
+    if (isUpdate || !known) lock.publish("SET", { publisher: session.userId });
+    lock.touch();
   },
 
   acquireLock(session, request, channel) {
@@ -53,17 +52,20 @@ export const OPERATIONS = {
     const awaited = locks.find((lock) => lock.waiterOf(session));
     if (awaited) throw new Refusal(-14003, "you already wait for this lock", undefined, awaited.ref.lockName);
     if (!create) for (const name of namesIn(request)) channel.lock(name);
-    if (locks.some((lock) => lock.ownerOf(session))) return waiter.grantAgain();
-    checkMayOwn(waiter);
-    if (!create) for (const lock of locks) lock.makeLasting();
+    const isOwner = locks.some((lock) => lock.ownerOf(session));
+    if (!isOwner) checkMayOwn(waiter);
+    if (!create && !request.lockNames) locks[0].makeLasting();
+    if (isOwner) return waiter.grantAgain();
     const busy = waiter.firstUnavailable();
     const takesOverAtOnce = takeOver && !takeOver.noticeSeconds;
     if (busy && !takesOverAtOnce) checkMayWait(waiter, busy);
-    channel.add(locks.filter((lock) => !lock.exists), session);
+    if (!create) for (const lock of locks) lock.makeLasting();
+    const added = locks.filter((lock) => !lock.exists);
+    channel.add(added);
+    for (const lock of added) lock.publish("SET", { publisher: session.userId });
     if (busy) waiter.enqueue();
     else waiter.grant();
-    for (const lock of locks) lock.removeWhenUnused();
-    channel.service.grantPending();
+    for (const lock of added) lock.removeWhenUnused();
   },
 
   cancelAcquire(session, request, channel) {
@@ -107,8 +109,8 @@ export const OPERATIONS = {
     const { owner, reason } = request;
     const revoked = lock.owners.filter((each) => owner === undefined || owner === each.session.userId);
     if (!revoked.length) throw lock.refusal(-14006, lock.owners.length ? `${lock.ownerText()}, not by '${owner}'` : "nobody owns the lock");
-    lock.revoke(revoked, session.userId, { revokedBy: session.userId, reason: reason || undefined });
-    session.reply(request, { owner: revoked[0].session.userId });
+    const reply = () => session.reply(request, { owner: revoked[0].session.userId });
+    lock.revoke(revoked, session.userId, { revokedBy: session.userId, reason: reason || undefined }, reply);
   },
 
   removeLock(session, request, channel) {
@@ -170,7 +172,9 @@ export const OPERATIONS = {
 /** @param {any} request @returns {string[]} */
 const namesIn = ({ lockName, lockNames = [lockName] }) => lockNames;
 
-const checkMayOwn = (/** @type {Waiter} */ { service, session: { userId }, locks }) => {
+const checkMayOwn = (/** @type {Waiter} */ { service, session: caller, request, locks }) => {
+  if (!request.lockNames && locks[0].keptFor(caller)) return;
+  const { userId } = caller;
   const { "limits.locksPerUser": ownedMax } = service.settings;
   const owned = service.locks.flatMap(({ owners }) => owners).filter(({ session }) => session.userId === userId).length;
   if (owned + locks.length <= ownedMax) return;
@@ -194,7 +198,10 @@ const checkMayWait = ({ service, session: { userId }, request, locks }, busy) =>
   }
 };
 
-/** The wait of the session, unless a later acquire began it. @param {Lock} lock @param {Session} session @param {{ acquireId?: number }} request */
+/**
+ * The wait of the session, unless a later acquire began it.
+ * @param {Lock} lock @param {Session} session @param {{ acquireId?: number }} request
+ */
 const waitMeant = (lock, session, { acquireId = Infinity }) => {
   const waiter = lock.waiterOf(session);
   return waiter && waiter.request.id <= acquireId ? waiter : undefined;
@@ -213,7 +220,7 @@ const grantToRelease = (lock, session, { fencingToken, keep, acquireId = Infinit
   if (fencingToken && fencingToken !== own.token)
     throw lock.refusal(-14006, `you own the lock with token ${own.token}, not ${fencingToken}`);
   if (own.session === session && own.acquireId > acquireId)
-    throw lock.refusal(-14006, `you own the lock by request ${own.acquireId}, which is later than ${acquireId}`);
+    throw lock.refusal(-14006, "you have acquired the lock again since the request that 'acquireId' names");
   return own;
 };
 

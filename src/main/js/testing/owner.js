@@ -55,7 +55,6 @@ export class Owner {
   expire(cause) {
     this.sendLoss(cause);
     this.lock.endOwnership(this, "EXPIRED", cause);
-    this.service.reportDeadlocks();
   }
 
   // The ttl
@@ -71,7 +70,7 @@ export class Owner {
   startExpiry(/** @type {number} */ ms) {
     this.stopExpiry();
     this.expiresAt = this.service.now + ms;
-    this.expiry = this.service.after(ms, () => this.expire("OFFLINE"));
+    this.expiry = this.service.schedule(ms, () => this.expire("OFFLINE"));
   }
 
   stopExpiry() {
@@ -100,9 +99,16 @@ export class Owner {
     this.endsAt = endsAt ?? service.now + ms;
     this.holdEnd = service.after(Math.max(0, this.endsAt - warningMs - service.now), () => {
       this.isEnding = true;
-      this.holdEnd = service.after(this.endsAt - service.now, () => this.expire("MAX_HOLD"));
+      this.holdEnd = service.schedule(this.endsAt - service.now, () => this.expire("MAX_HOLD"));
       this.reportEnd();
     });
+  }
+
+  /** The lock has another longest time to hold: the time starts anew, and a client that counts on an end is told. */
+  holdLimitChanged() {
+    const hadEnd = this.endsAt < Infinity;
+    this.restartHold();
+    if (hadEnd || this.endsAt < Infinity) this.reportEnd();
   }
 
   /** How long the owner may still have the lock; nothing without a limit. */
@@ -144,7 +150,7 @@ export class Owner {
   startKeep(keep) {
     this.keep = keep;
     this.keepEnd?.cancel();
-    this.keepEnd = this.service.after(keep.endsAt - this.service.now, () => {
+    this.keepEnd = this.service.schedule(keep.endsAt - this.service.now, () => {
       keep.endsAt = 0;
       if (this.isLeft) this.expire("OFFLINE");
     });

@@ -65,12 +65,18 @@ const faultOfName = (text) => {
 
 /** @typedef {(frame: any) => void} Check throws a refusal, or sets a default */
 
+/** @param {unknown} value @param {string} label @param {number} errorCode */
+const checkName = (value, label, errorCode) => {
+  const fault = faultOfName(value);
+  if (fault) throw new Refusal(errorCode, `${label} ${fault}`);
+};
+
 /** @type {(field: string, errorCode: number) => Check} */
-const name = (field, errorCode) => (frame) => {
-  for (const value of [frame[field]].flat()) {
-    const fault = faultOfName(value);
-    if (fault) throw new Refusal(errorCode, `'${field}' ${fault}`);
-  }
+const name = (field, errorCode) => (frame) => checkName(frame[field], `'${field}'`, errorCode);
+
+/** @type {(field: string) => Check} */
+const required = (field) => (frame) => {
+  if (frame[field] === undefined) throw malformed(`'${field}' is missing`);
 };
 
 /** @type {(field: string, standard?: boolean) => Check} */
@@ -110,22 +116,23 @@ const channel = (frame) => {
   name("channel", -10008)(frame);
 };
 
-/** One lock, or a list of them. @type {Check} */
-const locks = (frame) => {
+/** The first name of a list stands for the request. @type {Check} */
+const list = (frame) => {
   const { lockNames } = frame;
-  if (lockNames === undefined) return lockName(frame);
+  if (lockNames === undefined) return;
   if (frame.lockName !== undefined) throw malformed("a request has 'lockName' or 'lockNames', not both");
   if (!Array.isArray(lockNames) || !lockNames.length || lockNames.length > LOCK_NAMES_MAX)
     throw malformed(`'lockNames' is a list of 1 to ${LOCK_NAMES_MAX} names`);
-  name("lockNames", -14005)(frame);
-  const twice = lockNames.find((each, i) => lockNames.indexOf(each) < i);
-  if (twice) throw malformed(`'lockNames' has '${twice}' twice`);
-  if (frame.fencingToken !== undefined) throw malformed("'fencingToken' goes with 'lockName', not with 'lockNames'");
+  for (const [i, each] of lockNames.entries()) {
+    checkName(each, `name ${i + 1} of 'lockNames'`, -14005);
+    if (lockNames.indexOf(each) < i) throw malformed(`'lockNames' has '${each}' twice`);
+  }
   frame.lockName = lockNames[0];
 };
 
-/** @type {Check} */
-const to = (frame) => {
+/** The options of a release that are for one lock. @type {Check} */
+const tokenAndHeir = (frame) => {
+  if (frame.lockNames && frame.fencingToken !== undefined) throw malformed("'fencingToken' goes with 'lockName', not with 'lockNames'");
   if (frame.to === undefined) return;
   name("to", -10014)(frame);
   if (frame.lockNames) throw malformed("'to' goes with 'lockName', not with 'lockNames'");
@@ -189,22 +196,22 @@ const write = [channel, guard, data, revision("majorRevision"), fencingToken, mo
 /** The fields of each operation beside `id`, in the order in which they are checked. */
 const CHECKS = /** @type {Record<string, Check[]>} */ ({
   login: [name("userId", -10006), text("token", TOKEN_LENGTH_MAX), text("resumeToken", TOKEN_LENGTH_MAX),
-    integer("reloadMs", 0, 60_000), integer("attempt", 1, ATTEMPT_MAX), flag("announcesLeave"), flag("withHeld")],
+    integer("attempt", 1, ATTEMPT_MAX), integer("reloadMs", 0, 60_000), flag("announcesLeave"), flag("withHeld")],
   logout: [],
   renewToken: [text("token", TOKEN_LENGTH_MAX)],
   ping: [],
-  heartbeat: [integer("n", 0), flag("visible")],
+  heartbeat: [flag("visible"), required("n"), integer("n", 0)],
   subscribe: [channel, flag("withLock", true), flag("withStorage"), flag("withQueue")],
   unsubscribe: [channel],
   setLock: [channel, lockName, ttl, word("ifExists", ["error", "keep", "update"]), integer("maxHoldSeconds", 0, HOLD_SECONDS_MAX),
     integer("maxHolders", 0, HOLDERS_MAX)],
-  acquireLock: [channel, locks, flag("retry"), integer("timeoutMs", 1, 3_600_000), flag("withPosition"), flag("create"), ttl,
-    integer("maxHoldSeconds", 1, HOLD_SECONDS_MAX), mode, flag("withWaiters"), integer("maxHolders", 0, HOLDERS_MAX),
-    outliving, text("note", MESSAGE_LENGTH_MAX), takeOverTerms, takeOver],
+  acquireLock: [channel, list, lockName, mode, integer("maxHoldSeconds", 1, HOLD_SECONDS_MAX), flag("withWaiters"), outliving,
+    text("note", MESSAGE_LENGTH_MAX), flag("retry"), integer("timeoutMs", 1, 3_600_000), flag("withPosition"), flag("create"), ttl,
+    integer("maxHolders", 0, HOLDERS_MAX), takeOverTerms, takeOver],
   cancelAcquire: [channel, lockName, acquireId],
   changeWait: [channel, lockName, acquireId, takeOverTerms],
   askForLock: [channel, lockName, text("message", MESSAGE_LENGTH_MAX)],
-  releaseLock: [channel, locks, to, fencingToken, flag("keep"), acquireId],
+  releaseLock: [channel, list, tokenAndHeir, lockName, flag("keep"), fencingToken, acquireId],
   revokeLock: [channel, lockName, text("owner"), text("reason", MESSAGE_LENGTH_MAX)],
   getLock: [channel, flag("withQueue")],
   removeLock: [channel, lockName, flag("onlyIfFree")],

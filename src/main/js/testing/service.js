@@ -8,6 +8,7 @@
 import { Channel } from "./channel.js";
 import { Refusal, checkShape, parse, readRequest, refusalFrame } from "./requests.js";
 import { Session } from "./session.js";
+import { Settlement } from "./settlement.js";
 
 const NORMAL = 1000;
 const GOING_AWAY = 1001;
@@ -20,7 +21,7 @@ export const TAKEN_OVER = 4409;
 /** @type {Record<number, string>} */
 const CLOSE_REASONS = {
   [NORMAL]: "done",
-  [TRY_AGAIN]: "try again later",
+  [TRY_AGAIN]: "overloaded: reconnect later",
   [NO_LOGIN]: "no login in time",
   [TAKEN_OVER]: "the session has another connection now",
 };
@@ -66,8 +67,7 @@ export class Service {
   sessions = new Map();
   /** @type {Map<string, Channel>} */
   channels = new Map();
-  /** Locks that may have room because another lock was granted. @type {Set<import("./lock.js").Lock>} */
-  toGrant = new Set();
+  settlement = new Settlement(this);
   /** Planned by a test, by operation. @type {Map<string, Refusal[]>} */
   refusals = new Map();
   /** @type {Set<Timer>} */
@@ -93,6 +93,14 @@ export class Service {
     return timer;
   }
 
+  /** Runs a command of its own when a time is over. @param {number} ms @param {() => void} command @returns {Timer} */
+  schedule(ms, command) {
+    return this.after(ms, () => {
+      command();
+      this.settlement.run();
+    });
+  }
+
   // Channels
 
   get locks() {
@@ -109,17 +117,6 @@ export class Service {
 
   nextToken(/** @type {Channel} */ channel) {
     return (channel.token = Math.max(channel.token + 1, this.now * TOKENS_PER_MS));
-  }
-
-  grantPending() {
-    for (const lock of this.toGrant) {
-      this.toGrant.delete(lock);
-      lock.grantToWaiters();
-    }
-  }
-
-  reportDeadlocks() {
-    for (const channel of this.channels.values()) channel.reportDeadlocks();
   }
 
   // Connections
@@ -145,18 +142,20 @@ export class Service {
     if (session?.connection !== connection) return;
     session.connection = undefined;
     session.subscriptions.clear();
-    const { announcesLeave } = connection;
-    if (code === NORMAL && !announcesLeave) return this.end(session);
     const { "session.leaveGraceMs": leaveGraceMs, "session.rememberedMs": rememberedMs } = this.settings;
+    session.timers.push(this.after(rememberedMs, () => this.forget(session)));
+    const { announcesLeave } = connection;
+    if (code === NORMAL && !announcesLeave) {
+      session.isOnline = false;
+      return session.leave();
+    }
     const graceMs = Math.max(leaveGraceMs, Math.min(connection.reloadMs, RETURN_MS));
     // A proxy can cause 1000 and 1001 too.
     const mayHaveLeft = [NORMAL, GOING_AWAY, PAGE_LEFT].includes(code);
     const hasLeft = announcesLeave ? code === PAGE_LEFT : mayHaveLeft;
     if (mayHaveLeft && session.isOnline) session.keptUntil = Math.max(session.keptUntil, this.now + graceMs + RELEASE_MARGIN_MS);
     session.setOnline(false);
-    if (hasLeft) session.timers.push(this.after(graceMs, () => session.releaseAll()));
-    session.timers.push(this.after(rememberedMs, () => this.forget(session)));
-    this.reportDeadlocks();
+    if (hasLeft) session.timers.push(this.after(graceMs, () => session.leave()));
   }
 
   /** A browser sends pongs also while a dialog stops the code of its page. @param {Connection} connection */
@@ -239,19 +238,20 @@ export class Service {
   // Sessions
 
   login(/** @type {Connection} */ connection, /** @type {any} */ request) {
-    const { id, userId, resumeToken: used, attempt, reloadMs = 0, announcesLeave, withHeld } = request;
+    const { id, userId, resumeToken: used, attempt = 0, reloadMs = 0, announcesLeave, withHeld } = request;
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
     const found = this.sessions.get(used);
     const resumed = found?.userId === userId;
     const session = resumed && found ? found : this.newSession(userId);
-    const highest = session.resumedBy.token === used ? session.resumedBy.attempt : 0;
-    if (attempt < highest) {
-      this.refuseFrame(connection, request, new Refusal(-14009, "the session has accepted a later login", { cause: "OUTDATED_LOGIN" }));
+    if (attempt && used === session.resumedBy.token && attempt < session.resumedBy.attempt) {
+      const reason = "the session has had a login with a later attempt: use that connection";
+      this.refuseFrame(connection, request, new Refusal(-14009, reason, { cause: "OUTDATED_LOGIN" }));
       return this.close(connection, TRY_AGAIN);
     }
-    if (resumed) session.resumedBy = { token: used, attempt: attempt ?? highest };
+    if (resumed) session.resumedBy = { token: used, attempt };
     const former = session.connection;
     session.connection = connection;
+    session.subscriptions.clear();
     if (former) this.close(former, TAKEN_OVER);
     for (const timer of session.timers.splice(0)) timer.cancel();
     // The used token stays valid, because the reply may get lost.
@@ -261,9 +261,8 @@ export class Service {
     Object.assign(connection, { session, reloadMs, announcesLeave, withHeld });
     const reply = { id, errorCode: 0, timestamp: this.now, userId, sessionId: session.id, resumeToken, resumed };
     connection.deliver({ ...reply, heartbeatMs, offlineAfterMs, node: "node-1", ...(resumed && session.view()) });
-    for (const waiter of session.waiters()) waiter.isDeadlockReported = false;
+    for (const waiter of session.waiters()) waiter.resumed();
     session.setOnline(true);
-    this.reportDeadlocks();
     connection.timer.cancel();
     connection.timer = this.after(heartbeatMs, () => this.tick(connection));
   }
@@ -274,18 +273,11 @@ export class Service {
 
   logout(/** @type {Connection} */ connection, /** @type {any} */ { id }) {
     const { session } = connection;
-    session.endWaits();
-    this.end(session);
+    session.leave();
+    this.forget(session);
     connection.deliver({ id, errorCode: 0, timestamp: this.now });
     session.connection = undefined;
     this.close(connection, NORMAL);
-  }
-
-  /** The client has ended the session on purpose. @param {Session} session */
-  end(session) {
-    session.isOnline = false;
-    session.releaseAll();
-    this.forget(session);
   }
 
   /** Ends the resume tokens of a session. Its locks still wait for their ttl. @param {Session} session @param {string} [except] */

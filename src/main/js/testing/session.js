@@ -13,7 +13,7 @@ export class Session {
   isOnline = false;
   /** Until then its locks and waits stay, also beyond their ttl. */
   keptUntil = 0;
-  /** The resume token that the latest login used, and the highest `attempt` with it. */
+  /** The resume token that the latest login used, and its `attempt`. */
   resumedBy = { token: "", attempt: 0 };
   /** By id: the requests that wait, and the reply cache. */
   requests = new Map();
@@ -77,7 +77,7 @@ export class Session {
       if (!(refusal instanceof Refusal)) throw refusal;
       this.refuse(request, refusal);
     }
-    service.reportDeadlocks();
+    service.settlement.run();
   }
 
   reply(/** @type {any} */ request, fields = {}) {
@@ -140,9 +140,8 @@ export class Session {
     const hasChanged = this.isOnline !== isOnline;
     this.isOnline = isOnline;
     if (isOnline) this.flush();
-    if (!hasChanged) return;
-    for (const owner of this.grants()) owner.presenceChanged();
-    for (const waiter of this.waiters()) waiter.presenceChanged();
+    if (hasChanged) for (const each of [...this.grants(), ...this.waiters()]) each.presenceChanged();
+    this.service.settlement.run();
   }
 
   /** For how long a grant or a wait stays that goes offline now. @param {{ ttl: number }} lease */
@@ -150,12 +149,11 @@ export class Session {
     return Math.max(ttl * 1000, this.keptUntil - this.service.now);
   }
 
-  endWaits() {
+  /** The client has left on purpose: its waits end, and its locks are released. */
+  leave() {
     for (const waiter of this.waiters()) waiter.refuse("LOGOUT", "you logged out");
-  }
-
-  releaseAll() {
-    this.endWaits();
+    this.isOnline = false;
     for (const owner of this.grants()) owner.lock.endOwnership(owner, "RELEASED", "LOGOUT", { publisher: this.userId });
+    this.service.settlement.run();
   }
 }

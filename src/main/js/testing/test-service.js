@@ -51,11 +51,13 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     async revoke(/** @type {any} */ { revokedBy = OPERATOR, reason, ...ref }) {
       const lock = ownedLock(ref);
       lock.revoke(lock.owners, OPERATOR, { revokedBy, reason });
+      service.settlement.run();
       await settle();
     },
 
     async expire(/** @type {any} */ ref) {
       for (const owner of [...ownedLock(ref).owners]) owner.expire("OFFLINE");
+      service.settlement.run();
       await settle();
     },
 

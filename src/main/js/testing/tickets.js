@@ -2,6 +2,8 @@
 /** Tickets (PROTOCOL.md, Tickets). They have all claims, but no signature that a backend can verify. */
 import { GatewayRefusal, Refusal } from "./requests.js";
 
+/** @typedef {import("./channel.js").Channel} Channel @typedef {{ sub: string, lockName: string, fencingToken: number }} Claims */
+
 const LIFE_MS_MAX = 60_000;
 const CLOCK_DIFFERENCE_MS = 2000;
 const LEEWAY_MS = 3_600_000;
@@ -32,14 +34,19 @@ export const ticketOf = (/** @type {import("./owner.js").Owner} */ owner) => {
   return [{ alg: "ES256", typ: "JWT" }, claims, "unsigned"].map(base64Url).join(".");
 };
 
-/** Checks the ticket of a write, and returns its user. @param {any} request @param {import("./channel.js").Channel} channel */
-export const userOfTicket = (request, { service, ref, locks }) => {
+/** Checks the ticket of a write as a gateway does. @param {any} request @param {Channel} channel @returns {Claims} */
+export const readTicket = (request, { service, ref }) => {
   const { sub, exp, channel, channelType, lockName, fencingToken } = claimsOf(request.ticket);
   if (exp * 1000 + LEEWAY_MS <= service.now) throw refused(EXPIRED);
   if (channel !== ref.channel || channelType !== ref.channelType) throw refused("it is for another channel");
-  const [owner] = locks.get(lockName)?.owners ?? [];
   // Later refusals of the write name the lock.
   request.lockName = lockName;
+  return { sub, lockName, fencingToken };
+};
+
+/** The user of a ticket whose grant goes on. @param {Claims} claims @param {Channel} channel */
+export const userOfTicket = ({ sub, lockName, fencingToken }, { locks }) => {
+  const [owner] = locks.get(lockName)?.owners ?? [];
   if (owner?.token !== fencingToken || owner.session.userId !== sub)
     throw new Refusal(-12008, `the ticket is outdated: '${sub}' does not own the lock '${lockName}' with its token`);
   return sub;

@@ -4,10 +4,10 @@
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./owner.js").Owner} Owner */
 /** @typedef {{ noticeSeconds?: number, reason?: string }} TakeOverTerms */
 
-/** After waiters have left, or changed their presence: those behind them may have room. @param {Lock[]} locks */
+/** After a wait has begun, ended, moved, or changed its presence. @param {Lock[]} locks */
 export const queuesChanged = (locks) => {
   for (const lock of locks) lock.notifier.changed();
-  for (const lock of locks) lock.grantToWaiters();
+  for (const lock of locks) lock.touch();
 };
 
 export class Waiter {
@@ -45,34 +45,38 @@ export class Waiter {
 
   // Grants
 
+  /** Whether the lock is kept for the user of this wait, who then has it before all others. */
+  isKept(/** @type {Lock} */ lock) {
+    return !this.isShared && !!lock.keptFor(this.session);
+  }
+
   /** A lock is available if it has room and nobody online waits before, or only for a lock that this session owns. */
   firstUnavailable() {
     const { session } = this;
     return this.locks.find((lock) => {
-      if (!lock.hasRoom(this)) return this.isShared || !lock.keptFor(session);
+      if (!lock.hasRoom(this)) return !this.isKept(lock);
       const next = lock.nextWaiter();
       if (!next || next.session === session) return false;
       return !(next.request.lockNames && next.locks.some((each) => !each.hasRoom(next) && each.ownerOf(session)));
     });
   }
 
-  /** Grants all locks in one step. @param {Lock} [freed] the lock that became free @param {object} [former] how */
-  grant(freed, former) {
+  /** Grants all locks in one step. */
+  grant() {
     const { session, locks } = this;
     const owners = locks.map((lock) => lock.addOwner(this));
     this.replyGranted(owners, { waitedMs: this.service.now - this.since });
     for (const owner of owners) {
-      owner.lock.publish("ACQUIRED", { publisher: session.userId, ...(owner.lock === freed && former) }, owner);
+      owner.lock.publish("ACQUIRED", { publisher: session.userId, ...this.service.settlement.formerOwners.get(owner.lock) }, owner);
       owner.warnIfEnding();
     }
     // Now the session may pass those that wait for one of these locks and for others, and sessions that share may follow.
-    for (const lock of [...session.waiters().flatMap((waiter) => waiter.locks), ...locks]) this.service.toGrant.add(lock);
+    for (const lock of [...session.waiters().flatMap((waiter) => waiter.locks), ...(this.isShared ? locks : [])]) lock.touch();
   }
 
-  /** @param {Lock} freed @param {object} [former] */
-  grantFromQueue(freed, former) {
+  grantFromQueue() {
     this.dequeue();
-    this.grant(freed, former);
+    this.grant();
     for (const lock of this.locks) lock.notifier.changed();
   }
 
@@ -118,9 +122,10 @@ export class Waiter {
     const { locks, request: { takeOver, timeoutMs } } = this;
     this.isAhead = !!takeOver;
     for (const lock of locks) lock.place(this);
-    if (timeoutMs) this.timeout = this.service.after(timeoutMs, () => this.refuse("TIMEOUT", `timed out, ${this.busyLock().ownerText()}`));
+    const timeOut = () => this.refuse("TIMEOUT", `timed out, ${this.busyLock().ownerText()}`);
+    if (timeoutMs) this.timeout = this.service.schedule(timeoutMs, timeOut);
     for (const lock of locks) lock.notifier.sendPosition(this);
-    for (const lock of locks) lock.notifier.changed();
+    queuesChanged(locks);
     if (takeOver) this.beginTakeOver(takeOver);
   }
 
@@ -132,6 +137,7 @@ export class Waiter {
     lock.place(this);
     if (takeOver) this.beginTakeOver(takeOver);
     else this.endTakeOver();
+    lock.notifier.sendPosition(this);
     queuesChanged(this.locks);
   }
 
@@ -152,15 +158,20 @@ export class Waiter {
     return this.locks.find(({ owners }) => owners.length) ?? this.locks[0];
   }
 
+  /** A client that logs in hears of its deadlock again. */
+  resumed() {
+    this.isDeadlockReported = false;
+    for (const lock of this.locks) lock.touch();
+  }
+
   /** An offline waiter keeps its place as long as it would keep the lock with the shortest ttl. */
   presenceChanged() {
     const { locks, session } = this;
     const ttl = Math.min(...locks.map((lock) => lock.ttl));
     const expire = () => this.refuse("OFFLINE", `you were offline for longer than ${ttl} s`);
     this.expiry?.cancel();
-    if (!session.isOnline) this.expiry = this.service.after(session.expiryMs({ ttl }), expire);
+    if (!session.isOnline) this.expiry = this.service.schedule(session.expiryMs({ ttl }), expire);
     queuesChanged(locks);
-    this.completeTakeOver();
   }
 
   // Taking a lock over: `lock/TakeOver.java`
@@ -174,10 +185,10 @@ export class Waiter {
     lock.takeOver?.notice?.cancel();
     lock.takeOver = { waiter: this, endsAt, revocation };
     const { takeOver } = lock;
-    if (endsAt <= now || !lock.owners.length) return this.completeTakeOver();
-    takeOver.notice = this.service.after(endsAt - now, () => {
+    if (endsAt <= now || !lock.owners.length) return lock.touch();
+    takeOver.notice = this.service.schedule(endsAt - now, () => {
       takeOver.notice = undefined;
-      this.completeTakeOver();
+      lock.touch();
     });
     for (const owner of lock.owners) owner.reportEnd();
   }
@@ -187,7 +198,6 @@ export class Waiter {
     const [lock] = this.locks;
     if (lock.takeOver?.waiter !== this || lock.takeOver.notice || !this.session.isOnline) return;
     lock.revoke(lock.owners, this.session.userId, lock.takeOver.revocation);
-    lock.grantToWaiters();
   }
 
   /** Remaining owners keep the lock. */

@@ -11,7 +11,9 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +34,15 @@ class ServiceInMemoryTest {
             "signs of doubt",
             "shards that do not answer",
             "shards without a leader");
+
+    /** No time ends while random requests are compared, and they reach the limits. */
+    private static final Map<String, Integer> SETTINGS_OF_BOTH = Map.of(
+            "lock.ttlMinSeconds", 100,
+            "lock.ttlDefaultSeconds", 200,
+            "session.leaveGraceMs", 90_000,
+            "limits.waitersPerLock", 4,
+            "limits.waitersPerUser", 9,
+            "limits.locksPerUser", 12);
 
     @Test
     void scenarios_haveTheSameFramesAsOnANode(@TempDir Path directory) throws Exception {
@@ -57,16 +68,49 @@ class ServiceInMemoryTest {
         assertThat(outcome.exitCode()).isZero();
     }
 
+    /** A longer search: {@code -Drtm.comparison.seed=100 -Drtm.comparison.rounds=100}. */
     @Test
-    void randomRequests_haveTheSameFramesAsOnANode() throws Exception {
-        try (RunningNode node =
-                RunningNode.withoutRateLimits("limits.badFramesPerMinute", "100000", "lock.ttlDefaultSeconds", "30")) {
-            String url = "ws://127.0.0.1:" + node.port() + "/rtm";
+    void randomRequests_haveEveryField_andTheSameFramesAsOnANode(@TempDir Path directory) throws Exception {
+        List<String> settings = new ArrayList<>(List.of("cluster.shards", "1", "limits.badFramesPerMinute", "100000"));
+        SETTINGS_OF_BOTH.forEach((key, value) -> settings.addAll(List.of(key, value.toString())));
+        try (RunningNode node = RunningNode.withoutRateLimits(settings.toArray(String[]::new))) {
+            JsonObject comparison = new JsonObject()
+                    .put("url", "ws://127.0.0.1:" + node.port() + "/rtm")
+                    .put("settings", SETTINGS_OF_BOTH)
+                    .put("seed", Integer.getInteger("rtm.comparison.seed", 1))
+                    .put("rounds", Integer.getInteger("rtm.comparison.rounds", 20))
+                    .put("fields", requestFields(AsyncApi.read()));
+            Path file = Files.writeString(directory.resolve("comparison.json"), comparison.encode());
 
-            NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("src/test/js/comparison.mjs", url, "1", "300"));
+            NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("src/test/js/comparison.mjs", file.toString()));
 
             assertThat(outcome.output()).isEmpty();
             assertThat(outcome.exitCode()).isZero();
+        }
+    }
+
+    /** Each field of each request, such as {@code acquireLock.takeOver.reason}. */
+    private static List<String> requestFields(AsyncApi api) {
+        List<String> fields = new ArrayList<>();
+        for (String message : api.messages().fieldNames()) {
+            JsonObject payload = api.messages().getJsonObject(message).getJsonObject("payload");
+            if (payload.getJsonObject("properties", new JsonObject()).containsKey("op")) {
+                api.allowed(message, "op").forEach(op -> addFields(api, op, payload, fields));
+            }
+        }
+        assertThat(fields).contains("acquireLock.takeOver.reason", "setChannelMetadata.data.revision");
+        return fields;
+    }
+
+    private static void addFields(AsyncApi api, String path, JsonObject schema, List<String> fields) {
+        if (schema.containsKey("$ref")) {
+            addFields(api, path, (JsonObject) api.resolve(schema.getString("$ref")), fields);
+        } else if (schema.containsKey("items")) {
+            addFields(api, path, schema.getJsonObject("items"), fields);
+        } else {
+            fields.add(path);
+            JsonObject properties = schema.getJsonObject("properties", new JsonObject());
+            properties.fieldNames().forEach(name -> addFields(api, path + "." + name, properties.getJsonObject(name), fields));
         }
     }
 

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The final step of each command (`lock/Settlement.java`). A command makes its own changes and notes which locks it has touched. Waiters
+ * get their locks only here, so no part of a command meets an owner that an earlier part has replaced.
+ */
+import { WaitGraph } from "./wait-graph.js";
+
+/** @typedef {import("./lock.js").Lock} Lock */
+
+export class Settlement {
+  /** The locks that may have room for a waiter, a take-over that is due, or a wait in a new circle. @type {Lock[]} */
+  touched = [];
+  /** The owner that has left a lock in this command, and why. @type {Map<Lock, { previousOwner: string, cause: string }>} */
+  formerOwners = new Map();
+  /** The waiter to whom an owner has released a lock. @type {import("./waiter.js").Waiter | undefined} */
+  heir = undefined;
+
+  /** @param {import("./service.js").Service} service */
+  constructor(service) {
+    this.service = service;
+  }
+
+  run() {
+    for (const lock of [...this.touched]) lock.takeOver?.waiter.completeTakeOver();
+    this.heir?.grantFromQueue();
+    this.heir = undefined;
+    const channels = new Set();
+    let graphs;
+    do {
+      this.grantInOrder();
+      for (const { channel } of this.touched.splice(0)) channels.add(channel);
+      graphs = [...channels].map((channel) => new WaitGraph(channel));
+    } while (this.grantInCircles(graphs));
+    this.formerOwners.clear();
+    this.reportDeadlocks(graphs);
+  }
+
+  /** First come, first served, as long as there is room. A grant may touch further locks. */
+  grantInOrder() {
+    for (const lock of this.touched) {
+      const findNext = () => lock.waiters.find((waiter) => waiter.session.isOnline && !waiter.firstUnavailable());
+      for (let next = findNext(); next; next = findNext()) next.grantFromQueue();
+    }
+  }
+
+  /** @param {WaitGraph[]} graphs @returns {boolean} whether a wait has passed others */
+  grantInCircles(graphs) {
+    let hasGranted = false;
+    for (const graph of graphs) {
+      for (const waiter of graph.waiters) {
+        if (!graph.mayPass(waiter)) continue;
+        waiter.grantFromQueue();
+        hasGranted = true;
+      }
+    }
+    return hasGranted;
+  }
+
+  /** Once for each wait and login. @param {WaitGraph[]} graphs */
+  reportDeadlocks(graphs) {
+    const deadlocks = graphs.flatMap((graph) => graph.deadlocks()).filter(({ waiter }) => !waiter.isDeadlockReported);
+    for (const { waiter, lock, owner } of deadlocks.sort((a, b) => a.waiter.request.id - b.waiter.request.id)) {
+      waiter.isDeadlockReported = true;
+      const event = { event: "session", type: "DEADLOCK", ...lock.ref, requestId: waiter.request.id, owner: owner.userId };
+      waiter.session.send({ ...event, timestamp: this.service.now });
+    }
+  }
+}
