@@ -4,14 +4,15 @@ package io.rtmlocks.cli;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.Revocation;
 import io.rtmlocks.telemetry.LogEscaper;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Reports that the lock of a command is lost, or will be soon because the service is silent: early enough to terminate the command. Polls
- * the grant until it ends.
+ * Reports that the lock of a command is lost, or will be soon because the service is silent or the time of the grant is over: early enough
+ * to terminate the command. Polls the grant until it ends.
  */
 final class GrantWatch {
     /**
@@ -27,16 +28,18 @@ final class GrantWatch {
 
     private final Grant grant;
     private final ExpiryNotice notice;
+    private final EndNotice endNotice;
     private final Supplier<String> lastFailure;
     private final CompletableFuture<Loss> lost = new CompletableFuture<>();
 
     /**
-     * @param noticeMillis how long before its end an expiring grant is reported; at most half of the ttl
+     * @param noticeMillis how long before its end an expiring grant is reported; at most half of the ttl, or of the time until its end
      * @param lastFailure why there is no connection
      */
     GrantWatch(Grant grant, long noticeMillis, Supplier<String> lastFailure) {
         this.grant = grant;
         this.notice = new ExpiryNotice(noticeMillis, grant.ttl().toMillis());
+        this.endNotice = new EndNotice(noticeMillis);
         this.lastFailure = lastFailure;
         grant.onLost(cause -> lost.complete(new Loss(reasonOf(cause), 0)));
         check();
@@ -57,7 +60,12 @@ final class GrantWatch {
             // onLost reports the cause.
             return;
         }
-        if (notice.isDue(remainingMillis)) {
+        long endsInMillis = grant.endsIn().map(Duration::toMillis).orElse(Long.MAX_VALUE);
+        ExpiryNotice ofEnd = endNotice.of(endsInMillis);
+        boolean isEndFirst = endsInMillis <= remainingMillis;
+        if (isEndFirst && ofEnd.isDue(remainingMillis)) {
+            lost.complete(new Loss("its time is almost over", ofEnd.usableMillis(remainingMillis)));
+        } else if (!isEndFirst && notice.isDue(remainingMillis)) {
             lost.complete(new Loss(reasonOf("UNCERTAIN"), notice.usableMillis(remainingMillis)));
         } else if (notice.beginCheckIfDue(remainingMillis)) {
             grant.confirm();
@@ -82,6 +90,30 @@ final class GrantWatch {
         return revocation.reason().isEmpty()
                 ? text.toString()
                 : text.raw(", ").quoted(revocation.reason()).toString();
+    }
+
+    /** The notice before the end of a grant. Its command first gets half of the time that was left when that end became known. */
+    static final class EndNotice {
+        /** An end that moves by more between two polls is another one. */
+        private static final long MOVE_MILLIS_MAX = 1_000;
+
+        private final long noticeMillis;
+        private long lastEndsInMillis = Long.MAX_VALUE;
+        private ExpiryNotice notice;
+
+        EndNotice(long noticeMillis) {
+            this.noticeMillis = noticeMillis;
+            this.notice = new ExpiryNotice(noticeMillis, lastEndsInMillis);
+        }
+
+        /** @param endsInMillis what the present poll has found, {@code Long.MAX_VALUE} for no end */
+        ExpiryNotice of(long endsInMillis) {
+            if (Math.abs(lastEndsInMillis - endsInMillis) > MOVE_MILLIS_MAX) {
+                notice = new ExpiryNotice(noticeMillis, endsInMillis);
+            }
+            lastEndsInMillis = endsInMillis;
+            return notice;
+        }
     }
 
     /** Decides from the remaining time of a grant when to ask the service about it, and when to give it up. */

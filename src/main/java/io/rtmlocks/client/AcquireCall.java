@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
  * -----------+--------------------------------------+------------+-----------------------------------
  * TURNS      | it has its turn for each lock        | ACQUIRING  | acquireLock
  * ACQUIRING  | granted, and surely valid for a time | DONE       | the caller gets the grants
- * ACQUIRING  | granted long ago                     | PROVING    | ask the shard
+ * ACQUIRING  | granted, but its times are old       | PROVING    | ask the shard
+ * ACQUIRING  | granted in another mode              | DONE       | releaseLock, the call fails
  * PROVING    | the shard has replied                | DONE       | the caller gets the grants
  * ACQUIRING  | its place ended while it was offline | ACQUIRING  | acquireLock
+ * ACQUIRING  | the caller promotes or demotes it    | ACQUIRING  | changeWait
+ * ACQUIRING  | the service cannot change the wait   | ACQUIRING  | cancelAcquire, then acquireLock
  * ACQUIRING  | refused                              | DONE       | the call fails
  * ACQUIRING  | the caller gives up                  | CANCELLING | cancelAcquire
  * CANCELLING | granted                              | DONE       | releaseLock
@@ -48,12 +51,15 @@ final class AcquireCall {
     private final Requests requests;
     private final List<LockRef> wanted;
     private final boolean isList;
-    private final AcquireOptions options;
     private final boolean isWaiting;
     private final CompletableFuture<GrantList> grants = new CompletableFuture<>();
     private final List<LockTurns> turns = new ArrayList<>();
     private State state = State.TURNS;
+    private AcquireOptions options;
     private Requests.@Nullable Request request;
+
+    /** Whether the options have changed since the request was made. */
+    private boolean isChanged;
 
     /**
      * @param wanted the locks, ordered by name
@@ -111,6 +117,7 @@ final class AcquireCall {
 
     private void acquire() {
         state = State.ACQUIRING;
+        isChanged = false;
         LockRef first = wanted.get(0);
         Map<String, Object> fields = isList ? first.channelFields() : first.fields();
         fields.putAll(options.fields());
@@ -120,9 +127,10 @@ final class AcquireCall {
         }
         Requests.Request sent = requests.startWithoutTimeout("acquireLock", fields);
         request = sent;
+        turns.forEach(lock -> lock.onAcquiring(sent));
         var unused = sent.whenComplete((reply, failure) -> {
             if (failure == null) {
-                onGranted(reply, sent.sentMillis());
+                onGranted(sent, reply);
             } else if (state == State.ACQUIRING && isEndOfPlace(failure)) {
                 acquire();
             } else {
@@ -131,28 +139,40 @@ final class AcquireCall {
         });
     }
 
-    /** Whether the client was offline for so long that it has lost its place in the queue: the wait begins anew. */
+    /** Whether the call has lost its place in the queue, by a long outage or to change its wait: the wait begins anew. */
     private static boolean isEndOfPlace(Throwable failure) {
-        return failure instanceof LocksException refusal && refusal.detail().equals("OFFLINE");
+        return failure instanceof LocksException refusal
+                && (refusal.detail().equals("OFFLINE") || refusal.detail().equals("CANCELLED"));
     }
 
-    private void onGranted(Frame reply, long sentMillis) {
+    private void onGranted(Requests.Request sent, Frame reply) {
         Map<String, Frame> granted = new LinkedHashMap<>();
         reply.objects("locks").forEach(lock -> granted.put(lock.text("lockName"), lock));
         boolean isProven = true;
+        boolean isRough = false;
         for (LockTurns lock : turns) {
-            Lease lease = locks.newLease(granted.getOrDefault(lock.lock().lockName(), reply), sentMillis);
-            isProven &= lock.onGranted(lease, options);
+            Frame grant = granted.getOrDefault(lock.lock().lockName(), reply);
+            LatestEnd end = lock.latestEndOf(grant);
+            end.onGranted(sent, reply, grant);
+            isRough |= end.isRough();
+            isProven &= lock.onGranted(locks.newLease(grant, sent.sentMillis(), end), options);
         }
         if (state == State.CANCELLING) {
             release();
             return;
         }
         state = State.PROVING;
-        if (isProven) {
+        String mode = reply.text("mode");
+        if (locks.isClosed()) {
+            abort(LocksException.closed());
+        } else if (!mode.isEmpty() && !mode.equals(options.mode())) {
+            String reason = "the service granted the lock in the mode " + mode + ", not " + options.mode();
+            abort(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "OTHER_MODE"));
+        } else if (isProven && !isRough) {
             handOut();
         } else {
-            var unused = locks.confirm(wanted.get(0), sentMillis).whenComplete((proof, failure) -> handOut());
+            long sendNumber = isRough ? requests.sendCount() : sent.sendNumber();
+            var unused = locks.confirm(wanted.get(0), sendNumber).whenComplete((nothing, failure) -> handOut());
         }
     }
 
@@ -187,14 +207,23 @@ final class AcquireCall {
             release();
         } else if (state == State.ACQUIRING && sent != null && sent.wasSent()) {
             state = State.CANCELLING;
-            sent.followEachSendBy(this::sendCancellation);
+            cancelAtService(sent);
         } else if (state != State.CANCELLING) {
             forget();
         }
     }
 
-    private void sendCancellation() {
-        var unused = requests.startWithoutTimeout("cancelAcquire", wanted.get(0).fields());
+    private void cancelAtService(Requests.Request sent) {
+        sent.followEachSendBy(() -> {
+            var unused = requests.startWithoutTimeout("cancelAcquire", fieldsOfWait(sent));
+        });
+    }
+
+    /** A new map with the fields that name the wait of this request, and no later one. */
+    private Map<String, Object> fieldsOfWait(Requests.Request sent) {
+        Map<String, Object> fields = wanted.get(0).fields();
+        fields.put("acquireId", sent.id());
+        return fields;
     }
 
     private void forget() {
@@ -208,7 +237,58 @@ final class AcquireCall {
     void onNewSession() {
         if (state == State.CANCELLING) {
             forget();
+        } else if (state == State.ACQUIRING && isChanged && request != null) {
+            askAgain(request);
         }
+    }
+
+    /** Promotes the wait to the take-over of these terms, or demotes it if they have none. */
+    CompletableFuture<Void> changeWait(AcquireOptions terms, WaitChanges changes) {
+        Requests.Request sent = request;
+        if (state != State.ACQUIRING || !isWaiting || sent == null) {
+            return CompletableFuture.failedFuture(notWaiting());
+        }
+        if (terms.takesOver() && (isList || options.isShared())) {
+            String reason = "a wait for a shared lock or for several locks cannot take over";
+            return CompletableFuture.failedFuture(
+                    new LocksException("changeWait", LocksException.NOT_ACQUIRED, reason, "OTHER_MODE"));
+        }
+        Map<String, Object> fields = fieldsOfWait(sent);
+        fields.putAll(terms.fields());
+        CompletableFuture<Boolean> reply = sent.wasSent() ? changes.send(fields) : CompletableFuture.completedFuture(false);
+        return reply.thenAccept(isDone -> onWaitChanged(sent, terms, isDone));
+    }
+
+    /** @param isDone whether the service has changed the wait of this request */
+    private void onWaitChanged(Requests.Request sent, AcquireOptions terms, boolean isDone) {
+        Requests.Request present = request;
+        if (state != State.ACQUIRING || present == null) {
+            if (!isDone) {
+                throw notWaiting();
+            }
+            return;
+        }
+        boolean isNeeded = terms.takesOver() || options.takesOver();
+        options = options.withTakeOverOf(terms);
+        isChanged |= isNeeded;
+        if (isNeeded && !(isDone && present.equals(sent))) {
+            askAgain(present);
+        }
+    }
+
+    /** Replaces the request by one with the present options. */
+    private void askAgain(Requests.Request former) {
+        if (former.wasSent()) {
+            cancelAtService(former);
+        } else {
+            requests.forget(former);
+            acquire();
+        }
+    }
+
+    static LocksException notWaiting() {
+        String reason = "no call of this client waits for the lock";
+        return new LocksException("changeWait", LocksException.NOT_ACQUIRED, reason, "NOT_WAITING");
     }
 
     private void cancel() {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ public final class AcquireOptions {
 
     /** Nodes of an earlier release do not know this field. The caller then holds the lock itself. */
     static final String MIN_HOLD = "minHoldSeconds";
+
+    static final String TAKE_OVER = "takeOver";
 
     /** The times that a renewal starts anew, while nobody waits. */
     private static final List<String> TIMES = List.of("maxHoldSeconds", "keepSeconds", MIN_HOLD);
@@ -79,7 +82,7 @@ public final class AcquireOptions {
         return with("ttl", seconds(ttl));
     }
 
-    /** The service takes the lock back after this time. Whole seconds. */
+    /** The service takes the lock back after this time, and the grant ends 2 % earlier. Whole seconds. */
     public AcquireOptions maxHold(Duration limit) {
         return with("maxHoldSeconds", seconds(limit));
     }
@@ -132,7 +135,7 @@ public final class AcquireOptions {
 
     /**
      * Takes the lock from its owner, before all who wait for it. The user needs the right {@code revoke}. A call of this client that waits
-     * for the lock comes first: cancel it.
+     * for the lock comes first: {@linkplain LocksClient#promoteWait promote} that one instead.
      *
      * @param notice how long the owner keeps the lock to finish its work; zero to take it at once. Whole seconds, at most a minute
      * @param reason a text for the owner, at most 200 characters; may be empty
@@ -141,7 +144,18 @@ public final class AcquireOptions {
         if (notice.isNegative()) {
             throw new IllegalArgumentException("a notice of " + notice + " would end before it begins");
         }
-        return with("takeOver", Map.of("noticeSeconds", notice.toSeconds(), "reason", reason));
+        return with(TAKE_OVER, Map.of("noticeSeconds", notice.toSeconds(), "reason", reason));
+    }
+
+    /** These options with the take-over of the other ones, or without one if they have none. */
+    AcquireOptions withTakeOverOf(AcquireOptions other) {
+        Map<String, Object> copy = new LinkedHashMap<>(fields);
+        copy.compute(TAKE_OVER, (name, former) -> other.fields.get(name));
+        return new AcquireOptions(copy, timeout, listeners);
+    }
+
+    boolean takesOver() {
+        return fields.containsKey(TAKE_OVER);
     }
 
     private static long seconds(Duration duration) {
@@ -160,6 +174,11 @@ public final class AcquireOptions {
         return fields.get("ttl") instanceof Long seconds ? seconds : 0;
     }
 
+    /** The longest time to hold, or 0 if the options do not name it. */
+    long maxHoldMillis() {
+        return fields.get("maxHoldSeconds") instanceof Long seconds ? TimeUnit.SECONDS.toMillis(seconds) : 0;
+    }
+
     /** Whether the options name a time that counts from the grant. */
     boolean haveTimes() {
         return TIMES.stream().anyMatch(fields::containsKey);
@@ -174,6 +193,10 @@ public final class AcquireOptions {
 
     boolean isShared() {
         return "shared".equals(fields.get("mode"));
+    }
+
+    String mode() {
+        return isShared() ? "shared" : "exclusive";
     }
 
     @Nullable

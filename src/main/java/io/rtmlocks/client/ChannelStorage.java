@@ -55,7 +55,7 @@ public final class ChannelStorage {
         fields.put("data", data);
         if (guard != null) {
             fields.putAll(Map.of("lockName", guard.lockName(), "fencingToken", guard.token()));
-            if (guard.isShared()) {
+            if (guard.options().isShared()) {
                 fields.put("mode", "shared");
             }
         }

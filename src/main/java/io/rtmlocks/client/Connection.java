@@ -26,8 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
     private static final int DONE = 1000;
 
-    /** Keeps the session. 1000 and 1001 would end it and release its locks. */
+    /** Keeps the session. On a node of an earlier release, 1000 and 1001 would end it and release its locks. */
     private static final int COMES_BACK = 4000;
+
+    /** Ends the session without a logout. No proxy closes with this code. */
+    private static final int LEAVES = 4001;
 
     /** The node stops or restarts. */
     private static final int DRAINING = 1001;
@@ -131,8 +134,8 @@ final class Connection {
     }
 
     /** Ends the connection, and opens no other. */
-    void close(String reason) {
-        stop(LinkState.CLOSED, reason, DONE, DONE);
+    void close(String reason, boolean isLoggedOut) {
+        stop(LinkState.CLOSED, reason, DONE, isLoggedOut ? DONE : LEAVES);
     }
 
     private void setTimer(long delayMillis, Runnable task) {

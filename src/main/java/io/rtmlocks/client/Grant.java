@@ -9,10 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * A lock that belongs to this client. Nobody else can have it while {@link #validFor} is above zero.
+ * A lock that belongs to this client. Nobody else can have it while {@link #validFor} is above zero, unless somebody takes it away before
+ * this client hears of it, such as by {@code revokeLock} (PROTOCOL.md, "Not promised").
  *
  * <p>No client can promise that a program that was suspended between a look at {@code validFor} and a write does not write late. So send
  * {@link #token} with each write, and refuse older tokens where the data is. Thread-safe.
@@ -24,7 +26,12 @@ public final class Grant implements AutoCloseable {
     private final LockTurns turns;
     private final Lease lease;
     private final AcquireOptions options;
-    private volatile boolean isHandedOver;
+
+    /** The hand-overs that the service has not refused. */
+    private final AtomicInteger handOvers = new AtomicInteger();
+
+    /** Whether the listener was told that the grant ends soon. Confined to the event loop. */
+    private boolean isEnding;
 
     Grant(SessionLocks locks, LockTurns turns, Lease lease, AcquireOptions options) {
         this.locks = locks;
@@ -52,12 +59,20 @@ public final class Grant implements AutoCloseable {
     }
 
     /**
-     * For how long from now nobody else can have the lock. It grows with each heartbeat of the service. Once it is zero it stays zero;
-     * close the grant then, and acquire the lock again.
+     * For how long from now nobody else can have the lock. It grows with each heartbeat of the service, but not beyond
+     * {@link #endsIn}. Once it is zero it stays zero; close the grant then, and acquire the lock again.
      */
     public Duration validFor() {
         lease.endIfOver();
-        return isHandedOver ? Duration.ZERO : Duration.ofMillis(lease.leftMillis());
+        return handOvers.get() > 0 ? Duration.ZERO : Duration.ofMillis(lease.leftMillis());
+    }
+
+    /**
+     * In how long the grant ends even with a good connection, because of its longest time to hold or a take-over. Nothing if it has no
+     * such end, or the nodes have an earlier release that does not state it.
+     */
+    public Optional<Duration> endsIn() {
+        return lease.endsIn();
     }
 
     /**
@@ -70,9 +85,7 @@ public final class Grant implements AutoCloseable {
 
     /** Asks the service whether the lock still belongs to this client. If it does, {@link #validFor} then counts from this moment. */
     public void confirm() {
-        Scheduler scheduler = locks.scheduler();
-        var unused = scheduler.submit(
-                () -> locks.confirm(turns.lock(), scheduler.loop().nowMillis()));
+        var unused = locks.scheduler().submit(() -> locks.confirm(turns.lock(), locks.requests().sendCount()));
     }
 
     /**
@@ -97,7 +110,8 @@ public final class Grant implements AutoCloseable {
     /**
      * Calls the listener when the lock is lost, at once if it is. It gets the cause: {@code REVOKED}, {@code REMOVED}, {@code OFFLINE},
      * {@code MAX_HOLD}, {@code SESSION_LOST} when the service has forgotten this client, or {@code UNCERTAIN} when it has been silent for
-     * about the ttl of the lock. After {@link #close} the listener is not called. No other listener can hold this one up.
+     * about the ttl of the lock. At the end of {@link #endsIn} it is called without a word from the service. After {@link #close} the
+     * listener is not called. No other listener can hold this one up.
      */
     public void onLost(Consumer<String> listener) {
         lease.onLost(cause -> locks.scheduler().callListenerAtOnce(() -> listener.accept(cause)));
@@ -120,10 +134,10 @@ public final class Grant implements AutoCloseable {
 
     /** As {@link #handOver}, without blocking. */
     public CompletableFuture<Void> handOverAsync(String userId) {
-        isHandedOver = true;
+        handOvers.incrementAndGet();
         return locks.scheduler()
                 .submit(() -> turns.handOver(this, userId))
-                .whenComplete((reply, refusal) -> isHandedOver = refusal == null);
+                .whenComplete((reply, refusal) -> handOvers.addAndGet(refusal == null ? 0 : -1));
     }
 
     /**
@@ -171,8 +185,8 @@ public final class Grant implements AutoCloseable {
         return lease;
     }
 
-    boolean isShared() {
-        return options.isShared();
+    AcquireOptions options() {
+        return options;
     }
 
     /** A new map with the fields that name this grant in a request. */
@@ -182,10 +196,15 @@ public final class Grant implements AutoCloseable {
 
     /** Passes an event for the owner to its listener. Returns false if the event is about another grant. */
     boolean deliver(Frame event) {
-        boolean isForThisGrant = event.number("fencingToken") == token();
-        if (isForThisGrant) {
+        if (event.number("fencingToken") != token()) {
+            return false;
+        }
+        String type = event.text("type");
+        // LOCK_KEPT also reports a new time to hold, which is no news for a listener that was never warned.
+        if (isEnding || !type.equals("LOCK_KEPT")) {
             locks.scheduler().callListener(() -> options.listeners().onOwnerEvent(this, event));
         }
-        return isForThisGrant;
+        isEnding = type.equals("LOCK_WANTED") ? isEnding : type.equals("LOCK_ENDING");
+        return true;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The time for which a lock surely belongs to this client: its ttl, from the moment when the client sent something that the service has
- * proved to have received (PROTOCOL.md §2). The end of a lease is final. Thread-safe.
+ * proved to have received (PROTOCOL.md §2), but not beyond the {@link LatestEnd} of the grant. The end of a lease is final. Thread-safe.
  */
 final class Lease {
     /**
@@ -29,7 +30,7 @@ final class Lease {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private final EventLoop loop;
-    private final long fencingToken;
+    private final LatestEnd latestEnd;
     private final long requestedMillis;
     private final CompletableFuture<Loss> end = new CompletableFuture<>();
     private long ttlSeconds;
@@ -44,21 +45,33 @@ final class Lease {
     /** The session was resumed and the shard has not confirmed the lock since, so heartbeats prove nothing. */
     private boolean isDoubted;
 
+    /** When this client ended the lease at its latest end. */
+    private long expiredMillis = LatestEnd.NONE;
+
     /**
      * @param grant the reply of the service for this lock
      * @param requestedMillis when the request for the lock was first sent
      */
-    Lease(EventLoop loop, Frame grant, long requestedMillis) {
+    Lease(EventLoop loop, Frame grant, long requestedMillis, LatestEnd latestEnd) {
         this.loop = loop;
-        this.fencingToken = grant.number("fencingToken");
+        this.latestEnd = latestEnd;
         this.ttlSeconds = grant.number("ttl");
         this.keptUntilMillis = loop.nowMillis() + grant.number("keptMs");
         this.requestedMillis = requestedMillis;
         this.confirmedMillis = requestedMillis;
     }
 
+    /** How much of a time of the service has surely not passed there when it has passed here. */
+    static long surely(long millis) {
+        return millis * VALID_MILLIS_PER_SECOND / MILLIS_PER_SECOND;
+    }
+
     long fencingToken() {
-        return fencingToken;
+        return latestEnd.fencingToken();
+    }
+
+    LatestEnd latestEnd() {
+        return latestEnd;
     }
 
     /** The service has received something that was sent at this time, and the lock belonged to this client then. */
@@ -80,8 +93,7 @@ final class Lease {
      * online, or from the request if that is later.
      */
     synchronized void onDraining(long returnMillis, long onlineMillis) {
-        long validMillis = returnMillis * VALID_MILLIS_PER_SECOND / MILLIS_PER_SECOND;
-        returnUntilMillis = Math.max(returnUntilMillis, Math.max(onlineMillis, requestedMillis) + validMillis);
+        returnUntilMillis = Math.max(returnUntilMillis, Math.max(onlineMillis, requestedMillis) + surely(returnMillis));
     }
 
     synchronized void setKeptMillis(long millis) {
@@ -106,15 +118,46 @@ final class Lease {
 
     /** For how long from now nobody else can have the lock. */
     synchronized long leftMillis() {
-        long endMillis = Math.max(confirmedMillis + validMillis(), returnUntilMillis);
+        return leftUntil(Math.min(ttlEndMillis(), latestEnd.millis()));
+    }
+
+    /** As {@link #leftMillis}, without the latest end. */
+    synchronized long ttlLeftMillis() {
+        return leftUntil(ttlEndMillis());
+    }
+
+    /** The time until the latest end, if there is one. */
+    Optional<Duration> endsIn() {
+        long endMillis = latestEnd.millis();
+        return endMillis == LatestEnd.NONE ? Optional.empty() : Optional.of(Duration.ofMillis(leftUntil(endMillis)));
+    }
+
+    private long ttlEndMillis() {
+        return Math.max(confirmedMillis + validMillis(), returnUntilMillis);
+    }
+
+    private long leftUntil(long endMillis) {
         return end.isDone() ? 0 : Math.max(0, endMillis - loop.nowMillis());
     }
 
     /** Ends the lease if its time is over, so that a program that was suspended finds out before any timer has run. */
     void endIfOver() {
-        if (leftMillis() == 0) {
-            end(Loss.UNCERTAIN);
+        if (!end.isDone() && leftMillis() == 0) {
+            end(expire());
         }
+    }
+
+    private synchronized Loss expire() {
+        if (ttlEndMillis() < latestEnd.millis()) {
+            return Loss.UNCERTAIN;
+        }
+        expiredMillis = loop.nowMillis();
+        return latestEnd.loss();
+    }
+
+    /** Whether the lease reached its latest end at least so long ago. */
+    synchronized boolean hasExpiredFor(long millis) {
+        return expiredMillis <= loop.nowMillis() - millis;
     }
 
     /** Only the first end counts. */

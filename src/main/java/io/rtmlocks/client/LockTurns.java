@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * GRANTED   | the service took the lock              | FREE       | the call gets a grant that is lost
  * GRANTED   | the caller has given up                | RELEASING  | releaseLock
  * HELD      | released                               | RELEASING  | releaseLock
+ * HELD      | the service keeps it beyond its end    | RELEASING  | releaseLock
  * HELD      | handed over to a user who waits        | FREE       |
  * HELD      | the service took the lock              | FREE       | the grant is lost
  * RELEASING | the service has replied                | FREE       |
@@ -61,6 +62,12 @@ final class LockTurns {
     /** The latest event of each type for the owner. It may arrive before the grant as well, and waits here. */
     private final Map<String, Frame> ownerEvents = new LinkedHashMap<>();
 
+    /** The end of the latest grant. A login or an event may state it before the grant is here. */
+    private @Nullable LatestEnd latestEnd;
+
+    /** The id of the latest {@code acquireLock}. A release names it, and so never ends what a later one gets. */
+    private long acquireId;
+
     /** Renewals without a reply. The next call has its turn after them. */
     private int renewals;
 
@@ -82,6 +89,30 @@ final class LockTurns {
     /** The lease, while the lock is HELD. */
     Optional<Lease> heldLease() {
         return state == State.HELD ? lease() : Optional.empty();
+    }
+
+    /** The call that has its turn, until it has its grant. */
+    Optional<AcquireCall> call() {
+        return Optional.ofNullable(current);
+    }
+
+    /** The end of the grant that the frame names. What is said about an earlier grant has no effect. */
+    LatestEnd latestEndOf(Frame frame) {
+        long token = frame.number("fencingToken");
+        if (grant != null && grant.token() == token) {
+            return grant.lease().latestEnd();
+        }
+        if (latestEnd != null && latestEnd.fencingToken() == token) {
+            return latestEnd;
+        }
+        LatestEnd other = new LatestEnd(locks.scheduler().loop(), requests, token);
+        latestEnd = latestEnd == null || latestEnd.fencingToken() < token ? other : latestEnd;
+        return other;
+    }
+
+    /** Whether this is the present grant: not released, and not taken by the service. */
+    boolean has(Grant other) {
+        return other.equals(grant);
     }
 
     /** Whether this client surely has the lock. */
@@ -136,6 +167,10 @@ final class LockTurns {
 
     // Replies and events
 
+    void onAcquiring(Requests.Request request) {
+        acquireId = request.id();
+    }
+
     /** The service has granted the lock to the call that has its turn. Returns whether the call can have it without a proof. */
     boolean onGranted(Lease lease, AcquireOptions options) {
         state = State.GRANTED;
@@ -156,7 +191,7 @@ final class LockTurns {
         if (granted.token() <= lostToken) {
             free();
         } else {
-            locks.scheduleCheck();
+            locks.checkLeases();
         }
         return granted;
     }
@@ -166,12 +201,33 @@ final class LockTurns {
         switch (event.text("type")) {
             case "LOCK_LOST" ->
                 lose(event.number("fencingToken"), new Lease.Loss(event.text("cause"), Revocation.of(event)));
-            case "WAITING" -> Optional.ofNullable(current).ifPresent(call -> call.onWaiting(event));
+            case "WAITING" -> call().ifPresent(call -> call.onWaiting(event));
             case "LOCK_WANTED" -> onOwnerEvent("LOCK_WANTED", event);
-            // LOCK_KEPT takes LOCK_ENDING back.
-            case "LOCK_ENDING", "LOCK_KEPT" -> onOwnerEvent("LOCK_ENDING", event);
+            case "LOCK_ENDING" -> {
+                latestEndOf(event).onEnding(event);
+                onEndEvent(event);
+            }
+            case "LOCK_KEPT" -> {
+                latestEndOf(event).onKept(event, locks.acknowledgedMillis());
+                onEndEvent(event);
+            }
             default -> {}
         }
+    }
+
+    /** LOCK_KEPT takes LOCK_ENDING back. */
+    private void onEndEvent(Frame event) {
+        onOwnerEvent("LOCK_ENDING", event);
+        locks.checkLeases();
+        var unused = refineEnd();
+    }
+
+    /** Completes when the latest end is as exact as the shard can make it. */
+    CompletableFuture<?> refineEnd() {
+        LatestEnd end = lease().map(Lease::latestEnd).orElse(null);
+        return end != null && end.isRough() && (state == State.GRANTED || isHeld())
+                ? locks.confirm(lock, end.knownSends())
+                : CompletableFuture.completedFuture(null);
     }
 
     private void onOwnerEvent(String type, Frame event) {
@@ -224,7 +280,7 @@ final class LockTurns {
     /** The client ends. The service keeps a kept lock for the next client of the user. */
     void close() {
         if (state == State.GRANTED && current != null) {
-            current.abort(new LocksException("login", LocksException.FAILED, "the client is closed", "CLOSED"));
+            current.abort(LocksException.closed());
         } else if (grant != null) {
             Map<String, Object> fields = grant.fields();
             if (!grant.keptFor().isZero()) {
@@ -238,10 +294,17 @@ final class LockTurns {
         released.lease().end(Lease.Loss.RELEASED);
         grant = null;
         state = State.RELEASING;
-        return requests.startWithoutTimeout("releaseLock", fields).handle((reply, failure) -> {
-            free();
-            return null;
-        });
+        return sendRelease(fields).thenRun(this::free);
+    }
+
+    /** Completes when the service has replied, also with a refusal. */
+    CompletableFuture<?> sendRelease(Map<String, Object> fields) {
+        return requests.startWithoutTimeout("releaseLock", withAcquireId(fields)).handle((reply, failure) -> true);
+    }
+
+    private Map<String, Object> withAcquireId(Map<String, Object> fields) {
+        fields.put("acquireId", acquireId);
+        return fields;
     }
 
     /** Releases the grant to a user who waits. Fails if the user does not wait; the client then keeps the lock. */
@@ -253,7 +316,7 @@ final class LockTurns {
         }
         Map<String, Object> fields = given.fields();
         fields.put("to", userId);
-        return requests.start("releaseLock", fields)
+        return requests.start("releaseLock", withAcquireId(fields))
                 .whenComplete((reply, failure) -> {
                     if (failure instanceof LocksException refusal && refusal.code() == LocksException.OUTCOME_UNKNOWN) {
                         var unused = release(given);
@@ -274,8 +337,8 @@ final class LockTurns {
         }
         renewals++;
         // The timeout ends only the copy, because a late reply may be a grant to release.
-        CompletableFuture<Boolean> result = extendTtl(renewed.lease(), terms.ttlSeconds())
-                .thenCompose(nothing -> acquireAgain(renewed, terms))
+        CompletableFuture<Boolean> result = new Renewal(locks, this, renewed, terms)
+                .start()
                 .whenComplete((isRenewed, failure) -> {
                     renewals--;
                     advance();
@@ -285,47 +348,5 @@ final class LockTurns {
                 new LocksException("acquireLock", LocksException.UNAVAILABLE, "no answer in time", "TIMEOUT");
         locks.scheduler().onTimeout(result, requests.timeoutMillis(), () -> result.completeExceptionally(timeout));
         return result;
-    }
-
-    private CompletableFuture<Void> extendTtl(Lease lease, long seconds) {
-        if (seconds <= lease.ttlSeconds()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        Map<String, Object> fields = lock.fields();
-        fields.putAll(Map.of("ttl", seconds, "ifExists", "update"));
-        return requests.start("setLock", fields).thenAccept(reply -> lease.extendTtl(reply.number("ttl")));
-    }
-
-    /** The times of a grant start anew when its owner acquires the lock again, unless others wait for it. */
-    private CompletableFuture<Boolean> acquireAgain(Grant renewed, AcquireOptions terms) {
-        Map<String, Object> fields = lock.fields();
-        fields.putAll(terms.renewalFields());
-        fields.put("mode", renewed.isShared() ? "shared" : "exclusive");
-        Requests.Request request = requests.startWithoutTimeout("acquireLock", fields);
-        return request.thenCompose(reply -> onRenewed(renewed.lease(), terms, reply, request.sentMillis()))
-                .exceptionallyCompose(failure -> onRenewalRefused(renewed, failure));
-    }
-
-    private CompletableFuture<Boolean> onRenewed(Lease lease, AcquireOptions terms, Frame reply, long sentMillis) {
-        long token = reply.number("fencingToken");
-        if (token != lease.fencingToken()) {
-            // The lock was lost and granted again. Its owner does not know the new token.
-            lose(lease.fencingToken(), Lease.Loss.UNCERTAIN);
-            return requests.startWithoutTimeout("releaseLock", lock.grantFields(token))
-                    .handle((released, failure) -> false);
-        }
-        lease.confirm(sentMillis);
-        lease.setKeptMillis(reply.number("keptMs"));
-        boolean areTimesRenewed = !terms.haveTimes() || !reply.flag("wanted");
-        return CompletableFuture.completedFuture(areTimesRenewed && lease.leftMillis() > 0);
-    }
-
-    private CompletableFuture<Boolean> onRenewalRefused(Grant renewed, Throwable failure) {
-        if (failure.getCause() instanceof LocksException refusal
-                && (refusal.code() == LocksException.NOT_ACQUIRED || refusal.code() == LocksException.NO_SUCH_LOCK)) {
-            lose(renewed.token(), Lease.Loss.UNCERTAIN);
-            return CompletableFuture.completedFuture(false);
-        }
-        return CompletableFuture.failedFuture(failure);
     }
 }

@@ -39,6 +39,7 @@ public final class LocksClient implements AutoCloseable {
             "unsubscribe",
             "acquireLock",
             "cancelAcquire",
+            "changeWait",
             "releaseLock");
 
     private final SessionProtocol session;
@@ -157,6 +158,44 @@ public final class LocksClient implements AutoCloseable {
      */
     public void askForLock(String channel, String lockName, String message) {
         await(request("askForLock", Map.of("channel", channel, "lockName", lockName, "message", message)));
+    }
+
+    /**
+     * Turns the call of this client that waits for a lock into a {@linkplain AcquireOptions#takeOver take-over}. That call gets the grant.
+     * A second promotion replaces the terms of the first, but never lengthens the notice.
+     *
+     * <p>Nodes of an earlier release cannot change a wait. There the call leaves the queue and asks again, and fails if that is refused.
+     *
+     * @throws LocksException if the service refuses: the call then keeps its place. The detail is {@code NOT_WAITING} if no call waits for
+     *     the lock, and {@code OTHER_MODE} if it waits to share the lock, or for several
+     */
+    public void promoteWait(String channel, String lockName, Duration notice, String reason) {
+        await(promoteWaitAsync(channel, lockName, notice, reason));
+    }
+
+    /** As {@link #promoteWait}, without blocking. */
+    public CompletableFuture<Void> promoteWaitAsync(String channel, String lockName, Duration notice, String reason) {
+        return changeWait(channel, lockName, AcquireOptions.EXISTING.takeOver(notice, reason));
+    }
+
+    /**
+     * Withdraws the take-over of a call that waits. The call returns to the place that its arrival gave it; on nodes of an earlier release,
+     * to the end of the queue.
+     *
+     * @throws LocksException with the detail {@code NOT_WAITING} if no call waits for the lock
+     */
+    public void demoteWait(String channel, String lockName) {
+        await(demoteWaitAsync(channel, lockName));
+    }
+
+    /** As {@link #demoteWait}, without blocking. */
+    public CompletableFuture<Void> demoteWaitAsync(String channel, String lockName) {
+        return changeWait(channel, lockName, AcquireOptions.EXISTING);
+    }
+
+    private CompletableFuture<Void> changeWait(String channel, String lockName, AcquireOptions terms) {
+        LockRef lock = new LockRef(channelType, channel, lockName);
+        return session.locks().scheduler().submit(() -> session.locks().changeWait(lock, terms));
     }
 
     /** The listener gets all locks of the channel first, then each change. */

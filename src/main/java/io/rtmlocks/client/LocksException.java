@@ -20,6 +20,7 @@ public final class LocksException extends RuntimeException {
     private final int code;
     private final String detail;
     private final boolean isRetryable;
+    private boolean isUnknownOperation;
 
     /** A failure that this client has found. */
     LocksException(String operation, int code, String reason, String detail) {
@@ -34,14 +35,21 @@ public final class LocksException extends RuntimeException {
         this.isRetryable = isRetryable;
     }
 
+    /** The failure of a call that the end of the client interrupts. */
+    static LocksException closed() {
+        return new LocksException("login", FAILED, "the client is closed", "CLOSED");
+    }
+
     /** A refusal by the service. */
     static LocksException of(String operation, Frame reply) {
-        return new LocksException(
+        LocksException refusal = new LocksException(
                 operation,
                 (int) reply.number("errorCode"),
                 reply.text("reason"),
                 reply.object("detail").text("cause"),
                 reply.flag("retryable"));
+        refusal.isUnknownOperation = reply.text("operation").equals("RTMOperation");
+        return refusal;
     }
 
     /** The same failure with the stack of the calling thread. */
@@ -71,6 +79,21 @@ public final class LocksException extends RuntimeException {
 
     boolean isRateLimited() {
         return code == RATE_LIMITED;
+    }
+
+    /** Whether the node has an earlier release, which lacks the operation. */
+    boolean isUnknownOperation() {
+        return isUnknownOperation;
+    }
+
+    /** Whether the request needs something that some nodes do not know yet. */
+    boolean isUpgrading() {
+        return detail.equals("UPGRADING");
+    }
+
+    /** Whether the request was about a wait that the service does not have. */
+    boolean isWithoutWait() {
+        return code == NO_SUCH_LOCK || detail.equals("NOT_WAITING");
     }
 
     /** Whether the request surely changed nothing. */

@@ -37,6 +37,7 @@ final class Requests {
         private boolean isInFlight;
         private int sends;
         private long sentMillis;
+        private long sendNumber;
 
         private Runnable afterSend = () -> {};
         private @Nullable LocksException undecided;
@@ -58,6 +59,11 @@ final class Requests {
         /** When the request was first sent; the service received it later. */
         long sentMillis() {
             return sentMillis;
+        }
+
+        /** The {@linkplain Requests#sendCount count} at that time, this request included. */
+        long sendNumber() {
+            return sendNumber;
         }
 
         boolean wasSent() {
@@ -86,6 +92,7 @@ final class Requests {
     static final Set<String> LIMITED = Set.of(
             "setLock",
             "cancelAcquire",
+            "changeWait",
             "askForLock",
             "releaseLock",
             "revokeLock",
@@ -98,6 +105,9 @@ final class Requests {
     /** After so many replies -14009 in a row to a request, the client tries the next node. */
     private static final int UNAVAILABLE_REPLIES_MAX = 3;
 
+    /** A longer round trip was a stall, and says nothing about the next one. */
+    private static final long ROUND_TRIP_MILLIS_MAX = 1_000;
+
     private final Scheduler scheduler;
     private final Connection connection;
     private final RequestPace acquirePace;
@@ -105,6 +115,8 @@ final class Requests {
     private final long timeoutMillis;
     private final Map<Long, Request> pending = new LinkedHashMap<>();
     private long lastId;
+    private long sendCount;
+    private long roundTripMillis;
     private @Nullable LocksException endReason;
 
     /** Why there is no connection, null while there is one. */
@@ -124,6 +136,16 @@ final class Requests {
 
     long nextId() {
         return ++lastId;
+    }
+
+    /** How many requests have been sent. It orders requests and replies also within a millisecond. */
+    long sendCount() {
+        return sendCount;
+    }
+
+    /** How long a recent request took. */
+    long roundTripMillis() {
+        return roundTripMillis;
     }
 
     /** Makes a request that fails when there is no reply in time. */
@@ -163,7 +185,10 @@ final class Requests {
             return false;
         }
         request.isInFlight = true;
-        request.sentMillis = request.sends++ == 0 ? scheduler.loop().nowMillis() : request.sentMillis;
+        if (request.sends++ == 0) {
+            request.sentMillis = scheduler.loop().nowMillis();
+            request.sendNumber = ++sendCount;
+        }
         request.afterSend.run();
         return true;
     }
@@ -178,16 +203,23 @@ final class Requests {
         if (pace != null && (refusal == null || !refusal.isRateLimited())) {
             pace.onReply();
         }
-        if (refusal != null && refusal.isUndecided()) {
+        if (refusal != null && refusal.isUndecided() && !hasFallback(request, refusal)) {
             onUndecided(request, refusal, pace);
             return;
         }
         forget(request);
         if (refusal == null) {
+            long tookMillis = scheduler.loop().nowMillis() - request.sentMillis - reply.number("waitedMs");
+            roundTripMillis = Math.max(0, Math.min(ROUND_TRIP_MILLIS_MAX, tookMillis));
             request.complete(reply);
         } else {
             request.completeExceptionally(refusal);
         }
+    }
+
+    /** An upgrade may take long, and a wait can be changed in another way meanwhile. */
+    private static boolean hasFallback(Request request, LocksException refusal) {
+        return refusal.isUpgrading() && request.operation.equals("changeWait");
     }
 
     private void onUndecided(Request request, LocksException refusal, @Nullable RequestPace pace) {
@@ -199,7 +231,7 @@ final class Requests {
             pace.onRefused(request);
             return;
         }
-        if (refusal.detail().equals("UPGRADING") && request.frame.remove(AcquireOptions.MIN_HOLD) != null) {
+        if (refusal.isUpgrading() && request.frame.remove(AcquireOptions.MIN_HOLD) != null) {
             request.text = Frame.write(request.frame);
         }
         scheduler.loop().schedule(BACKOFF_MILLIS + scheduler.jitterMillis(BACKOFF_MILLIS), () -> transmit(request));
@@ -275,7 +307,10 @@ final class Requests {
         forget(request);
         int code = request.wasSent() ? LocksException.OUTCOME_UNKNOWN : LocksException.UNAVAILABLE;
         LocksException failure = new LocksException(request.operation, code, reason, "");
-        request.completeExceptionally(request.undecided == null ? failure : request.undecided);
+        // A refusal without effect does not speak for another send of the request.
+        LocksException refusal = request.undecided;
+        boolean isRefusalTrue = refusal != null && !(request.wasSent() && refusal.isWithoutEffect());
+        request.completeExceptionally(isRefusalTrue ? refusal : failure);
     }
 
     /** A copy, because a request that completes may start others. */

@@ -5,8 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,7 @@ final class SessionLocks {
 
     private final Scheduler scheduler;
     private final Requests requests;
+    private final WaitChanges waitChanges;
     private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
     private final Map<LockRef, Query> queries = new LinkedHashMap<>();
 
@@ -46,10 +49,12 @@ final class SessionLocks {
     private long provenMillis = NEVER;
 
     private Runnable cancelCheck = () -> {};
+    private boolean isClosed;
 
     SessionLocks(Scheduler scheduler, Requests requests) {
         this.scheduler = scheduler;
         this.requests = requests;
+        this.waitChanges = new WaitChanges(requests);
     }
 
     Scheduler scheduler() {
@@ -86,12 +91,26 @@ final class SessionLocks {
         return locks.values().stream().anyMatch(LockTurns::needsConnection);
     }
 
+    /** Changes the wait of the call that has its turn for the lock now. */
+    CompletableFuture<Void> changeWait(LockRef lock, AcquireOptions terms) {
+        return Optional.ofNullable(locks.get(lock))
+                .flatMap(LockTurns::call)
+                .map(call -> waitChanges.inOrder(() -> call.changeWait(terms, waitChanges)))
+                .orElseGet(() -> CompletableFuture.failedFuture(AcquireCall.notWaiting()));
+    }
+
     // Replies and events
+
+    /** A time before the service sent what arrives now. */
+    long acknowledgedMillis() {
+        return acknowledgedMillis;
+    }
 
     /** @param sentMillis a time before the login was sent */
     void onLogin(Frame reply, long sentMillis) {
         heartbeatMillis = reply.number("heartbeatMs");
         heartbeatReplies.clear();
+        waitChanges.onLogin();
         acknowledgedMillis = sentMillis;
         checkLeases();
         if (reply.flag("resumed")) {
@@ -108,12 +127,16 @@ final class SessionLocks {
     private void onResumed(List<Frame> held, long sentMillis) {
         leases().forEach(Lease::doubt);
         for (Frame grant : held) {
-            find(grant)
-                    .flatMap(LockTurns::lease)
-                    .filter(lease -> lease.fencingToken() == grant.number("fencingToken"))
-                    .ifPresent(lease -> lease.confirm(sentMillis));
+            find(grant).ifPresent(lock -> lock.latestEndOf(grant).onResumed(grant, sentMillis));
+            leaseOf(grant).ifPresent(lease -> lease.confirm(sentMillis));
         }
+        checkLeases();
         confirmDoubted();
+    }
+
+    /** The lease of the grant that the frame names, if this client has it. */
+    private Optional<Lease> leaseOf(Frame grant) {
+        return find(grant).flatMap(LockTurns::lease).filter(lease -> lease.fencingToken() == grant.number("fencingToken"));
     }
 
     /** @param repliedMillis a time before the reply to this heartbeat was sent */
@@ -128,12 +151,39 @@ final class SessionLocks {
             provenMillis = acknowledged;
             leases().filter(lease -> !lease.isDoubted()).forEach(lease -> lease.confirm(provenMillis));
         }
+        if (heartbeat.fields().containsKey("held")) {
+            onHeld(heartbeat.objects("held"));
+        }
         long returnMillis = heartbeat.number("returnMs");
         if (returnMillis > 0) {
             heldLeases().forEach(lease -> lease.onDraining(returnMillis, acknowledgedMillis));
             scheduleCheck();
         }
+        releaseExpired();
         confirmDoubted();
+    }
+
+    /** A heartbeat lists all grants of the session: the others have ended, and these need no other proof. */
+    private void onHeld(List<Frame> held) {
+        Set<Lease> listed = held.stream().flatMap(grant -> leaseOf(grant).stream()).collect(Collectors.toSet());
+        listed.forEach(lease -> lease.confirm(provenMillis));
+        for (LockTurns lock : List.copyOf(locks.values())) {
+            lock.lease()
+                    .filter(lease -> !listed.contains(lease))
+                    .ifPresent(lease -> lock.lose(lease.fencingToken(), Lease.Loss.SESSION_LOST));
+        }
+    }
+
+    /**
+     * The service may keep a lock beyond the end at which this client has given it up, such as when a take-over is withdrawn at the last
+     * moment. Its owner was told that the service took it, and need not close the grant.
+     */
+    private void releaseExpired() {
+        for (LockTurns lock : List.copyOf(locks.values())) {
+            if (lock.heldLease().filter(lease -> lease.hasExpiredFor(heartbeatMillis)).isPresent()) {
+                lock.release();
+            }
+        }
     }
 
     /** The lock that the frame names, if this client uses it. */
@@ -148,8 +198,14 @@ final class SessionLocks {
 
     /** The client ends. */
     void close() {
+        isClosed = true;
         endAll("CLOSED");
         List.copyOf(locks.values()).forEach(LockTurns::close);
+    }
+
+    /** Whether the logout has begun, which also ends the grants that are still on their way. */
+    boolean isClosed() {
+        return isClosed;
     }
 
     // Leases
@@ -163,19 +219,19 @@ final class SessionLocks {
     }
 
     /** The lease of a grant whose request was sent at this time. */
-    Lease newLease(Frame grant, long sentMillis) {
-        Lease lease = new Lease(scheduler.loop(), grant, sentMillis);
+    Lease newLease(Frame grant, long sentMillis, LatestEnd latestEnd) {
+        Lease lease = new Lease(scheduler.loop(), grant, sentMillis, latestEnd);
         lease.confirm(provenMillis);
         return lease;
     }
 
     /** Whether a call can have the new lease without a query of the shard. */
     boolean isLongEnough(Lease lease) {
-        return lease.leftMillis()
+        return lease.ttlLeftMillis()
                 >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_LEASE * lease.validMillis());
     }
 
-    void scheduleCheck() {
+    private void scheduleCheck() {
         heldLeases()
                 .mapToLong(Lease::leftMillis)
                 .filter(millis -> millis > 0)
@@ -200,7 +256,7 @@ final class SessionLocks {
                 lease -> lease.isDoubted() || lease.leftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis;
         for (LockTurns lock : List.copyOf(locks.values())) {
             if (lock.heldLease().filter(needsProof).isPresent()) {
-                var unused = confirm(lock.lock(), NEVER);
+                var unused = confirm(lock.lock(), 0);
             }
         }
     }
@@ -208,36 +264,41 @@ final class SessionLocks {
     /**
      * Queries the shard for the locks of this lock's channel, and extends the leases that the reply confirms.
      *
-     * @param earliestMillis a query that was sent since then and has no reply yet serves as well
+     * @param sendNumber a query that was sent after the request with this number and has no reply yet serves as well
      */
-    CompletableFuture<?> confirm(LockRef lock, long earliestMillis) {
+    CompletableFuture<?> confirm(LockRef lock, long sendNumber) {
         LockRef channel = lock.ofChannel();
         Query pending = queries.get(channel);
-        if (pending != null && (!pending.request.wasSent() || pending.request.sentMillis() >= earliestMillis)) {
+        if (pending != null && (!pending.request.wasSent() || pending.request.sendNumber() > sendNumber)) {
             return pending.done;
         }
         Requests.Request request = requests.start("getLock", channel.channelFields());
         CompletableFuture<Void> done = request.thenAccept(
-                        reply -> locksIn(channel).forEach(each -> compare(each, reply, request.sentMillis())))
-                .exceptionallyCompose(failure -> confirmByTickets(channel));
+                        reply -> locksIn(channel).forEach(each -> compare(each, request, reply)))
+                .exceptionallyCompose(failure -> confirmByTickets(channel))
+                .whenComplete((nothing, failure) -> checkLeases());
         Query query = new Query(request, done);
         queries.put(channel, query);
         var unused = done.whenComplete((nothing, failure) -> queries.remove(channel, query));
         return done;
     }
 
-    /** Each owner of a shared lock has a token of its own. */
-    private static void compare(LockTurns lock, Frame reply, long sentMillis) {
+    /** Each owner of a shared lock has a token and an end of its own. */
+    private static void compare(LockTurns lock, Requests.Request request, Frame reply) {
         lock.lease().ifPresent(lease -> {
             List<Frame> grants = reply.objects("locks").stream()
                     .filter(row -> row.text("lockName").equals(lock.lock().lockName()))
                     .flatMap(row -> Stream.concat(Stream.of(row), row.objects("holders").stream()))
                     .filter(owner -> owner.number("fencingToken") == lease.fencingToken())
                     .toList();
+            grants.stream().findFirst().ifPresent(grant -> lease.latestEnd().onQueried(request, grant));
             if (grants.stream().anyMatch(owner -> owner.flag("ownerOnline") || owner.flag("online"))) {
-                lease.confirm(sentMillis);
+                lease.confirm(request.sentMillis());
             } else if (grants.isEmpty() && lease.isDoubted()) {
                 lock.lose(lease.fencingToken(), Lease.Loss.SESSION_LOST);
+            }
+            if (!grants.isEmpty()) {
+                var unused = lock.refineEnd();
             }
         });
     }
@@ -245,12 +306,16 @@ final class SessionLocks {
     /** A login token may give the right to acquire locks, but not to list them. A ticket proves the same for one lock. */
     private CompletableFuture<Void> confirmByTickets(LockRef channel) {
         return CompletableFuture.allOf(locksIn(channel).stream()
-                .flatMap(lock -> lock.lease().map(lease -> confirmByTicket(lock.lock(), lease)).stream())
+                .flatMap(lock -> lock.lease().map(lease -> confirmByTicket(lock, lease)).stream())
                 .toArray(CompletableFuture[]::new));
     }
 
-    private CompletableFuture<Void> confirmByTicket(LockRef lock, Lease lease) {
-        Requests.Request request = requests.start("getTicket", lock.grantFields(lease.fencingToken()));
-        return request.thenRun(() -> lease.confirm(request.sentMillis()));
+    private CompletableFuture<Void> confirmByTicket(LockTurns lock, Lease lease) {
+        Requests.Request request = requests.start("getTicket", lock.lock().grantFields(lease.fencingToken()));
+        return request.thenAccept(reply -> {
+            lease.confirm(request.sentMillis());
+            lease.latestEnd().onQueried(request, reply);
+            var unused = lock.refineEnd();
+        });
     }
 }

@@ -26,6 +26,9 @@ final class SessionProtocol {
     /** After so many heartbeats in a row with {@code quorum:false}, the client tries the next node. */
     private static final int HEARTBEATS_WITHOUT_QUORUM_MAX = 2;
 
+    /** The highest {@code attempt} of a login. */
+    private static final int ATTEMPT_MAX = 1_000;
+
     private final ClientBuilder.Settings settings;
     private final Scheduler scheduler;
     private final Connection connection;
@@ -36,8 +39,11 @@ final class SessionProtocol {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final LoginToken token;
     private @Nullable String resumeToken;
+
+    /** The logins with this resume token. By their number the service refuses one that arrives after a later one. */
+    private int loginAttempts;
+
     private int heartbeatsWithoutQuorum;
-    private boolean isClosing;
 
     /** Why there is no login yet. A retry does not replace the reason of the failure before it. */
     private String lastReason = "connecting";
@@ -79,8 +85,12 @@ final class SessionProtocol {
         frame.put("id", requests.nextId());
         frame.put("op", "login");
         frame.put("userId", settings.userId());
+        frame.put("announcesLeave", true);
+        frame.put("withHeld", true);
         if (resumeToken != null) {
+            loginAttempts = Math.min(ATTEMPT_MAX, loginAttempts + 1);
             frame.put("resumeToken", resumeToken);
+            frame.put("attempt", loginAttempts);
         }
         return token.forLogin().thenApply(present -> {
             present.ifPresent(text -> frame.put("token", text));
@@ -101,6 +111,7 @@ final class SessionProtocol {
     void onLogin(Frame reply, long sentMillis) {
         token.onAccepted();
         resumeToken = reply.text("resumeToken");
+        loginAttempts = 0;
         heartbeatsWithoutQuorum = 0;
         locks.onLogin(reply, sentMillis);
         listeners.renewAll();
@@ -181,15 +192,15 @@ final class SessionProtocol {
     /** Logs out, which releases all locks. Completes when the service has replied, or has been silent for some seconds. */
     CompletableFuture<Void> close() {
         scheduler.loop().execute(() -> {
-            if (!isClosing) {
-                isClosing = true;
+            if (!locks.isClosed()) {
                 locks.close();
-                var unused = logOut().whenComplete((reply, failure) -> end());
+                var unused = logOut().whenComplete((reply, failure) -> end(reply != null));
             }
         });
         return closed;
     }
 
+    /** Completes with the reply, or with null if there is nobody to ask. */
     private CompletableFuture<?> logOut() {
         if (resumeToken == null || connection.isOver()) {
             return CompletableFuture.completedFuture(null);
@@ -199,8 +210,8 @@ final class SessionProtocol {
         return logout;
     }
 
-    private void end() {
-        connection.close("the client is closed");
+    private void end(boolean isLoggedOut) {
+        connection.close("the client is closed", isLoggedOut);
         scheduler.loop().stop();
         closed.complete(null);
     }

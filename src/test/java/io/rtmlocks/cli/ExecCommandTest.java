@@ -112,20 +112,20 @@ class ExecCommandTest {
     }
 
     @Test
-    void lockIsTakenOver_ownersCommandHearsOfItAndEnds() throws Exception {
+    void lockIsTakenOver_ownersCommandHearsOfItAndEndsFirst() throws Exception {
         CompletableFuture<Integer> owner = start("--create", "c/l", "sh", "-c", echoTo("out", "ran") + "; sleep 60");
         awaitFile("out");
         TestClient watcher = node.login("watcher");
         watcher.subscribe();
 
-        assertThat(exec("--user", "bob", "--take-over", "1s", "--reason", "the \u001b[31mdisk", "c/l", "true"))
+        assertThat(exec("--user", "bob", "--take-over", "4s", "--reason", "the \u001b[31mdisk", "c/l", "true"))
                 .isZero();
 
         assertThat(owner.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
-        assertThat(watcher.lockEvent("RELEASED").getString("revokedBy")).isEqualTo("bob");
+        assertThat(watcher.lockEvent("RELEASED").getString("cause")).isEqualTo("RELEASED");
         assertThat(err.toString())
-                .contains("Losing c/l in 1 s by bob, \"the \\u001b[31mdisk\".")
-                .contains("Lost c/l: the service took the lock: REVOKED by bob")
+                .contains("Losing c/l in 4 s by bob, \"the \\u001b[31mdisk\".")
+                .contains("Lost c/l: its time is almost over")
                 .doesNotContain("\u001b");
         assertThat(exec("--no-wait", "--take-over", "1s", "c/l", "true")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(exec("--reason", "why", "c/l", "true")).isEqualTo(ExitStatus.BAD_CONFIGURATION);

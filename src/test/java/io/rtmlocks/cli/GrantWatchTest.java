@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,5 +27,17 @@ class GrantWatchTest {
         assertThat(notice.beginCheckIfDue(checkedAt - 100)).isTrue();
         assertThat(notice.beginCheckIfDue(9_800)).as("confirmed").isFalse();
         assertThat(notice.beginCheckIfDue(checkedAt)).isTrue();
+    }
+
+    @Test
+    void endOfAGrant_leavesItsCommandHalfOfTheTime_andIsReportedBeforeIt() {
+        GrantWatch.EndNotice notice = new GrantWatch.EndNotice(5_000);
+        assertThat(notice.of(60_000).isDue(60_000)).isFalse();
+        assertThat(notice.of(59_950).isDue(5_300)).isTrue();
+
+        assertThat(notice.of(3_000).isDue(3_000)).as("a take-over").isFalse();
+        assertThat(notice.of(2_400).isDue(2_400)).isFalse();
+        assertThat(notice.of(1_800).isDue(1_800)).isTrue();
+        assertThat(notice.of(1_800).usableMillis(1_800)).isEqualTo(1_500);
     }
 }

@@ -348,4 +348,30 @@ class ConnectionTest {
         node.loop.advance(1);
         assertThat(closed).isDone();
     }
+
+    @Test
+    void closeWithoutAReplyToTheLogout_announcesTheLeave() {
+        node.loggedIn().closeAsync();
+        node.expect("logout");
+        node.loop.advance(5_000);
+        assertThat(node.last().closedWith).isEqualTo(4001);
+    }
+
+    @Test
+    void logins_countTheirAttemptsWithEachToken() {
+        node.open(node.settings());
+        assertThat(node.welcome(false).getMap())
+                .containsEntry("announcesLeave", true)
+                .containsEntry("withHeld", true)
+                .doesNotContainKey("attempt");
+        node.hangUp(1001);
+        node.loop.advance(0);
+        assertThat(node.accept().getInteger("attempt")).isEqualTo(1);
+        node.hangUp(1006);
+        node.loop.advance(2_000);
+        assertThat(node.welcome(true).getInteger("attempt")).isEqualTo(2);
+        node.hangUp(1001);
+        node.loop.advance(0);
+        assertThat(node.accept().getInteger("attempt")).isEqualTo(1);
+    }
 }

@@ -301,4 +301,43 @@ class LeaseTest {
         node.reply(request, Map.of("ticket", "signed"));
         assertThat(ticket.join()).isEqualTo("signed");
     }
+
+    private void heartbeatWithHeld(int number, JsonObject... held) {
+        node.loop.advance(5_000);
+        node.say(JsonObject.of("event", "heartbeat", "n", number, "acked", number - 1, "quorum", true)
+                .put("held", new JsonArray(List.of(held))));
+        node.expect("heartbeat");
+    }
+
+    @Test
+    void heartbeatThatLacksTheGrant_endsIt() {
+        Grant grant = acquire(30);
+        heartbeatWithHeld(1, LOCK.copy().put("fencingToken", 7));
+        assertThat(lost).isEmpty();
+        heartbeatWithHeld(2, LOCK.copy().put("fencingToken", 8));
+        assertThat(grant.validFor()).isZero();
+        assertThat(lost).containsExactly("SESSION_LOST");
+    }
+
+    @Test
+    void heartbeatThatListsTheGrant_needsNoReplyOfTheShard() {
+        Grant grant = acquire(30);
+        node.hangUp(1001);
+        node.loop.advance(0);
+        node.welcome(true);
+        node.expect("getLock");
+        heartbeatWithHeld(1, LOCK.copy().put("fencingToken", 7));
+        heartbeatWithHeld(2, LOCK.copy().put("fencingToken", 7));
+        assertThat(grant.validFor()).hasMillis(29_400 - 5_000);
+    }
+
+    @Test
+    void grantThatComesAfterTheLogoutHasLeft_isNotHandedOut() {
+        CompletableFuture<Grant> grant = client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        JsonObject request = node.expect("acquireLock");
+        client.closeAsync();
+        node.expect("logout");
+        node.grant(request, 7, 30);
+        assertThat(grant).isCompletedExceptionally();
+    }
 }

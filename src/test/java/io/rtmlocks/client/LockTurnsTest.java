@@ -239,4 +239,67 @@ class LockTurnsTest {
         client.acquireAsync("c", "k", AcquireOptions.EXISTING);
         assertThat(node.expect("acquireLock").getString("lockName")).isEqualTo("k");
     }
+
+    @Test
+    void releaseAndCancellation_nameTheirAcquire() {
+        CompletableFuture<Grant> first = acquire();
+        node.grant(node.expect("acquireLock"), 7, 30);
+        first.join().renewAsync(AcquireOptions.EXISTING);
+        JsonObject renewal = node.expect("acquireLock");
+        node.grant(renewal, 7, 30);
+        first.join().releaseAsync();
+        JsonObject release = node.expect("releaseLock");
+        assertThat(release.getLong("acquireId")).isEqualTo(renewal.getLong("id"));
+        node.reply(release, Map.of());
+
+        CompletableFuture<Grant> second = acquire();
+        JsonObject wait = node.expect("acquireLock");
+        second.cancel(false);
+        node.refuse(node.expect("cancelAcquire"), -14002);
+        node.refuse(wait, -14007, "CANCELLED");
+        acquire();
+        node.expect("acquireLock");
+        node.loop.advance(750);
+        assertThat(node.expect("cancelAcquire").getLong("acquireId")).isEqualTo(wait.getLong("id"));
+    }
+
+    /** The service would refuse the release if it came after the renewal. */
+    @Test
+    void renewal_stopsWhenTheGrantIsReleased() {
+        Grant grant = node.acquire(client, 7, 30);
+        CompletableFuture<Boolean> renewed = grant.renewAsync(AcquireOptions.EXISTING.ttl(Duration.ofMinutes(1)));
+        JsonObject longerTtl = node.expect("setLock");
+        grant.releaseAsync();
+        node.expect("releaseLock");
+        node.reply(longerTtl, Map.of("ttl", 60));
+        node.expectNothing();
+        assertThat(renewed).isCompletedWithValue(false);
+    }
+
+    @Test
+    void grantInAnotherMode_isReleased_andTheCallFails() {
+        CompletableFuture<Grant> grant = acquire();
+        node.reply(node.expect("acquireLock"), Map.of("fencingToken", 7, "ttl", 30, "mode", "shared"));
+        assertThat(node.expect("releaseLock").getLong("fencingToken")).isEqualTo(7);
+        assertThatThrownBy(grant::join).hasMessageContaining("in the mode shared");
+    }
+
+    @Test
+    void handOverWithoutAReplyToItsRetry_endsTheGrant() {
+        Grant grant = node.acquire(client, 7, 300);
+        CompletableFuture<Void> given = grant.handOverAsync("bob");
+        node.refuse(node.expect("releaseLock"), -14009);
+        node.loop.advance(30_000);
+        assertThat(given).isCompletedExceptionally();
+        assertThat(grant.validFor()).isZero();
+    }
+
+    @Test
+    void refusedHandOver_doesNotReviveAGrantThatAnotherOneGivesAway() {
+        Grant grant = node.acquire(client, 7, 30);
+        grant.handOverAsync("bob");
+        grant.handOverAsync("carol");
+        node.refuse(node.expect("releaseLock"), -14007, "NOT_WAITING");
+        assertThat(grant.validFor()).isZero();
+    }
 }

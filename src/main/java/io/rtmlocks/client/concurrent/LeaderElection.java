@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p>The leader's thread is interrupted when the leadership is lost: before another process can lead, unless somebody revokes the lock.
- * Code that does not notice that in time is stopped by its fencing token, where the data is. An election goes on while the service is
- * down. Thread-safe.
+ * <p>The leader's thread is interrupted when the leadership is lost: before another process can lead, unless somebody takes the lock
+ * away without a notice that arrives in time. Code that does not stop in time is stopped by its fencing token, where the data is. An
+ * election goes on while the service is down. Thread-safe.
  */
 public final class LeaderElection implements AutoCloseable {
     /** The work of the leader. */

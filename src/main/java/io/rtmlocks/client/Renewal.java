@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One request of an owner for new terms: a longer ttl by {@code setLock}, the others by {@code acquireLock}. If the lock was lost
+ * meanwhile, the grant ends, and a new one that the service makes is released. Confined to the event loop.
+ */
+record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions terms) {
+    /** Completes with whether the terms are in force. */
+    CompletableFuture<Boolean> start() {
+        return extendTtl().thenCompose(nothing -> acquireAgain());
+    }
+
+    private CompletableFuture<Void> extendTtl() {
+        Lease lease = grant.lease();
+        if (terms.ttlSeconds() <= lease.ttlSeconds()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Map<String, Object> fields = turns.lock().fields();
+        fields.putAll(Map.of("ttl", terms.ttlSeconds(), "ifExists", "update"));
+        return locks.requests().start("setLock", fields).thenAccept(reply -> lease.extendTtl(reply.number("ttl")));
+    }
+
+    /** The times of a grant start anew when its owner acquires the lock again, unless others wait for it. */
+    private CompletableFuture<Boolean> acquireAgain() {
+        if (!turns.has(grant)) {
+            // A release that is under way would not end what a later request renews.
+            return CompletableFuture.completedFuture(false);
+        }
+        Map<String, Object> fields = turns.lock().fields();
+        fields.putAll(terms.renewalFields());
+        fields.put("mode", grant.options().mode());
+        Requests.Request request = locks.requests().startWithoutTimeout("acquireLock", fields);
+        turns.onAcquiring(request);
+        grant.lease().latestEnd().onRenewing(request, terms.maxHoldMillis());
+        locks.checkLeases();
+        return request.thenCompose(reply -> onGranted(request, reply))
+                .exceptionallyCompose(failure -> onRefused(request, failure));
+    }
+
+    private CompletableFuture<Boolean> onGranted(Requests.Request request, Frame reply) {
+        long token = reply.number("fencingToken");
+        if (token != grant.token()) {
+            // The lock was lost and granted again. Its owner does not know the new token.
+            turns.lose(grant.token(), Lease.Loss.UNCERTAIN);
+            return turns.sendRelease(turns.lock().grantFields(token)).thenApply(released -> false);
+        }
+        Lease lease = grant.lease();
+        lease.confirm(request.sentMillis());
+        lease.latestEnd().onGranted(request, reply, reply);
+        lease.setKeptMillis(reply.number("keptMs"));
+        boolean areTimesRenewed = !terms.haveTimes() || !reply.flag("wanted");
+        locks.checkLeases();
+        return turns.refineEnd().handle((nothing, failure) -> areTimesRenewed && lease.leftMillis() > 0);
+    }
+
+    private CompletableFuture<Boolean> onRefused(Requests.Request request, Throwable failure) {
+        grant.lease().latestEnd().onRenewalRefused(request);
+        if (failure.getCause() instanceof LocksException refusal
+                && (refusal.code() == LocksException.NOT_ACQUIRED || refusal.code() == LocksException.NO_SUCH_LOCK)) {
+            turns.lose(grant.token(), Lease.Loss.UNCERTAIN);
+            return CompletableFuture.completedFuture(false);
+        }
+        return CompletableFuture.failedFuture(failure);
+    }
+}

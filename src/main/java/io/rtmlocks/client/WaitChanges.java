@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The {@code changeWait} requests of a session. One follows the reply to the other, so that a retry cannot undo a later change. A node of
+ * an earlier release counts each as a malformed frame, and so gets only one on a connection. Confined to the event loop.
+ */
+final class WaitChanges {
+    private final Requests requests;
+    private CompletableFuture<?> latest = CompletableFuture.completedFuture(null);
+    private boolean isUnknownToNode;
+
+    WaitChanges(Requests requests) {
+        this.requests = requests;
+    }
+
+    void onLogin() {
+        isUnknownToNode = false;
+    }
+
+    /** Starts a change when the earlier ones have ended. */
+    CompletableFuture<Void> inOrder(Supplier<CompletableFuture<Void>> change) {
+        CompletableFuture<Void> result = latest.handle((value, failure) -> true).thenCompose(any -> change.get());
+        latest = result;
+        return result;
+    }
+
+    /** Completes with whether the service has changed the wait: false if it has no such wait, or cannot change waits. */
+    CompletableFuture<Boolean> send(Map<String, Object> fields) {
+        if (isUnknownToNode) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return requests.start("changeWait", fields).handle((reply, failure) -> {
+            if (!(failure instanceof LocksException refusal)) {
+                return true;
+            }
+            isUnknownToNode = refusal.isUnknownOperation();
+            if (isUnknownToNode || refusal.isUpgrading() || refusal.isWithoutWait()) {
+                return false;
+            }
+            throw refusal;
+        });
+    }
+}
