@@ -9,7 +9,6 @@ import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.QueueView;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
-import io.rtmlocks.testing.MemoryGateway.MemorySession;
 import io.rtmlocks.wire.FrameWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -62,7 +61,7 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         return FrameWriter.success(
                 requestId,
                 clock.utcMillis(),
-                out -> out.channel(channel).text("lockName", lock.lockName()).text("ticket", ticket));
+                out -> out.channel(channel).text("lockName", lock.lockName()).text("ticket", ticket).optionalNumber("endsInMs", lock.endsInMillis()));
     }
 
     private static String base64(String text) {
@@ -75,7 +74,25 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
     }
 
     @Override
-    public void grantChanged(Effect.GrantChanged effect) {}
+    public void grantChanged(Effect.GrantChanged effect) {
+        MemorySession session = sessions.get(effect.sessionId());
+        if (session != null && effect.isHeld()) {
+            session.grants.add(effect.grant());
+        } else if (session != null) {
+            session.grants.remove(effect.grant());
+        }
+    }
+
+    @Override
+    public void resumed(Effect.Resumed effect) {
+        MemorySession session = sessions.get(effect.sessionId());
+        if (session != null) {
+            session.grants.clear();
+            effect.heldLocks()
+                    .forEach(held -> session.grants.add(
+                            new Effect.GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+        }
+    }
 
     @Override
     public void sessionEvent(Effect.SessionEvent effect) {
@@ -126,9 +143,6 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
 
     @Override
     public void diskFull(Effect.DiskFull effect) {}
-
-    @Override
-    public void resumed(Effect.Resumed effect) {}
 
     @Override
     public void sessionLoggedOut(Effect.SessionLoggedOut effect) {}

@@ -7,7 +7,6 @@ import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.EventKind;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.Operation;
@@ -17,8 +16,10 @@ import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.lock.Times;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
+import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.wire.RequestFrame;
 import java.net.URI;
 import java.util.ArrayDeque;
@@ -33,13 +34,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sessions and connections above the {@link LockTable} of a node: as in PROTOCOL.md §2, but without limits, login tokens and shards that
- * fail. Confined to the clock's event loop, except {@link #open}.
+ * fail. {@code gateway/Presence} has the table of a session's states. Confined to the clock's event loop, except {@link #open}.
  */
 final class MemoryGateway implements Transport {
     private static final String NAME = "node-1";
     private static final String OPERATOR = "_admin";
-    private static final int NORMAL = 1000;
+    private static final int GOING_AWAY = 1001;
     private static final int BROKEN = 1006;
+    private static final int LEFT = 4001;
+
+    /** Keeps an expiry and a logout that are due together in a fixed order, as on a node. */
+    private static final long MARGIN_MILLIS = 1_000;
+
+    private static final long REMEMBERED_MILLIS = TableLimits.STANDARD.sessionRetentionMillis() + MARGIN_MILLIS;
 
     private final TestClock clock;
     private final LockTable table = new LockTable(TableLimits.STANDARD);
@@ -48,6 +55,7 @@ final class MemoryGateway implements Transport {
     private final Set<String> disconnectedUsers = new HashSet<>();
     private final Map<String, Deque<ErrorCode>> refusals = new HashMap<>();
     private long lastIndex;
+    private long lastSession;
     private long lastRequestOfOperator;
     private Runnable cancelTick = () -> {};
 
@@ -59,86 +67,7 @@ final class MemoryGateway implements Transport {
 
     @Override
     public void open(URI url, Listener listener) {
-        clock.execute(() -> listener.onOpen(new MemorySocket(listener)));
-    }
-
-    /** The client's end of a connection. */
-    final class MemorySocket implements Socket {
-        private final Listener client;
-
-        @Nullable
-        MemorySession session;
-
-        private long heartbeats;
-        private long acknowledged;
-        private Runnable cancelHeartbeat = () -> {};
-
-        MemorySocket(Listener client) {
-            this.client = client;
-        }
-
-        @Override
-        public void send(String text) {
-            clock.execute(() -> onText(this, text));
-        }
-
-        @Override
-        public void close(int code) {
-            clock.execute(() -> end(this, code));
-        }
-
-        /** The service sends a frame. */
-        void deliver(String text) {
-            client.onText(text);
-        }
-
-        private void startHeartbeats() {
-            cancelHeartbeat = clock.schedule(Times.HEARTBEAT_MILLIS, () -> {
-                long number = ++heartbeats;
-                deliver(FrameWriter.event(out -> out.text("event", "heartbeat")
-                        .number("n", number)
-                        .number("acked", acknowledged)
-                        .flag("quorum", true)));
-                startHeartbeats();
-            });
-        }
-    }
-
-    /** A session of a client, over several connections. */
-    static final class MemorySession {
-        final String id;
-        final String userId;
-
-        /** Requests without a reply, by id. */
-        final Map<Long, Request> pending = new HashMap<>();
-
-        final Map<ChannelKey, Request.Subscribe> subscriptions = new HashMap<>();
-        long epoch;
-
-        /** Null while the client is not connected. */
-        @Nullable
-        MemorySocket socket;
-
-        MemorySession(String id, String userId) {
-            this.id = id;
-            this.userId = userId;
-        }
-
-        void deliver(String frame) {
-            if (socket != null) {
-                socket.deliver(frame);
-            }
-        }
-
-        boolean isSubscribedTo(ChannelKey channel, EventKind kind) {
-            Request.Subscribe request = subscriptions.get(channel);
-            return request != null
-                    && switch (kind) {
-                        case LOCK -> request.withLock();
-                        case STORAGE -> request.withStorage();
-                        case QUEUE -> request.withQueue();
-                    };
-        }
+        clock.execute(() -> listener.onOpen(new MemorySocket(clock, this, listener)));
     }
 
     // Commands of the test
@@ -160,8 +89,8 @@ final class MemoryGateway implements Transport {
     }
 
     private void breakConnection(MemorySocket socket) {
-        end(socket, BROKEN);
-        socket.client.onClose(BROKEN, "the test broke the connection");
+        onClosed(socket, BROKEN);
+        socket.hangUp(BROKEN, "the test broke the connection");
     }
 
     void reconnect(String userId) {
@@ -174,16 +103,19 @@ final class MemoryGateway implements Transport {
 
     // Connections
 
-    private void onText(MemorySocket socket, String text) {
+    void onText(MemorySocket socket, String text) {
+        MemorySession session = socket.session();
         try {
             RequestFrame frame = RequestFrame.read(text);
             Deque<ErrorCode> planned = refusals.getOrDefault(frame.operation().op(), new ArrayDeque<>());
             if (!planned.isEmpty()) {
                 fail(socket, frame.id(), frame.operation(), planned.remove(), "refused by the test");
+            } else if (session != null) {
+                onRequest(socket, session, frame);
             } else if (frame.operation() == Operation.LOGIN) {
                 logIn(socket, frame);
-            } else if (socket.session != null && socket.session.socket == socket) {
-                onRequest(socket, socket.session, frame);
+            } else {
+                fail(socket, frame.id(), frame.operation(), ErrorCode.NOT_LOGGED_IN, "log in first");
             }
         } catch (BadFrameException e) {
             fail(socket, e.id(), e.operation(), e.code(), e.reason());
@@ -196,42 +128,74 @@ final class MemoryGateway implements Transport {
 
     private void logIn(MemorySocket socket, RequestFrame frame) throws BadFrameException {
         String userId = frame.userId();
+        String token = frame.resumeToken();
+        int attempt = frame.loginAttempt();
+        LoginOptions options = frame.loginOptions();
+        MemorySession known = sessions.values().stream()
+                .filter(each -> token != null && each.userId.equals(userId) && each.isResumedBy(token))
+                .findAny()
+                .orElse(null);
         if (disconnectedUsers.contains(userId)) {
             breakConnection(socket);
-            return;
+        } else if (known != null && known.isOutdated(token, attempt)) {
+            String reason = "the session has had a login with a later attempt: use that connection";
+            socket.deliver(FrameWriter.failure(
+                    frame.id(), clock.utcMillis(), Operation.LOGIN, ErrorCode.UNAVAILABLE, reason, "OUTDATED_LOGIN"));
+            hangUp(socket, CloseCode.OVERLOADED);
+        } else {
+            MemorySession session = known == null ? new MemorySession("session-" + ++lastSession, userId) : known;
+            session.options = options;
+            connect(socket, session);
+            welcome(session, frame.id(), session.onLogin(known == null ? null : token, attempt), known != null);
         }
-        MemorySession known = sessions.get(String.valueOf(frame.resumeToken()));
-        MemorySession session = known == null ? new MemorySession("session-" + sessions.size(), userId) : known;
+    }
+
+    private void connect(MemorySocket socket, MemorySession session) {
+        if (session.socket != null) {
+            hangUp(session.socket, CloseCode.TAKEN_OVER);
+        }
         sessions.put(session.id, session);
-        session.epoch++;
+        session.cancelLogout.run();
+        session.subscriptions.clear();
         session.socket = socket;
-        socket.session = session;
-        List<Effect> effects = applyWithoutSending(new Command.SessionOnline(session.id, session.epoch, userId, NAME));
-        socket.deliver(FrameWriter.success(frame.id(), clock.utcMillis(), out -> {
-            out.text("userId", userId)
+        socket.logIn(session);
+    }
+
+    /** The reply to the login goes before what the session has missed. */
+    private void welcome(MemorySession session, long requestId, String resumeToken, boolean isResumed) {
+        List<Effect> effects = goOnline(session);
+        session.deliver(FrameWriter.success(requestId, clock.utcMillis(), out -> {
+            out.text("userId", session.userId)
                     .text("sessionId", session.id)
-                    .text("resumeToken", session.id)
-                    .flag("resumed", known != null)
+                    .text("resumeToken", resumeToken)
+                    .flag("resumed", isResumed)
                     .number("heartbeatMs", Times.HEARTBEAT_MILLIS)
                     .number("offlineAfterMs", Times.OFFLINE_AFTER_MILLIS)
                     .text("node", NAME);
             effects.stream()
-                    .filter(effect -> known != null && effect instanceof Effect.Resumed)
+                    .filter(effect -> isResumed && effect instanceof Effect.Resumed)
                     .map(Effect.Resumed.class::cast)
                     .forEach(
                             resumed -> out.list("held", resumed.heldLocks()).list("waiting", resumed.queuedRequests()));
         }));
-        effects.forEach(effect -> effect.accept(sender));
-        socket.startHeartbeats();
+        send(effects);
     }
 
     private void onRequest(MemorySocket socket, MemorySession session, RequestFrame frame) throws BadFrameException {
+        if (!session.isOnline) {
+            send(goOnline(session));
+        }
         switch (frame.operation()) {
-            case HEARTBEAT -> socket.acknowledged = Math.max(socket.acknowledged, frame.heartbeatNumber());
+            case HEARTBEAT -> socket.onHeartbeatReply(frame.heartbeatNumber());
             case PING, RENEW_TOKEN -> socket.deliver(FrameWriter.success(frame.id(), clock.utcMillis(), out -> {}));
+            case LOGIN ->
+                fail(socket, frame.id(), Operation.LOGIN, ErrorCode.ALREADY_LOGGED_IN, "the connection is logged in");
             case LOGOUT -> {
-                end(socket, NORMAL);
+                session.subscriptions.clear();
+                logOut(session);
+                sessions.remove(session.id);
                 socket.deliver(FrameWriter.success(frame.id(), clock.utcMillis(), out -> {}));
+                hangUp(socket, CloseCode.DONE);
             }
             default -> {
                 Request request = frame.toRequest();
@@ -241,23 +205,65 @@ final class MemoryGateway implements Transport {
         }
     }
 
-    private void end(MemorySocket socket, int code) {
-        MemorySession session = socket.session;
-        socket.cancelHeartbeat.run();
-        if (session != null && session.socket == socket) {
-            session.socket = null;
-            session.subscriptions.clear();
-            apply(
-                    code == NORMAL
-                            ? new Command.SessionLogout(session.id, session.epoch)
-                            : new Command.SessionOffline(session.id, session.epoch));
+    private static void hangUp(MemorySocket socket, CloseCode code) {
+        socket.hangUp(code.number(), "");
+    }
+
+    /** The client has closed the connection, or a proxy, or it broke. */
+    void onClosed(MemorySocket socket, int code) {
+        MemorySession session = socket.session();
+        socket.end();
+        if (session == null) {
+            return;
         }
+        session.socket = null;
+        session.subscriptions.clear();
+        long graceMillis =
+                Math.max(Times.LEAVE_GRACE_MILLIS, Math.min(session.options.reloadMillis(), Times.RELOAD_MILLIS_MAX));
+        boolean mayHaveLeft = code == LEFT || code == GOING_AWAY || code == CloseCode.DONE.number();
+        goOffline(session, mayHaveLeft ? graceMillis + MARGIN_MILLIS : 0);
+        boolean isOfClient = !session.options.announcesLeave();
+        if (isOfClient && code == CloseCode.DONE.number()) {
+            logOut(session);
+        }
+        boolean hasLeft = code == LEFT || (isOfClient && code == GOING_AWAY);
+        Runnable cancelGrace = hasLeft ? clock.schedule(graceMillis, () -> logOut(session)) : () -> {};
+        Runnable cancelRemoval = clock.schedule(REMEMBERED_MILLIS, () -> {
+            logOut(session);
+            sessions.remove(session.id);
+        });
+        session.cancelLogout = () -> {
+            cancelGrace.run();
+            cancelRemoval.run();
+        };
+    }
+
+    // Presence
+
+    private List<Effect> goOnline(MemorySession session) {
+        session.isOnline = true;
+        return applyWithoutSending(new Command.SessionOnline(session.id, ++session.epoch, session.userId, NAME));
+    }
+
+    /** @param returnMillis for how long its locks and waits stay at least */
+    void goOffline(MemorySession session, long returnMillis) {
+        session.isOnline = false;
+        apply(new Command.SessionOffline(session.id, session.epoch, returnMillis));
+    }
+
+    private void logOut(MemorySession session) {
+        session.isOnline = false;
+        apply(new Command.SessionLogout(session.id, session.epoch));
     }
 
     // The table
 
     private void apply(Command command) {
-        applyWithoutSending(command).forEach(effect -> effect.accept(sender));
+        send(applyWithoutSending(command));
+    }
+
+    private void send(List<Effect> effects) {
+        effects.forEach(effect -> effect.accept(sender));
     }
 
     private List<Effect> applyWithoutSending(Command command) {

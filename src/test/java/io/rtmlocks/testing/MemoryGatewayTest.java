@@ -3,61 +3,126 @@ package io.rtmlocks.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.client.Transport;
-import java.net.URI;
-import java.util.ArrayList;
-import java.util.List;
+import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The frames of the service in memory. */
 class MemoryGatewayTest {
-    private static final String LOCK = "\"channel\":\"room\",\"lockName\":\"%s\"}";
+    private final TestClock clock = new TestClock();
+    private final MemoryGateway gateway = new MemoryGateway(clock);
 
-    private final MemoryGateway gateway = new MemoryGateway(new TestClock());
+    private RawConnection logIn(String userId, String fields) {
+        RawConnection connection = new RawConnection(gateway);
+        connection.send("login", "'userId': '" + userId + "'" + fields);
+        return connection;
+    }
 
-    /** The frames that a user gets. */
-    private final class Client implements Transport.Listener {
-        private final List<String> frames = new ArrayList<>();
-        private Transport.Socket socket;
+    private RawConnection resume(String token, int attempt) {
+        return logIn("alice", ", 'resumeToken': '%s', 'attempt': %d".formatted(token, attempt));
+    }
 
-        Client(String userId) {
-            gateway.open(URI.create("ws://in-memory/rtm"), this);
-            socket.send("{\"id\":1,\"op\":\"login\",\"userId\":\"" + userId + "\"}");
-        }
+    private static JsonObject acquire(RawConnection client, String lockName) {
+        return client.ask("acquireLock", lock(lockName) + ", 'retry': true, 'create': true");
+    }
 
-        void acquire(int id, String lockName) {
-            socket.send(("{\"id\":" + id + ",\"op\":\"acquireLock\",\"retry\":true,\"create\":true," + LOCK)
-                    .formatted(lockName));
-        }
-
-        @Override
-        public void onOpen(Transport.Socket newSocket) {
-            socket = newSocket;
-        }
-
-        @Override
-        public void onText(String text) {
-            frames.add(text);
-        }
-
-        @Override
-        public void onClose(int code, String reason) {}
+    private static String lock(String name) {
+        return "'channel': 'room', 'lockName': '" + name + "'";
     }
 
     @Test
     void sessionsThatWaitForEachOther_areTold() {
-        Client alice = new Client("alice");
-        Client bob = new Client("bob");
-        alice.acquire(2, "a");
-        bob.acquire(2, "b");
-        alice.acquire(3, "b");
-        bob.acquire(3, "a");
+        RawConnection alice = logIn("alice", "");
+        RawConnection bob = logIn("bob", "");
+        acquire(alice, "a");
+        acquire(bob, "b");
+        acquire(alice, "b");
+        acquire(bob, "a");
 
         assertThat(alice.frames)
-                .filteredOn(frame -> frame.contains("DEADLOCK"))
+                .filteredOn(frame -> "DEADLOCK".equals(frame.getString("type")))
                 .singleElement()
                 .asString()
                 .contains("\"lockName\":\"b\",\"requestId\":3,\"owner\":\"bob\"");
-        assertThat(bob.frames).filteredOn(frame -> frame.contains("DEADLOCK")).hasSize(1);
+        assertThat(bob.frames)
+                .filteredOn(frame -> "DEADLOCK".equals(frame.getString("type")))
+                .hasSize(1);
+    }
+
+    @Test
+    void grantAndTicket_stateTheLatestEnd() {
+        RawConnection alice = logIn("alice", "");
+        assertThat(alice.ask("acquireLock", lock("a") + ", 'create': true, 'maxHoldSeconds': 60")
+                        .getMap())
+                .containsEntry("mode", "exclusive")
+                .containsEntry("endsInMs", 60_000);
+        clock.advance(1_000);
+        assertThat(alice.ask("getTicket", lock("a")).getLong("endsInMs")).isEqualTo(59_000);
+    }
+
+    @Test
+    void heartbeat_listsTheGrants_ifTheLoginAsks() {
+        RawConnection alice = logIn("alice", ", 'withHeld': true");
+        RawConnection bob = logIn("bob", "");
+        long token = acquire(alice, "a").getLong("fencingToken");
+        acquire(alice, "b");
+        alice.send("releaseLock", lock("b"));
+        clock.advance(5_000);
+
+        assertThat(alice.last().getJsonArray("held"))
+                .containsExactly(JsonObject.of(
+                        "channel", "room", "channelType", "MESSAGE", "lockName", "a", "fencingToken", token));
+        assertThat(bob.last().getMap()).containsKey("acked").doesNotContainKey("held");
+    }
+
+    @Test
+    void lateLogin_isRefused_andALaterOneTakesTheSessionOver() {
+        RawConnection first = logIn("alice", "");
+        String token = first.last().getString("resumeToken");
+        RawConnection second = resume(token, 2);
+        assertThat(second.last().getBoolean("resumed")).isTrue();
+        assertThat(first.closedWith).isEqualTo(4409);
+
+        RawConnection late = resume(token, 1);
+
+        assertThat(late.last().getJsonObject("detail").getString("cause")).isEqualTo("OUTDATED_LOGIN");
+        assertThat(late.closedWith).isEqualTo(1013);
+        assertThat(second.closedWith).isZero();
+        assertThat(resume(second.last().getString("resumeToken"), 1).last().getBoolean("resumed"))
+                .isTrue();
+    }
+
+    @Test
+    void sessionThatLoggedOut_isNotResumed() {
+        RawConnection alice = logIn("alice", "");
+        String token = alice.last().getString("resumeToken");
+        alice.send("logout", "'unknown': 1");
+        assertThat(alice.closedWith).isEqualTo(1000);
+        assertThat(resume(token, 1).last().getBoolean("resumed")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, 1000, 0",
+        "false, 1001, 2000",
+        "false, 4000, 10000",
+        "true, 1000, 10000",
+        "true, 1001, 10000",
+        "true, 4001, 2000"
+    })
+    void closeCode_decidesWhenTheLockIsFree(boolean announcesLeave, int code, long freeAfterMillis) {
+        RawConnection alice = logIn("alice", ", 'announcesLeave': " + announcesLeave);
+        RawConnection bob = logIn("bob", "");
+        acquire(alice, "a");
+        acquire(bob, "a");
+
+        alice.close(code);
+        clock.advance(20_000);
+
+        assertThat(bob.frames)
+                .filteredOn(frame -> frame.containsKey("waitedMs"))
+                .extracting(frame -> frame.getLong("waitedMs"))
+                .containsExactly(freeAfterMillis);
     }
 }

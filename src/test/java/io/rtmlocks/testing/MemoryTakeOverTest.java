@@ -3,84 +3,73 @@ package io.rtmlocks.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.client.Transport;
-import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.util.ArrayList;
-import java.util.List;
+import io.rtmlocks.client.AcquireOptions;
+import io.rtmlocks.client.Grant;
+import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.client.Revocation;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A lock is taken over in the service in memory as on a node. */
 class MemoryTakeOverTest {
+    private static final Duration NOTICE = Duration.ofSeconds(20);
+    private static final AcquireOptions PLAIN = AcquireOptions.CREATE.ttl(Duration.ofMinutes(1));
 
-    private final TestClock clock = new TestClock();
-    private final MemoryGateway gateway = new MemoryGateway(clock);
+    private final MemoryNode node = new MemoryNode();
+    private final Grant alices = acquire(node.connect("alice"), PLAIN).join();
 
-    @Test
-    void ownerHearsWhoAndWhy_andTheCallerHasTheLockAtTheEndOfTheNotice() {
-        Connection alice = new Connection("alice");
-        Connection bob = new Connection("bob");
-        alice.send("acquireLock", "'create': true");
-        bob.send("acquireLock", "'retry': true, 'takeOver': {'noticeSeconds': 20, 'reason': 'it goes to print'}");
-
-        assertThat(alice.events()).containsExactly("LOCK_ENDING 20000 bob it goes to print");
-        clock.advance(19_999);
-        assertThat(alice.events()).isEmpty();
-        assertThat(bob.replies()).isEqualTo(1);
-        clock.advance(1);
-        assertThat(alice.events()).containsExactly("LOCK_LOST null bob it goes to print");
-        assertThat(bob.replies()).isEqualTo(2);
+    @AfterEach
+    void closeNode() {
+        node.close();
     }
 
-    /** A connection that is logged in. */
-    private final class Connection implements Transport.Listener {
-        private final List<JsonObject> frames = new ArrayList<>();
-        private Transport.Socket socket;
-        private long lastId;
+    private static CompletableFuture<Grant> acquire(LocksClient client, AcquireOptions options) {
+        return client.acquireAsync("room", "paper", options);
+    }
 
-        Connection(String userId) {
-            gateway.open(URI.create("ws://in-memory/rtm"), this);
-            send("login", "'userId': '" + userId + "'");
-        }
+    @Test
+    void ownerHearsWhoAndWhy_andStopsBeforeTheCallerHasTheLock_alsoWithoutANetwork() {
+        CompletableFuture<Grant> bobs = acquire(node.connect("bob"), PLAIN.takeOver(NOTICE, "it goes to print"));
+        node.disconnect("alice");
 
-        void send(String op, String fields) {
-            String frame = "{'id': %d, 'op': '%s', 'channel': 'room', 'lockName': 'paper', %s}";
-            socket.send(frame.formatted(++lastId, op, fields).replace('\'', '"'));
-        }
+        node.advance(Duration.ofMillis(19_599));
+        assertThat(alices.validFor()).hasMillis(1);
+        node.advance(Duration.ofMillis(400));
+        assertThat(alices.revocation()).contains(new Revocation("bob", "it goes to print"));
+        assertThat(bobs).isNotDone();
+        node.advance(Duration.ofMillis(1));
+        assertThat(bobs).isCompleted();
+    }
 
-        long replies() {
-            return frames.stream()
-                    .filter(frame -> frame.containsKey("id") && frame.getInteger("errorCode") == 0)
-                    .count();
-        }
+    @Test
+    void promotedWait_passesTheOthers() {
+        CompletableFuture<Grant> carols = acquire(node.connect("carol"), PLAIN);
+        LocksClient bob = node.connect("bob");
+        CompletableFuture<Grant> bobs = acquire(bob, PLAIN);
 
-        /** The events for the session since the last call. */
-        List<String> events() {
-            List<JsonObject> events = frames.stream()
-                    .filter(frame -> "session".equals(frame.getString("event")))
-                    .toList();
-            frames.removeAll(events);
-            return events.stream()
-                    .map(event -> "%s %s %s %s"
-                            .formatted(
-                                    event.getString("type"),
-                                    event.getLong("endsInMs"),
-                                    event.getString("revokedBy"),
-                                    event.getString("reason")))
-                    .toList();
-        }
+        bob.promoteWait("room", "paper", NOTICE, "");
+        node.advance(NOTICE);
 
-        @Override
-        public void onOpen(Transport.Socket opened) {
-            socket = opened;
-        }
+        assertThat(bobs).isCompleted();
+        assertThat(carols).isNotDone();
+    }
 
-        @Override
-        public void onText(String text) {
-            frames.add(new JsonObject(text));
-        }
+    @Test
+    void demotedWait_leavesTheOwnerItsLock_andHasItsFormerPlace() {
+        LocksClient bob = node.connect("bob");
+        CompletableFuture<Grant> bobs = acquire(bob, PLAIN);
+        CompletableFuture<Grant> carols = acquire(node.connect("carol"), PLAIN);
 
-        @Override
-        public void onClose(int code, String reason) {}
+        bob.promoteWait("room", "paper", NOTICE, "");
+        bob.demoteWait("room", "paper");
+        node.advance(NOTICE.multipliedBy(2));
+        assertThat(alices.validFor()).isPositive();
+        alices.close();
+        node.advance(Duration.ZERO);
+
+        assertThat(bobs).isCompleted();
+        assertThat(carols).isNotDone();
     }
 }

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.testing;
+
+import io.rtmlocks.lock.ChannelKey;
+import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.EventKind;
+import io.rtmlocks.lock.Request;
+import io.rtmlocks.wire.LoginOptions;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A session of a client, over several connections. */
+final class MemorySession {
+    final String id;
+    final String userId;
+
+    /** Requests without a reply, by id. */
+    final Map<Long, Request> pending = new HashMap<>();
+
+    final Map<ChannelKey, Request.Subscribe> subscriptions = new HashMap<>();
+
+    /** Its grants, as the table reports them while the session is online. */
+    final Set<Effect.GrantRef> grants = new LinkedHashSet<>();
+
+    long epoch;
+    boolean isOnline;
+    LoginOptions options = LoginOptions.NONE;
+
+    /** Null while the client is not connected. */
+    @Nullable
+    MemorySocket socket;
+
+    /** Cancels the logout of a session without a connection. */
+    Runnable cancelLogout = () -> {};
+
+    private String resumeToken = "";
+    private long logins;
+
+    // The token and the attempt of the last login, whose reply may be lost
+    private @Nullable String usedToken;
+    private int usedAttempt;
+
+    MemorySession(String id, String userId) {
+        this.id = id;
+        this.userId = userId;
+    }
+
+    boolean isResumedBy(String token) {
+        return token.equals(resumeToken) || token.equals(usedToken);
+    }
+
+    /** Whether a login that arrives now was sent before the last one. */
+    boolean isOutdated(@Nullable String token, int attempt) {
+        return attempt > 0 && attempt < usedAttempt && token != null && token.equals(usedToken);
+    }
+
+    /**
+     * Accepts a login, and returns the token for the next one.
+     *
+     * @param token null for the first login
+     */
+    String onLogin(@Nullable String token, int attempt) {
+        usedToken = token;
+        usedAttempt = attempt;
+        resumeToken = id + '.' + ++logins;
+        return resumeToken;
+    }
+
+    void deliver(String frame) {
+        if (socket != null) {
+            socket.deliver(frame);
+        }
+    }
+
+    boolean isSubscribedTo(ChannelKey channel, EventKind kind) {
+        Request.Subscribe request = subscriptions.get(channel);
+        return request != null
+                && switch (kind) {
+                    case LOCK -> request.withLock();
+                    case STORAGE -> request.withStorage();
+                    case QUEUE -> request.withQueue();
+                };
+    }
+}
