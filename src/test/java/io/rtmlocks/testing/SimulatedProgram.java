@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.testing;
+
+import static io.rtmlocks.testing.GrantOracle.CHANNEL;
+
+import io.rtmlocks.client.AcquireOptions;
+import io.rtmlocks.client.EventLoop;
+import io.rtmlocks.client.Grant;
+import io.rtmlocks.client.GrantList;
+import io.rtmlocks.client.LinkState;
+import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.client.LocksException;
+import io.rtmlocks.client.SeededClients;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** A program with one client. It makes random calls, and draws each of their options independently of the others and of the past. */
+final class SimulatedProgram {
+    static final List<String> USERS = List.of("alice", "bob");
+
+    private static final List<String> LOCKS = List.of("a", "b", "c");
+
+    final FaultyLink link;
+
+    private final ClientSimulation world;
+    private final SplittableRandom random;
+    private final String name;
+    private final LocksClient client;
+    private final List<Grant> grants = new ArrayList<>();
+    private final List<CompletableFuture<?>> waits = new ArrayList<>();
+    private boolean isClosed;
+    private boolean isFinishing;
+
+    SimulatedProgram(ClientSimulation world, int number, SplittableRandom random) {
+        String userId = USERS.get(random.nextInt(USERS.size()));
+        this.world = world;
+        this.random = random;
+        this.name = userId + number;
+        int delayMillisMax = world.isCalm ? random.nextInt(50) : 1 << random.nextInt(10);
+        this.link = new FaultyLink(
+                world.clock, world.gateway, random.split(), delayMillisMax, world.oracle::onDelivered, this::trace);
+        this.client = SeededClients.open(
+                LocksClient.builder("ws://in-memory/rtm", userId).onLinkChange(this::onLinkChange),
+                new InlineLoop(world.clock.loopOfClient()),
+                link,
+                random.split());
+    }
+
+    private void trace(String text) {
+        world.trace(name + ": " + text);
+    }
+
+    private void onLinkChange(LinkState state, String reason) {
+        trace(state + " " + reason);
+        if (state == LinkState.FAILED) {
+            world.fail(name + " has failed for good: " + reason);
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void act() {
+        String lock = pick(LOCKS);
+        switch (random.nextInt(24)) {
+            case 0, 1, 2, 3, 4, 5, 6, 7 -> acquire(lock);
+            case 8, 9, 10 -> withAny(grants, this::release);
+            case 11, 12 -> withAny(grants, this::renew);
+            case 13 -> withAny(grants, grant -> track("handOver", grant.handOverAsync(pick(USERS))));
+            case 14 -> withAny(grants, grant -> track("ticket", grant.ticketAsync()));
+            case 15 -> withAny(grants, Grant::confirm);
+            case 16 -> withAny(waits, wait -> wait.cancel(false));
+            case 17, 18 -> track("promoteWait", client.promoteWaitAsync(CHANNEL, lock, notice(), ""));
+            case 19, 20 -> track("demoteWait", client.demoteWaitAsync(CHANNEL, lock));
+            default -> actRarely(lock);
+        }
+    }
+
+    private void actRarely(String lock) {
+        switch (random.nextInt(world.rarity)) {
+            case 0 -> request("revokeLock", Map.of("channel", CHANNEL, "lockName", lock));
+            case 1 -> request("removeLock", Map.of("channel", CHANNEL, "lockName", lock));
+            case 2, 3 ->
+                request(
+                        "setLock",
+                        Map.ofEntries(
+                                Map.entry("channel", CHANNEL),
+                                Map.entry("lockName", lock),
+                                Map.entry("ifExists", "update"),
+                                Map.entry("maxHolders", GrantOracle.SHARED_MAX),
+                                Map.entry("ttl", seconds().toSeconds()),
+                                Map.entry("maxHoldSeconds", oneIn(3) ? 0 : seconds().toSeconds())));
+            case 4 -> {
+                isClosed = true;
+                track("close", client.closeAsync());
+            }
+            default -> {}
+        }
+    }
+
+    private void acquire(String lock) {
+        boolean isShared = oneIn(4);
+        AcquireOptions options = terms(oneIn(10) ? AcquireOptions.EXISTING : AcquireOptions.CREATE)
+                .maxHolders(GrantOracle.SHARED_MAX);
+        options = isShared ? options.shared() : options;
+        options = oneIn(4) ? options.timeout(seconds()) : options;
+        options = oneIn(6) ? options.takeOver(notice(), "") : options;
+        options = oneIn(4) ? options.onPosition(position -> {}) : options;
+        options = oneIn(4) ? options.onWanted(wanted -> {}) : options;
+        Consumer<Grant> onGrant = grant -> onGrant(grant, isShared);
+        if (oneIn(5)) {
+            CompletableFuture<GrantList> all = client.acquireAllAsync(CHANNEL, List.of(lock, pick(LOCKS)), options);
+            all.thenAccept(list -> list.grants().forEach(onGrant));
+            await("acquireAll", all);
+        } else if (oneIn(5)) {
+            await("tryAcquire", client.tryAcquireAsync(CHANNEL, lock, options)).thenAccept(onGrant);
+        } else {
+            await("acquire", client.acquireAsync(CHANNEL, lock, options)).thenAccept(onGrant);
+        }
+    }
+
+    /** The options that a renewal has as well. */
+    private AcquireOptions terms(AcquireOptions base) {
+        AcquireOptions options = oneIn(2) ? base.ttl(seconds()) : base;
+        options = oneIn(3) ? options.maxHold(seconds()) : options;
+        options = oneIn(8) ? options.keep(seconds()) : options;
+        options = oneIn(8) ? options.minHold(seconds()) : options;
+        return oneIn(8) ? options.note("page " + random.nextInt(3)) : options;
+    }
+
+    private void onGrant(Grant grant, boolean isShared) {
+        trace("has " + grant + " for " + grant.validFor());
+        grants.add(grant);
+        world.oracle.onHandedOut(grant, isShared);
+        grant.onLost(cause -> onLost(grant, cause));
+        if (isFinishing) {
+            release(grant);
+        }
+    }
+
+    /** A program need not close a grant that the service has taken. */
+    private void onLost(Grant grant, String cause) {
+        trace("lost " + grant + ": " + cause);
+        world.onLost(grant, cause);
+        if (!cause.equals("UNCERTAIN") && oneIn(2)) {
+            grants.remove(grant);
+        }
+    }
+
+    private void release(Grant grant) {
+        grants.remove(grant);
+        track("release", grant.releaseAsync()).thenRun(() -> world.oracle.forget(grant));
+    }
+
+    private void renew(Grant grant) {
+        track("renew", grant.renewAsync(terms(AcquireOptions.EXISTING)));
+    }
+
+    private void request(String operation, Map<String, Object> fields) {
+        track(operation, client.request(operation, fields));
+    }
+
+    private <T> CompletableFuture<T> await(String call, CompletableFuture<T> wait) {
+        waits.add(wait);
+        wait.whenComplete((result, failure) -> waits.remove(wait));
+        return track(call, wait);
+    }
+
+    private <T> CompletableFuture<T> track(String call, CompletableFuture<T> result) {
+        String label = name + " " + call + " at " + world.clock.nowMillis();
+        trace(call);
+        world.openCalls.add(label);
+        result.whenComplete((value, failure) -> {
+            world.openCalls.remove(label);
+            Throwable cause = failure == null || failure.getCause() == null ? failure : failure.getCause();
+            if (cause == null) {
+                world.count(call);
+            } else if (!(cause instanceof LocksException || cause instanceof CancellationException)) {
+                world.fail(label + " throws " + cause);
+            }
+        });
+        return result;
+    }
+
+    /** Releases what it has, and whatever it still gets. */
+    void finish() {
+        isFinishing = true;
+        List.copyOf(grants).forEach(this::release);
+    }
+
+    private boolean oneIn(int count) {
+        return random.nextInt(count) == 0;
+    }
+
+    private Duration seconds() {
+        return Duration.ofSeconds(random.nextInt(1, oneIn(2) ? 6 : 60));
+    }
+
+    private Duration notice() {
+        return oneIn(4) ? Duration.ZERO : seconds();
+    }
+
+    private <T> T pick(List<T> items) {
+        return items.get(random.nextInt(items.size()));
+    }
+
+    private <T> void withAny(List<T> items, Consumer<T> action) {
+        if (!items.isEmpty()) {
+            action.accept(pick(items));
+        }
+    }
+
+    /** Runs the code of the program on the loop as well, so that a seed has one outcome. */
+    private record InlineLoop(EventLoop loop) implements EventLoop {
+        @Override
+        public long nowMillis() {
+            return loop.nowMillis();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            loop.execute(task);
+        }
+
+        @Override
+        public Executor users() {
+            return loop::execute;
+        }
+
+        @Override
+        public Runnable schedule(long delayMillis, Runnable task) {
+            return loop.schedule(delayMillis, task);
+        }
+
+        @Override
+        public void stop() {
+            loop.stop();
+        }
+    }
+}
