@@ -187,7 +187,8 @@ final class ClientConnection implements ClientSocket.Listener {
         ShardSender shards = gateway.shardSender();
         boolean isConfirmed = shards.isConfirmedOnline(present);
         boolean isListed = isConfirmed && present.options().withHeld() && shards.reportsGrants(present);
-        return new FrameDelivery.Standing(isConfirmed, isListed ? present.grants().listed() : null);
+        return new FrameDelivery.Standing(
+                isConfirmed, isListed ? present.grants().listed() : null);
     }
 
     /** Sends a heartbeat as soon as all shards count the session as online again: its locks may have little time left. */

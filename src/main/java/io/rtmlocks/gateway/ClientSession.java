@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.config.Config.GatewayLimits;
@@ -11,6 +10,7 @@ import io.rtmlocks.gateway.socket.RateLimit;
 import io.rtmlocks.lock.Caller;
 import io.rtmlocks.lock.Operation;
 import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.wire.LoginOptions;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 

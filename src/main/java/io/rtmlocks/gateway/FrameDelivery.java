@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import java.util.Collection;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.TextFrame;
@@ -9,6 +8,7 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -198,7 +198,8 @@ final class FrameDelivery {
             out.text("event", "heartbeat")
                     .number("n", sentHeartbeat)
                     .number("acked", acknowledged)
-                    .flag("quorum", standing.isConfirmedOnline).optionalNumber("returnMs", returnMs);
+                    .flag("quorum", standing.isConfirmedOnline)
+                    .optionalNumber("returnMs", returnMs);
             if (standing.held != null) {
                 out.list("held", standing.held);
             }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.lock.Mode;
-import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.bus.NodeBus;
@@ -13,12 +11,14 @@ import io.rtmlocks.gateway.SessionRegistry.Claims;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockView.HeldLock;
 import io.rtmlocks.lock.LockView.QueuedRequest;
+import io.rtmlocks.lock.Mode;
 import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.telemetry.Label.LoginResult;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
+import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.wire.RequestFrame;
 import java.util.ArrayList;
 import java.util.Collection;

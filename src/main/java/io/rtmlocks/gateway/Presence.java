@@ -120,7 +120,8 @@ final class Presence {
     void cancelForbiddenWaits(ClientSession session) {
         Rights rights = session.rights();
         for (PendingRequest wait : session.requests().waits()) {
-            if (!rights.allowsRequest(wait.request()) && !shardSender.streamOf(wait.request().channel()).hasExplicitGrants()) {
+            if (!rights.allowsRequest(wait.request())
+                    && !shardSender.streamOf(wait.request().channel()).hasExplicitGrants()) {
                 wait.revokeRight();
                 shardSender.cancelWait(session, wait.request());
             }
@@ -213,7 +214,8 @@ final class Presence {
     /** How long a page that left may take to be back. */
     private long graceMillis(ClientSession session) {
         return Math.max(
-                settings.config().session().leaveGraceMs(), Math.min(session.options().reloadMillis(), Times.RELOAD_MILLIS_MAX));
+                settings.config().session().leaveGraceMs(),
+                Math.min(session.options().reloadMillis(), Times.RELOAD_MILLIS_MAX));
     }
 
     /**

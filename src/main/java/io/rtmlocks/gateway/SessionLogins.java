@@ -59,7 +59,8 @@ final class SessionLogins {
 
     /** Attempts begin above the epochs of logins that name none. */
     private long firstEpochOf(int someAttempt) {
-        return (count << EPOCH_BITS) + (someAttempt == 0 ? 0 : EPOCH_OFFSET_MASK + (long) someAttempt * EPOCHS_PER_ATTEMPT);
+        return (count << EPOCH_BITS)
+                + (someAttempt == 0 ? 0 : EPOCH_OFFSET_MASK + (long) someAttempt * EPOCHS_PER_ATTEMPT);
     }
 
     String resumeToken() {

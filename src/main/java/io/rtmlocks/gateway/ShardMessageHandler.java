@@ -172,7 +172,8 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
                 .onSuccess(ticket -> {
                     Described fields = out -> out.channel(channel)
                             .text("lockName", lock.lockName())
-                            .text("ticket", ticket).optionalNumber("endsInMs", lock.endsInMillis());
+                            .text("ticket", ticket)
+                            .optionalNumber("endsInMs", lock.endsInMillis());
                     complete(session, pending, null, FrameWriter.success(pending.id(), utcMillis, fields));
                 })
                 .onFailure(e -> refuseTicket(session, pending, utcMillis, "the node cannot sign tickets: " + e));

@@ -85,7 +85,12 @@ final class ShardSender {
             announceOnline(session, shard);
         }
         long requestId = pending == null ? 0 : pending.id();
-        add(shard, new Command.ClientRequest(session.caller(requestId), request.forVersion(stream(shard).version())), pending);
+        add(
+                shard,
+                new Command.ClientRequest(
+                        session.caller(requestId),
+                        request.forVersion(stream(shard).version())),
+                pending);
     }
 
     /** Tells all shards that know the session that it is online in its present epoch. */
@@ -126,7 +131,8 @@ final class ShardSender {
             }
             if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
                 cancelWait(session, pending.request());
-            } else if (session.rights().allowsRequest(pending.request()) || (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants())) {
+            } else if (session.rights().allowsRequest(pending.request())
+                    || (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants())) {
                 send(session, pending.request(), pending);
             }
         }
@@ -199,7 +205,8 @@ final class ShardSender {
 
     /** Whether all shards that know the session report each change of its grants. */
     boolean reportsGrants(ClientSession session) {
-        return session.shards().registered().stream().allMatch(shard -> stream(shard).hasExplicitGrants());
+        return session.shards().registered().stream()
+                .allMatch(shard -> stream(shard).hasExplicitGrants());
     }
 
     boolean isAnyLeaderLost(long nowMillis) {

@@ -211,7 +211,7 @@ final class ShardStream {
         boolean isNew = !isSameBootstrap
                 || announcement.term() > term
                 || !announcement.leader().equals(leader)
- || (!hasExplicitGrants() && announcement.version() >= FormatVersion.EXPLICIT_GRANTS);
+                || (!hasExplicitGrants() && announcement.version() >= FormatVersion.EXPLICIT_GRANTS);
         bootstrapId = announcement.bootstrapId();
         term = announcement.term();
         leader = announcement.leader();

@@ -189,7 +189,8 @@ final class Acquisition {
         }
     }
 
-    static List<Owner> grantAll(Session session, List<Lock> locks, Request.GrantTerms terms, long acquireId, ApplyContext context) {
+    static List<Owner> grantAll(
+            Session session, List<Lock> locks, Request.GrantTerms terms, long acquireId, ApplyContext context) {
         List<Owner> owners = new ArrayList<>(locks.size());
         for (Lock lock : locks) {
             owners.add(lock.grantTo(session, terms, acquireId, context));
@@ -204,9 +205,14 @@ final class Acquisition {
         }
         List<Reply.GrantedLock> granted = owners.stream()
                 .map(owner -> new Reply.GrantedLock(
-                        owner.lock.name(), owner.fencingToken, owner.ttlSeconds, owner.keptMillis(context), owner.endsInMillis(context)))
+                        owner.lock.name(),
+                        owner.fencingToken,
+                        owner.ttlSeconds,
+                        owner.keptMillis(context),
+                        owner.endsInMillis(context)))
                 .toList();
-        return new Reply.LocksGranted(first.lock.channelKey(), first.session.userId, granted, waitedMillis, context.modeOf(first.terms));
+        return new Reply.LocksGranted(
+                first.lock.channelKey(), first.session.userId, granted, waitedMillis, context.modeOf(first.terms));
     }
 
     private @Nullable Lock find(Predicate<Lock> condition) {

@@ -2,17 +2,12 @@
 package io.rtmlocks.lock;
 
 import io.rtmlocks.version.FormatVersion;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The context of one applied command: its moment, the limits and rules in force, and the effects that it collects. */
 final class ApplyContext {
-
 
     private final Command command;
 

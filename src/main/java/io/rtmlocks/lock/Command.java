@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import java.util.List;
 import io.rtmlocks.version.Since;
+import java.util.List;
 
 /**
  * Every input of a {@link LockTable}: changes, and reads that must be ordered with the changes.
@@ -56,7 +56,12 @@ public sealed interface Command {
      *
      * @param verdicts on its waits, by the rights that it has now. The leader adds them, so that no such wait is granted when the session is back
      */
-    record SessionOnline(String sessionId, long epoch, String userId, String gateway, @Since(14) List<WaitForbidden> verdicts) implements Command {
+    record SessionOnline(
+            String sessionId,
+            long epoch,
+            String userId,
+            String gateway,
+            @Since(14) List<WaitForbidden> verdicts) implements Command {
 
         public SessionOnline(String sessionId, long epoch, String userId, String gateway) {
             this(sessionId, epoch, userId, gateway, List.of());
@@ -65,6 +70,7 @@ public sealed interface Command {
         public SessionOnline withVerdicts(List<WaitForbidden> newVerdicts) {
             return new SessionOnline(sessionId, epoch, userId, gateway, newVerdicts);
         }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.sessionOnline(this);
@@ -113,7 +119,8 @@ public sealed interface Command {
      * @param isPromotionOnly whether the request is allowed, but not the take-over that {@code changeWait} made of it
      */
     @Since(14)
-    record WaitForbidden(Caller caller, ChannelKey channel, String lockName, boolean isPromotionOnly) implements Command {
+    record WaitForbidden(Caller caller, ChannelKey channel, String lockName, boolean isPromotionOnly)
+            implements Command {
 
         @Override
         public void accept(Visitor visitor) {

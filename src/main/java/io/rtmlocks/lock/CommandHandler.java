@@ -71,7 +71,8 @@ final class CommandHandler implements Command.Visitor {
             waiter.forbid(command, context);
         } else if (session.online && !command.isPromotionOnly()) {
             Snapshot.CachedReply outcome = session.replyCache.get(requestId);
-            Reply refusal = new Reply.Rejected(Operation.ACQUIRE_LOCK, command.channel(), command.lockName(), Rejection.forbidden());
+            Reply refusal = new Reply.Rejected(
+                    Operation.ACQUIRE_LOCK, command.channel(), command.lockName(), Rejection.forbidden());
             context.send(session, requestId, outcome == null ? context.stamp(refusal) : outcome.stampedReply());
         }
     }

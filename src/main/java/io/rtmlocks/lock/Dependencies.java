@@ -60,9 +60,11 @@ final class Dependencies<N> {
 
     /** @return the same nodes with some of the edges */
     Dependencies<N> filter(BiPredicate<N, N> isKept) {
-        return new Dependencies<>(postOrder, node -> needs.getOrDefault(node, List.of()).stream()
-                .filter(needed -> isKept.test(node, needed))
-                .toList());
+        return new Dependencies<>(
+                postOrder,
+                node -> needs.getOrDefault(node, List.of()).stream()
+                        .filter(needed -> isKept.test(node, needed))
+                        .toList());
     }
 
     /** @return tells whether two nodes need each other, directly or not: the strongly connected components, by Kosaraju's algorithm */
@@ -77,7 +79,8 @@ final class Dependencies<N> {
                 }
             }
         }
-        return (one, other) -> components.containsKey(one) && components.get(one).equals(components.get(other));
+        return (one, other) ->
+                components.containsKey(one) && components.get(one).equals(components.get(other));
     }
 
     /**

@@ -290,7 +290,7 @@ public sealed interface Effect {
             long endsInMillis,
             long utcMillis,
             @Since(13) @Nullable Revocation revocation,
- @Since(14) long holdLeftMillis)
+            @Since(14) long holdLeftMillis)
             implements SessionEvent {
 
         @Override

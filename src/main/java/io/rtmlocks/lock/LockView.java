@@ -83,7 +83,8 @@ public record LockView(
             boolean online,
             long fencingToken,
             @Since(13) long expiresInMillis,
-            @Since(13) String note, @Since(14) long endsInMillis)
+            @Since(13) String note,
+            @Since(14) long endsInMillis)
             implements Described {
 
         public static final OwnerView NONE = new OwnerView("", 0, false, 0, 0, "", 0);
@@ -96,7 +97,8 @@ public record LockView(
                     owner.isOnline(),
                     owner.fencingToken,
                     nowMillis == null ? 0 : owner.expiresInMillis(nowMillis),
-                    owner.note(), nowMillis == null ? 0 : owner.leftMillis(nowMillis));
+                    owner.note(),
+                    nowMillis == null ? 0 : owner.leftMillis(nowMillis));
         }
 
         private static List<OwnerView> listOf(Lock lock, @Nullable Session viewer, @Nullable Long nowMillis) {
@@ -152,14 +154,17 @@ public record LockView(
             ChannelKey channel,
             String lockName,
             long fencingToken,
-            @Since(13) long keptMillis, @Since(14) @Nullable Mode mode, @Since(14) long endsInMillis) implements Described {
+            @Since(13) long keptMillis,
+            @Since(14) @Nullable Mode mode,
+            @Since(14) long endsInMillis)
+            implements Described {
         @Override
         public void describe(FieldWriter out) {
             out.channel(channel)
                     .text("lockName", lockName)
                     .number("fencingToken", fencingToken)
                     .optionalNumber("keptMs", keptMillis);
- Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis);
+            Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis);
         }
     }
 
@@ -170,7 +175,14 @@ public record LockView(
      * @param endsInMillis what is left of its timeout, 0 without one
      * @param isTakeOver whether it is ahead of others because of a take-over
      */
-    public record QueuedRequest(ChannelKey channel, String lockName, long requestId, int position, @Since(14) @Nullable Mode mode, @Since(14) long endsInMillis, @Since(14) boolean isTakeOver)
+    public record QueuedRequest(
+            ChannelKey channel,
+            String lockName,
+            long requestId,
+            int position,
+            @Since(14) @Nullable Mode mode,
+            @Since(14) long endsInMillis,
+            @Since(14) boolean isTakeOver)
             implements Described {
         @Override
         public void describe(FieldWriter out) {
@@ -178,7 +190,7 @@ public record LockView(
                     .text("lockName", lockName)
                     .number("requestId", requestId)
                     .number("position", position);
- Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis).optionalFlag("takeOver", isTakeOver);
+            Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis).optionalFlag("takeOver", isTakeOver);
         }
     }
 }

@@ -326,7 +326,7 @@ final class Owner {
                     losesLockSoon() ? leftMillis(context.moment.monotonicMillis()) : 0,
                     context.moment.utcMillis(),
                     lock.takeOver == null ? null : lock.takeOver.revocation(),
- losesLockSoon() ? 0 : endsInMillis(context)));
+                    losesLockSoon() ? 0 : endsInMillis(context)));
         }
     }
 

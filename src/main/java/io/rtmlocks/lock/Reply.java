@@ -58,7 +58,9 @@ public sealed interface Reply extends Described {
             long fencingToken,
             long waitedMillis,
             boolean isWanted,
-            @Since(13) long keptMillis, @Since(14) @Nullable Mode mode, @Since(14) long endsInMillis)
+            @Since(13) long keptMillis,
+            @Since(14) @Nullable Mode mode,
+            @Since(14) long endsInMillis)
             implements Reply {
         @Override
         public void describeResult(FieldWriter out) {
@@ -73,7 +75,13 @@ public sealed interface Reply extends Described {
     }
 
     /** The reply to a request for a list of locks. */
-    record LocksGranted(ChannelKey channel, String owner, List<GrantedLock> locks, long waitedMillis, @Since(14) @Nullable Mode mode) implements Reply {
+    record LocksGranted(
+            ChannelKey channel,
+            String owner,
+            List<GrantedLock> locks,
+            long waitedMillis,
+            @Since(14) @Nullable Mode mode)
+            implements Reply {
         @Override
         public int cacheWeight() {
             return locks.size();
@@ -90,13 +98,16 @@ public sealed interface Reply extends Described {
             String lockName,
             long fencingToken,
             int ttlSeconds,
-            @Since(13) long keptMillis, @Since(14) long endsInMillis) implements Described {
+            @Since(13) long keptMillis,
+            @Since(14) long endsInMillis)
+            implements Described {
         @Override
         public void describe(FieldWriter out) {
             out.text("lockName", lockName)
                     .number("fencingToken", fencingToken)
                     .number("ttl", ttlSeconds)
-                    .optionalNumber("keptMs", keptMillis).optionalNumber("endsInMs", endsInMillis);
+                    .optionalNumber("keptMs", keptMillis)
+                    .optionalNumber("endsInMs", endsInMillis);
         }
     }
 

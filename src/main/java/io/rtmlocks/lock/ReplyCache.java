@@ -246,7 +246,11 @@ final class ReplyCache {
     }
 
     private boolean fitsRow(Reply.Granted granted) {
-        return granted.owner().equals(userId) && !granted.isWanted() && granted.keptMillis() == 0 && granted.mode() == Mode.EXCLUSIVE && granted.endsInMillis() == 0;
+        return granted.owner().equals(userId)
+                && !granted.isWanted()
+                && granted.keptMillis() == 0
+                && granted.mode() == Mode.EXCLUSIVE
+                && granted.endsInMillis() == 0;
     }
 
     private Snapshot.CachedReply readRow(int row) {
@@ -273,7 +277,10 @@ final class ReplyCache {
                         (int) number(row, TTL_SECONDS),
                         number(row, FENCING_TOKEN),
                         number(row, WAITED_MILLIS),
-false, 0, Mode.EXCLUSIVE, 0);
+                        false,
+                        0,
+                        Mode.EXCLUSIVE,
+                        0);
     }
 
     private long repliedAtMillis(int row) {

@@ -198,7 +198,11 @@ public sealed interface Request {
      * @param takeOver null to demote the wait
      */
     @Since(14)
-    record ChangeWait(ChannelKey channel, String lockName, long acquireId, @Nullable TakeOverTerms takeOver) implements Request {
+    record ChangeWait(
+            ChannelKey channel,
+            String lockName,
+            long acquireId,
+            @Nullable TakeOverTerms takeOver) implements Request {
 
         @Override
         public Operation operation() {
@@ -207,7 +211,8 @@ public sealed interface Request {
     }
 
     /** @param acquireId see {@link #isLater} */
-    record CancelAcquire(ChannelKey channel, String lockName, @Since(14) long acquireId) implements Request {
+    record CancelAcquire(
+            ChannelKey channel, String lockName, @Since(14) long acquireId) implements Request {
 
         /** Ends whichever wait the session has for the lock. */
         public CancelAcquire(ChannelKey channel, String lockName) {
@@ -218,6 +223,7 @@ public sealed interface Request {
         public Request forVersion(int version) {
             return version >= FormatVersion.EXPLICIT_GRANTS ? this : new CancelAcquire(channel, lockName);
         }
+
         @Override
         public Operation operation() {
             return Operation.CANCEL_ACQUIRE;
@@ -237,13 +243,17 @@ public sealed interface Request {
             long fencingToken,
             List<String> lockNames,
             String to,
-            @Since(13) boolean keep, @Since(14) long acquireId)
+            @Since(13) boolean keep,
+            @Since(14) long acquireId)
             implements Request {
 
         @Override
         public Request forVersion(int version) {
-            return version >= FormatVersion.EXPLICIT_GRANTS ? this : new ReleaseLock(channel, lockName, fencingToken, lockNames, to, keep, 0);
+            return version >= FormatVersion.EXPLICIT_GRANTS
+                    ? this
+                    : new ReleaseLock(channel, lockName, fencingToken, lockNames, to, keep, 0);
         }
+
         @Override
         public Operation operation() {
             return Operation.RELEASE_LOCK;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Executes a request of an online session: finds the channel or the lock that it names, and starts the transition (PROTOCOL.md §4). */
 final class RequestExecution {
@@ -150,7 +150,9 @@ final class RequestExecution {
             Lock lock = channels.findLock(request.channel(), name);
             Owner own = lock == null ? null : lock.owners.releasedBy(session, request);
             if (own == null || own.isLaterThan(request, session)) {
-                Rejection rejection = lock == null ? Rejection.noSuchLock(name) : own == null ? Rejection.notOwner(lock, session) : Rejection.laterGrant(lock);
+                Rejection rejection = lock == null
+                        ? Rejection.noSuchLock(name)
+                        : own == null ? Rejection.notOwner(lock, session) : Rejection.laterGrant(lock);
                 context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }

@@ -130,8 +130,8 @@ final class Sessions {
             presenceChanged(session, context);
         }
         if (!session.waiters.isEmpty()) {
- context.settlement().findCirclesLater(session);
-}
+            context.settlement().findCirclesLater(session);
+        }
     }
 
     /** Moves the session to the epoch and the gateway of an announcement. */
@@ -205,7 +205,12 @@ final class Sessions {
         List<LockView.HeldLock> heldLocks = new ArrayList<>();
         for (Owner owner : session.presentGrants()) {
             heldLocks.add(new LockView.HeldLock(
-                    owner.lock.channelKey(), owner.lock.name(), owner.fencingToken, owner.keptMillis(context), context.modeOf(owner.terms), owner.endsInMillis(context)));
+                    owner.lock.channelKey(),
+                    owner.lock.name(),
+                    owner.fencingToken,
+                    owner.keptMillis(context),
+                    context.modeOf(owner.terms),
+                    owner.endsInMillis(context)));
         }
         List<LockView.QueuedRequest> queuedRequests = new ArrayList<>();
         for (Waiter waiter : session.waiters.values()) {

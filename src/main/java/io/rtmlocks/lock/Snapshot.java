@@ -108,7 +108,8 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
             Request.GrantTerms terms,
             @Nullable DeadlineState holdEnd,
             boolean isEnding,
-            @Since(13) @Nullable KeepState keep, @Since(14) long acquireId) {}
+            @Since(13) @Nullable KeepState keep,
+            @Since(14) long acquireId) {}
 
     /** How the lock outlives its session, see {@link Keep}. */
     public record KeepState(
@@ -130,7 +131,9 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
             List<String> lockNames,
             String message,
             @Since(13) boolean isToldOfDeadlock,
-            @Since(13) @Nullable TakeOverState takeOver, @Since(14) @Nullable WaitOrigin origin, @Since(14) boolean isPromoted) {}
+            @Since(13) @Nullable TakeOverState takeOver,
+            @Since(14) @Nullable WaitOrigin origin,
+            @Since(14) boolean isPromoted) {}
 
     /**
      * How a wait began.
@@ -261,7 +264,8 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
                 owner.terms,
                 deadlineState(owner.holdEnd),
                 owner.isEnding,
-                stateOf(owner.keep), owner.acquireId);
+                stateOf(owner.keep),
+                owner.acquireId);
     }
 
     private static @Nullable KeepState stateOf(@Nullable Keep keep) {
@@ -280,7 +284,9 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
                 waiter.listedNames(),
                 waiter.message,
                 waiter.isToldOfDeadlock,
-                stateOf(waiter.takeOver()), waiter.origin, waiter.isPromoted);
+                stateOf(waiter.takeOver()),
+                waiter.origin,
+                waiter.isPromoted);
     }
 
     private static @Nullable TakeOverState stateOf(@Nullable TakeOver takeOver) {

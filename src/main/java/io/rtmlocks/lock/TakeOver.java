@@ -55,8 +55,7 @@ final class TakeOver {
         if (noticeMillis <= 0 || lock.owner() == null) {
             context.settlement().onTakeOverDue(takeOver);
         } else {
-            takeOver.noticeEnd =
-                    context.scheduleAfter(noticeMillis, takeOver.noticeEndAction());
+            takeOver.noticeEnd = context.scheduleAfter(noticeMillis, takeOver.noticeEndAction());
             lock.owners.toList().forEach(owner -> owner.reportEnd(context));
         }
     }

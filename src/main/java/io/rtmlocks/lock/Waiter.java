@@ -65,7 +65,8 @@ final class Waiter {
         waiter.withPosition = request.waiting().withPosition();
         session.addWaiter(waiter);
         if (context.hasExplicitGrants()) {
-            waiter.origin = new Snapshot.WaitOrigin(context.index, request.newLock().create(), request.takeOver() != null);
+            waiter.origin =
+                    new Snapshot.WaitOrigin(context.index, request.newLock().create(), request.takeOver() != null);
         }
         context.settlement().findCirclesLater(session);
         if (request.waiting().timeoutMillis() > 0) {
@@ -289,8 +290,13 @@ final class Waiter {
         boolean isStated = context.hasExplicitGrants();
         long leftMillis = timeout == null ? 0 : Math.max(1, timeout.dueMillis() - context.moment.monotonicMillis());
         return new LockView.QueuedRequest(
-                each.channelKey(), each.name(), requestId, each.queue.positionOf(this), context.modeOf(terms),
-                isStated ? leftMillis : 0, isStated && isAhead());
+                each.channelKey(),
+                each.name(),
+                requestId,
+                each.queue.positionOf(this),
+                context.modeOf(terms),
+                isStated ? leftMillis : 0,
+                isStated && isAhead());
     }
 
     LockTable.Wait toWait() {

@@ -137,7 +137,9 @@ final class ShardLeader {
 
     private void enqueue(CommandBatch batch, Command command) {
         Effect refusal = command instanceof Command.ClientRequest request ? refusal(batch.gateway(), request) : null;
-        Command verdict = refusal instanceof Effect.RequestForbidden ? waitRights.inPlaceOf((Command.ClientRequest) command) : null;
+        Command verdict = refusal instanceof Effect.RequestForbidden
+                ? waitRights.inPlaceOf((Command.ClientRequest) command)
+                : null;
         if (verdict != null) {
             queuedCommands.add(new QueuedCommand(batch, verdict));
         } else if (refusal != null) {

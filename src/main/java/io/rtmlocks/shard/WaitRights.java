@@ -56,7 +56,8 @@ final class WaitRights {
         }
         if (command instanceof Command.ClientRequest client
                 && (mayWait(client.request()) || client.request() instanceof Request.ChangeWait)) {
-            CommandBatch.GrantedRights granted = streams.rightsOf(gateway, client.caller().sessionId());
+            CommandBatch.GrantedRights granted =
+                    streams.rightsOf(gateway, client.caller().sessionId());
             if (granted != null && canForbid(granted)) {
                 LockTable.Wait wait = table.waitOf(granted.sessionId(), client.request());
                 return wait == null ? List.of() : judge(List.of(wait), granted);
@@ -79,18 +80,25 @@ final class WaitRights {
     }
 
     private static boolean mayWait(Request request) {
-        return request instanceof Request.AcquireLock acquire && acquire.waiting().retry();
+        return request instanceof Request.AcquireLock acquire
+                && acquire.waiting().retry();
     }
 
     private static List<Command.WaitForbidden> judge(List<LockTable.Wait> waits, CommandBatch.GrantedRights granted) {
-        return waits.stream().map(wait -> judge(wait, granted)).filter(Objects::nonNull).toList();
+        return waits.stream()
+                .map(wait -> judge(wait, granted))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private static Command.@Nullable WaitForbidden judge(LockTable.Wait wait, CommandBatch.GrantedRights granted) {
         Rights rights = granted.rights();
         Request request = wait.request();
         boolean mayWait = rights.allowsRequest(request);
-        if (mayWait && (!wait.isPromoted() || rights.allows(Operation.REVOKE_LOCK, request.channel().name(), request.lockName()))) {
+        if (mayWait
+                && (!wait.isPromoted()
+                        || rights.allows(
+                                Operation.REVOKE_LOCK, request.channel().name(), request.lockName()))) {
             return null;
         }
         Caller caller = new Caller(granted.sessionId(), granted.epoch(), wait.requestId());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-
 /**
  * What a client says about itself in its login. It holds until the next login of the session.
  *

@@ -232,7 +232,8 @@ public final class RequestFrame {
         }
         FrameFields takeOver =
                 fields.object(fields.get("takeOver"), "'takeOver' is an object {noticeSeconds?, reason?}");
-        return new Request.TakeOverTerms(takeOver.number("noticeSeconds", 0, NOTICE_SECONDS_MAX), takeOver.message("reason"));
+        return new Request.TakeOverTerms(
+                takeOver.number("noticeSeconds", 0, NOTICE_SECONDS_MAX), takeOver.message("reason"));
     }
 
     private Request.@Nullable TakeOverTerms takeOverOfAcquire() throws BadFrameException {

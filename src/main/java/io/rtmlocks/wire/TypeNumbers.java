@@ -40,8 +40,8 @@ final class TypeNumbers {
                     entry(17, Command.VersionRaised.class),
                     entry(18, Command.LimitsChanged.class),
                     entry(19, Request.AskForLock.class),
- entry(20, Request.ChangeWait.class),
- entry(21, Command.WaitForbidden.class)),
+                    entry(20, Request.ChangeWait.class),
+                    entry(21, Command.WaitForbidden.class)),
             Reply.class,
             Map.ofEntries(
                     entry(1, Reply.LockSet.class),
@@ -59,7 +59,7 @@ final class TypeNumbers {
                     entry(13, Reply.LocksGranted.class),
                     entry(14, Reply.LocksReleased.class),
                     entry(15, Reply.Asked.class),
- entry(16, Reply.WaitChanged.class)),
+                    entry(16, Reply.WaitChanged.class)),
             Effect.class,
             Map.ofEntries(
                     entry(1, Effect.Replied.class),
@@ -80,7 +80,7 @@ final class TypeNumbers {
                     entry(16, Effect.LockEnding.class),
                     entry(17, Effect.LockWanted.class),
                     entry(18, Effect.Deadlocked.class),
- entry(19, Effect.GrantChanged.class)));
+                    entry(19, Effect.GrantChanged.class)));
 
     /** The components of records that the last release wrote in another order than that of the record, see {@link RecordLayout}. */
     static final Map<Class<?>, String> ORDER = Map.of(

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.lock.Mode;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.lock.Mode;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Requests;
@@ -31,7 +31,8 @@ public class CodecBenchmark {
     public String ours() throws BadFrameException {
         RequestFrame frame = RequestFrame.read(REQUEST);
         Request command = frame.toRequest();
-        Reply answer = new Reply.Granted(command.channel(), command.lockName(), "alice", 30, ++token, 0, false, 0, Mode.EXCLUSIVE, 0);
+        Reply answer = new Reply.Granted(
+                command.channel(), command.lockName(), "alice", 30, ++token, 0, false, 0, Mode.EXCLUSIVE, 0);
         return FrameWriter.reply(frame.id(), new StampedReply(token >> 10, answer));
     }
 

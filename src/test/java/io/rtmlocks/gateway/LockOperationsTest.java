@@ -94,7 +94,8 @@ class LockOperationsTest {
                         "owner",
                         "ttl",
                         "fencingToken",
-                        "waitedMs", "mode");
+                        "waitedMs",
+                        "mode");
         assertThat(grant.getString("mode")).isEqualTo("exclusive");
         assertThat(grant.getString("owner")).isEqualTo("alice");
         assertThat(grant.getInteger("waitedMs")).isZero();

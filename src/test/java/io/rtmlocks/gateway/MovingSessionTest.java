@@ -25,7 +25,17 @@ class MovingSessionTest {
     private static final String NO_REVOKE = "c=acquire,get";
 
     private final RunningCluster cluster = RunningCluster.of(
-            3, "auth.mode", "jwt", "auth.hmacSecret", SECRET, "session.heartbeatMs", "200", "session.leaveGraceMs", "0", "limits.opsPerSecond", "0");
+            3,
+            "auth.mode",
+            "jwt",
+            "auth.hmacSecret",
+            SECRET,
+            "session.heartbeatMs",
+            "200",
+            "session.leaveGraceMs",
+            "0",
+            "limits.opsPerSecond",
+            "0");
 
     private final TestClient observer = login(0, "observer");
 
@@ -35,7 +45,9 @@ class MovingSessionTest {
     }
 
     private static String token(String userId, String allow) {
-        return new TokenBuilder(userId, Instant.now().plusSeconds(3_600)).allow(List.of(allow)).sign(TokenKey.ofSecret(SECRET));
+        return new TokenBuilder(userId, Instant.now().plusSeconds(3_600))
+                .allow(List.of(allow))
+                .sign(TokenKey.ofSecret(SECRET));
     }
 
     private static JsonObject loginRequest(TestClient client, String userId, String allow, Object... more) {
@@ -53,7 +65,8 @@ class MovingSessionTest {
         TestClient client = cluster.connect(node);
         client.continueRequestIdsOf(previous);
         JsonObject former = previous.loginReply;
-        client.loginReply = client.call(loginRequest(client, former.getString("userId"), allow, more).put("resumeToken", former.getString("resumeToken")));
+        client.loginReply = client.call(loginRequest(client, former.getString("userId"), allow, more)
+                .put("resumeToken", former.getString("resumeToken")));
         return client;
     }
 
@@ -73,13 +86,17 @@ class MovingSessionTest {
 
         TestClient late = resume(lateNode, home, ALL, "attempt", 1);
 
-        assertThat(TestClient.assertRefused(-14009, late.loginReply).getJsonObject("detail").getString("cause")).isEqualTo("OUTDATED_LOGIN");
+        assertThat(TestClient.assertRefused(-14009, late.loginReply)
+                        .getJsonObject("detail")
+                        .getString("cause"))
+                .isEqualTo("OUTDATED_LOGIN");
         assertThat(late.closeCode()).isEqualTo(1013);
         assertThat(newer.lockView(lock).getBoolean("ownerOnline")).isTrue();
         for (int channel = 0; channel < 16; channel++) {
             newer.callSuccessfully("getLock", "channel", "c" + channel);
         }
-        assertThat(resume(lateNode, home, ALL, "attempt", 3).loginReply.getJsonArray("held")).hasSize(1);
+        assertThat(resume(lateNode, home, ALL, "attempt", 3).loginReply.getJsonArray("held"))
+                .hasSize(1);
         assertThat(newer.closeCode()).isEqualTo(4409);
     }
 
@@ -110,8 +127,12 @@ class MovingSessionTest {
         moved.callSuccessfully(acquire);
 
         long next = moved.awaitHeartbeat(1).getLong("n") + moved.received().size() + 1;
-        JsonArray held = moved.take("a later heartbeat", frame -> frame.containsKey("held") && frame.getLong("n") > next).getJsonArray("held");
-        assertThat(held).extracting(grant -> ((JsonObject) grant).getString("lockName")).containsExactly("still held", "new");
+        JsonArray held = moved.take(
+                        "a later heartbeat", frame -> frame.containsKey("held") && frame.getLong("n") > next)
+                .getJsonArray("held");
+        assertThat(held)
+                .extracting(grant -> ((JsonObject) grant).getString("lockName"))
+                .containsExactly("still held", "new");
     }
 
     /** The notice is over when the caller comes back, so only a verdict in the same step can stop the take-over. */
@@ -121,7 +142,8 @@ class MovingSessionTest {
         String lock = "right " + node;
         TestClient alice = owner(lock);
         TestClient chief = login(0, "chief");
-        long acquireId = chief.sendLock("acquireLock", lock, "retry", true, "takeOver", new JsonObject().put("noticeSeconds", 2));
+        long acquireId = chief.sendLock(
+                "acquireLock", lock, "retry", true, "takeOver", new JsonObject().put("noticeSeconds", 2));
         alice.sessionEvent("LOCK_ENDING");
         chief.disconnect();
         observer.awaitLock(lock, view -> view.getLong("endsInMs") == 1);

@@ -70,7 +70,8 @@ class SessionResumeTest {
                                 .filter(each -> each instanceof Command.SessionOnline online && online.epoch() == epoch)
                                 .count()
                         == 2);
-        LockView.QueuedRequest place = new LockView.QueuedRequest(GatewayWithFakeShards.CHANNEL, "l", acquireId, 1, null, 0, false);
+        LockView.QueuedRequest place =
+                new LockView.QueuedRequest(GatewayWithFakeShards.CHANNEL, "l", acquireId, 1, null, 0, false);
         gateway.deliver(1, 1, resumed(alice, epoch, List.of(place)));
 
         assertThat(resumed.reply(login).getJsonArray("waiting").getJsonObject(0).getLong("requestId"))

@@ -82,7 +82,8 @@ class SessionTest {
                         .put("channel", "c")
                         .put("channelType", "MESSAGE")
                         .put("lockName", "l")
-                        .put("fencingToken", token).put("mode", "exclusive"));
+                        .put("fencingToken", token)
+                        .put("mode", "exclusive"));
         assertThat(held).anySatisfy(lock -> {
             assertThat(((JsonObject) lock).getString("channel")).isEqualTo("d");
             assertThat(((JsonObject) lock).getString("channelType")).isEqualTo("STREAM");

@@ -27,7 +27,9 @@ class CrossedLocksPropertyTest {
     @Test
     void locksInTheOrderOfTheirNames_alwaysComeToAnEnd() {
         for (int seed = 0; seed < RUNS; seed++) {
-            assertThat(run(new Random(seed), true)).as("seed %d", seed).noneMatch(worker -> worker.isWaiting || worker.wasTold);
+            assertThat(run(new Random(seed), true))
+                    .as("seed %d", seed)
+                    .noneMatch(worker -> worker.isWaiting || worker.wasTold);
         }
     }
 
@@ -39,7 +41,9 @@ class CrossedLocksPropertyTest {
             boolean isStuck = workers.stream().anyMatch(worker -> worker.isWaiting);
             deadlocks += isStuck ? 1 : 0;
 
-            assertThat(workers.stream().anyMatch(worker -> worker.wasTold)).as("seed %d", seed).isEqualTo(isStuck);
+            assertThat(workers.stream().anyMatch(worker -> worker.wasTold))
+                    .as("seed %d", seed)
+                    .isEqualTo(isStuck);
             assertThat(workers).as("seed %d", seed).noneMatch(worker -> worker.wasTold && !worker.isWaiting);
         }
         assertThat(deadlocks).isBetween(RUNS / 10, RUNS - RUNS / 10);
@@ -48,9 +52,13 @@ class CrossedLocksPropertyTest {
     private static List<Worker> run(Random random, boolean isInOrder) {
         LockTable table = new LockTable(TableLimits.STANDARD);
         table.raiseVersion(FormatVersion.CURRENT);
-        List<Worker> workers = IntStream.range(0, SESSIONS).mapToObj(i -> new Worker(i, random, isInOrder)).toList();
+        List<Worker> workers = IntStream.range(0, SESSIONS)
+                .mapToObj(i -> new Worker(i, random, isInOrder))
+                .toList();
         workers.forEach(worker -> apply(table, new Command.SessionOnline(worker.id, 1, worker.id, "g"), workers));
-        for (List<Worker> able = workers; !able.isEmpty(); able = workers.stream().filter(Worker::canGoOn).toList()) {
+        for (List<Worker> able = workers;
+                !able.isEmpty();
+                able = workers.stream().filter(Worker::canGoOn).toList()) {
             apply(table, able.get(random.nextInt(able.size())).next(), workers);
         }
         return workers;
@@ -77,7 +85,8 @@ class CrossedLocksPropertyTest {
         /** Asks for single locks and for lists, alone and shared. */
         Worker(int number, Random random, boolean isInOrder) {
             id = String.valueOf(number);
-            List<String> names = new ArrayList<>(IntStream.range(0, LOCKS).mapToObj(i -> "l" + i).toList());
+            List<String> names = new ArrayList<>(
+                    IntStream.range(0, LOCKS).mapToObj(i -> "l" + i).toList());
             Collections.shuffle(names, random);
             List<String> wanted = names.subList(0, 1 + random.nextInt(3));
             if (isInOrder) {

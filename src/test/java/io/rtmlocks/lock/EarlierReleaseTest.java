@@ -97,16 +97,27 @@ class EarlierReleaseTest {
         List<Snapshot.SessionState> sessions = table.snapshot().sessions();
         for (Snapshot.SessionState session : sessions) {
             long epoch = session.epoch() + 1;
-            table.apply(table.lastIndex() + 1, moment, new Command.SessionOnline(session.id(), epoch, session.userId(), "g"));
+            table.apply(
+                    table.lastIndex() + 1,
+                    moment,
+                    new Command.SessionOnline(session.id(), epoch, session.userId(), "g"));
             for (LockTable.Wait wait : table.waitsOf(session.id())) {
                 Request.TakeOverTerms takeOver = wait.isPromoted() ? null : new Request.TakeOverTerms(10, "");
-                Request change = new Request.ChangeWait(wait.request().channel(), wait.request().lockName(), 0, takeOver);
-                table.apply(table.lastIndex() + 1, moment, new Command.ClientRequest(new Caller(session.id(), epoch, ++id), change));
+                Request change = new Request.ChangeWait(
+                        wait.request().channel(), wait.request().lockName(), 0, takeOver);
+                table.apply(
+                        table.lastIndex() + 1,
+                        moment,
+                        new Command.ClientRequest(new Caller(session.id(), epoch, ++id), change));
             }
         }
         Snapshot upgraded = table.snapshot();
-        assertThat(SnapshotCodec.decode(SnapshotCodec.encode(upgraded, Integer.MAX_VALUE)).toTable().snapshot()).isEqualTo(upgraded);
-        sessions.forEach(session -> table.apply(table.lastIndex() + 1, moment, new Command.SessionLogout(session.id(), session.epoch() + 1)));
+        assertThat(SnapshotCodec.decode(SnapshotCodec.encode(upgraded, Integer.MAX_VALUE))
+                        .toTable()
+                        .snapshot())
+                .isEqualTo(upgraded);
+        sessions.forEach(session -> table.apply(
+                table.lastIndex() + 1, moment, new Command.SessionLogout(session.id(), session.epoch() + 1)));
         assertThat(table.counts().waiters()).isZero();
     }
 

@@ -4,8 +4,8 @@ package io.rtmlocks.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.version.FormatVersion;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -47,7 +47,8 @@ class LockTablePropertyTest {
         SplittableRandom seeds = new SplittableRandom(FirstSeed.of("rtm.commands"));
         for (int left = Integer.getInteger("rtm.commands", UNCHECKED_COMMANDS); left > 0; left -= COMMANDS_PER_RUN) {
             RunConfig config = RunConfig.of(seeds.nextLong());
-            RandomRun.Failure failure = RandomRun.run(config, COMMANDS_PER_RUN, RandomRun.TestSubject.CORRECT, Set.of());
+            RandomRun.Failure failure =
+                    RandomRun.run(config, COMMANDS_PER_RUN, RandomRun.TestSubject.CORRECT, Set.of());
             if (failure != null) {
                 fail(failureReport(config, failure));
             }

@@ -45,7 +45,9 @@ class LongWaitChainTest {
             acquire(session, session + 1);
         }
 
-        assertThat(acquire(sessions - 1, 0)).filteredOn(Effect.Deadlocked.class::isInstance).hasSize(sessions);
+        assertThat(acquire(sessions - 1, 0))
+                .filteredOn(Effect.Deadlocked.class::isInstance)
+                .hasSize(sessions);
     }
 
     private List<Effect> acquire(int session, int lock) {

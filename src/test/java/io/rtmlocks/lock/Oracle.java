@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import java.util.Set;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -124,7 +124,17 @@ final class Oracle implements Command.Visitor {
         }
 
         ModelWaiter withTakeOverSerial(long serial) {
-            return new ModelWaiter(session, locks, list, requestId, sinceUtcMillis, sinceMonotonicMillis, withPosition, terms, message, serial);
+            return new ModelWaiter(
+                    session,
+                    locks,
+                    list,
+                    requestId,
+                    sinceUtcMillis,
+                    sinceMonotonicMillis,
+                    withPosition,
+                    terms,
+                    message,
+                    serial);
         }
 
         Mode mode() {
@@ -679,7 +689,7 @@ final class Oracle implements Command.Visitor {
                     hasTimer("end", holder) || takeOver != null ? endsInMillis(holder) : 0,
                     moment.utcMillis(),
                     takeOver == null ? null : takeOver.revocation,
- hasTimer("end", holder) || takeOver != null ? 0 : endsInMillis(holder)));
+                    hasTimer("end", holder) || takeOver != null ? 0 : endsInMillis(holder)));
         }
     }
 
@@ -691,7 +701,10 @@ final class Oracle implements Command.Visitor {
                 holder.ttlSeconds,
                 holder.fencingToken,
                 Math.max(0, waitedMillis),
-false, keptMillis(holder), holder.mode(), endsInMillis(holder));
+                false,
+                keptMillis(holder),
+                holder.mode(),
+                endsInMillis(holder));
     }
 
     private Reply granted(List<ModelHolder> granted, boolean isList, long sinceMonotonicMillis) {
@@ -701,8 +714,8 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
             return granted(first, waitedMillis);
         }
         List<Reply.GrantedLock> locks = granted.stream()
-                .map(each ->
-                        new Reply.GrantedLock(each.lock.name, each.fencingToken, each.ttlSeconds, keptMillis(each), endsInMillis(each)))
+                .map(each -> new Reply.GrantedLock(
+                        each.lock.name, each.fencingToken, each.ttlSeconds, keptMillis(each), endsInMillis(each)))
                 .toList();
         return new Reply.LocksGranted(first.lock.channel, first.session.userId, locks, waitedMillis, first.mode());
     }
@@ -820,7 +833,8 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
     }
 
     private boolean canBegin(ModelWaiter waiter) {
-        return waiter.session.online && waiter.locks.stream().allMatch(each -> isAvailable(each, waiter.session, waiter.isShared()));
+        return waiter.session.online
+                && waiter.locks.stream().allMatch(each -> isAvailable(each, waiter.session, waiter.isShared()));
     }
 
     /** @param lock the one whose other waiters come next, null for none */
@@ -878,7 +892,8 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
     private void beginTakeOver(ModelWaiter waiter, Request.TakeOverTerms terms) {
         ModelLock lock = waiter.firstLock();
         long noticeMillis = Math.min(
-                terms.noticeSeconds() * MILLIS_PER_SECOND, isTakingOver(waiter, lock) ? leftMillis("notice", lock) : Long.MAX_VALUE);
+                terms.noticeSeconds() * MILLIS_PER_SECOND,
+                isTakingOver(waiter, lock) ? leftMillis("notice", lock) : Long.MAX_VALUE);
         cancelTimer("notice", lock);
         lock.takeOver = new ModelTakeOver(
                 new WaiterKey(waiter.session, waiter.requestId), new Revocation(waiter.session.userId, terms.reason()));
@@ -1145,7 +1160,9 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
                             own.fencingToken,
                             0,
                             !isNext,
-                            keptMillis(own), own.mode(), endsInMillis(own)));
+                            keptMillis(own),
+                            own.mode(),
+                            endsInMillis(own)));
         } else if (isAvailable(lock, session, command.terms().isShared())) {
             ModelHolder holder = grant(lock, session, command.terms(), caller().requestId());
             reply(session, command, granted(holder, 0));
@@ -1467,12 +1484,16 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
             return;
         }
         if (!forbid(session, command) && session.online && !command.isPromotionOnly()) {
-            StampedReply refusal = new StampedReply(moment.utcMillis(), forbidden(command.channel(), command.lockName()));
-            sendReply(session, id, cachedRepliesOf(session).stream()
-                    .filter(cached -> cached.requestId == id)
-                    .map(CachedReply::stampedReply)
-                    .findFirst()
-                    .orElse(refusal));
+            StampedReply refusal =
+                    new StampedReply(moment.utcMillis(), forbidden(command.channel(), command.lockName()));
+            sendReply(
+                    session,
+                    id,
+                    cachedRepliesOf(session).stream()
+                            .filter(cached -> cached.requestId == id)
+                            .map(CachedReply::stampedReply)
+                            .findFirst()
+                            .orElse(refusal));
         }
     }
 
@@ -1549,7 +1570,10 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
     private @Nullable ModelHolder releasedBy(ModelLock lock, ModelSession session, Request.ReleaseLock command) {
         ModelHolder own = findHolder(lock, session);
         ModelHolder meant = own == null && !command.keep() ? keptFor(lock, session, false) : own;
-        boolean isLater = meant != null && meant.session == session && command.acquireId() > 0 && meant.acquireId > command.acquireId();
+        boolean isLater = meant != null
+                && meant.session == session
+                && command.acquireId() > 0
+                && meant.acquireId > command.acquireId();
         return isLater ? null : meant;
     }
 
@@ -1661,7 +1685,8 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
                                 owner.isOnline(),
                                 owner.fencingToken,
                                 expiresInMillis(owner),
-                                owner.note, endsInMillis(owner)),
+                                owner.note,
+                                endsInMillis(owner)),
                 lock.ttlSeconds,
                 queue(lock).size(),
                 stuck == null ? null : waiterViews(lock, 100, stuck),
@@ -1680,7 +1705,8 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
                         holder.isOnline(),
                         holder.fencingToken,
                         expiresInMillis(holder),
-                        holder.note, endsInMillis(holder)))
+                        holder.note,
+                        endsInMillis(holder)))
                 .toList();
     }
 
@@ -1696,26 +1722,34 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
 
     /** The waits as they are now, for the model of circles. */
     private OracleCircles<ModelWaiter> circles() {
-        return new OracleCircles<>(List.copyOf(waiters), waiter -> waiter.locks.stream()
-                .filter(lock -> keptFor(lock, waiter.session, waiter.isShared()) == null)
-                .map(lock -> obstacle(waiter, lock))
-                .toList());
+        return new OracleCircles<>(
+                List.copyOf(waiters),
+                waiter -> waiter.locks.stream()
+                        .filter(lock -> keptFor(lock, waiter.session, waiter.isShared()) == null)
+                        .map(lock -> obstacle(waiter, lock))
+                        .toList());
     }
 
     private OracleCircles.Obstacle<ModelWaiter> obstacle(ModelWaiter waiter, ModelLock lock) {
         List<OracleCircles.Blocker<ModelWaiter>> blockers = holdersOf(lock).stream()
                 .filter(holder -> !hasRoom(lock, waiter.isShared()) && holder.session.online && !holder.isLeft)
-                .map(holder -> new OracleCircles.Blocker<>(holder.session.userId, waitersOf(holder.session).stream()
-                        .filter(each -> each.isIn(lock.channel))
-                        .toList()))
+                .map(holder -> new OracleCircles.Blocker<>(
+                        holder.session.userId,
+                        waitersOf(holder.session).stream()
+                                .filter(each -> each.isIn(lock.channel))
+                                .toList()))
                 .toList();
         boolean isSeat = waiter.isShared() && owner(lock) != null && owner(lock).isShared;
         ModelWaiter first = waiter.session.online ? firstOnline(lock) : null;
-        return new OracleCircles.Obstacle<>(lock.name, blockers, isSeat ? Math.max(1, lock.maxHolders) : 1, first == waiter ? null : first);
+        return new OracleCircles.Obstacle<>(
+                lock.name, blockers, isSeat ? Math.max(1, lock.maxHolders) : 1, first == waiter ? null : first);
     }
 
     private @Nullable ModelWaiter firstOnline(ModelLock lock) {
-        return queue(lock).stream().filter(waiter -> waiter.session.online).findFirst().orElse(null);
+        return queue(lock).stream()
+                .filter(waiter -> waiter.session.online)
+                .findFirst()
+                .orElse(null);
     }
 
     /** In the order of their arrival, the waits with room pass those that wait for their sessions. Returns whether any did. */
@@ -1724,8 +1758,10 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
         boolean hasPassed = false;
         for (ModelWaiter waiter : List.copyOf(waiters)) {
             boolean mayPass = circles.isOnCircleThroughSessionOf(waiter, waiter)
-                    && waiter.locks.stream().allMatch(lock -> keptFor(lock, waiter.session, waiter.isShared()) != null
-                            || (hasRoom(lock, waiter.isShared()) && circles.isOnCircleThroughSessionOf(firstOnline(lock), waiter)));
+                    && waiter.locks.stream()
+                            .allMatch(lock -> keptFor(lock, waiter.session, waiter.isShared()) != null
+                                    || (hasRoom(lock, waiter.isShared())
+                                            && circles.isOnCircleThroughSessionOf(firstOnline(lock), waiter)));
             if (mayPass) {
                 grantTo(waiter, null);
                 hasPassed = true;
@@ -1750,7 +1786,10 @@ false, keptMillis(holder), holder.mode(), endsInMillis(holder));
         effects.add(new Effect.Deadlocked(
                 waiter.session.gateway,
                 waiter.session.id,
-waiter.firstLock().channel, deadlock.lockName(), waiter.requestId, deadlock.owner(),
+                waiter.firstLock().channel,
+                deadlock.lockName(),
+                waiter.requestId,
+                deadlock.owner(),
                 moment.utcMillis()));
     }
 
@@ -1761,7 +1800,7 @@ waiter.firstLock().channel, deadlock.lockName(), waiter.requestId, deadlock.owne
                         waiter.session.userId,
                         waiter.sinceUtcMillis,
                         waiter.session.online,
-stuck.contains(waiter),
+                        stuck.contains(waiter),
                         waiter.isShared(),
                         waiter.message))
                 .toList();
@@ -2011,7 +2050,12 @@ stuck.contains(waiter),
     private List<LockView.HeldLock> heldLocks(ModelSession session) {
         return holdersOf(session).stream()
                 .map(holder -> new LockView.HeldLock(
-                        holder.lock.channel, holder.lock.name, holder.fencingToken, keptMillis(holder), holder.mode(), endsInMillis(holder)))
+                        holder.lock.channel,
+                        holder.lock.name,
+                        holder.fencingToken,
+                        keptMillis(holder),
+                        holder.mode(),
+                        endsInMillis(holder)))
                 .toList();
     }
 
@@ -2022,7 +2066,10 @@ stuck.contains(waiter),
                                 lock.channel,
                                 lock.name,
                                 waiter.requestId,
-                                queue(lock).indexOf(waiter) + 1, waiter.mode(), timeoutMillis(waiter), waiter.takeOverSerial > 0)))
+                                queue(lock).indexOf(waiter) + 1,
+                                waiter.mode(),
+                                timeoutMillis(waiter),
+                                waiter.takeOverSerial > 0)))
                 .toList();
     }
 

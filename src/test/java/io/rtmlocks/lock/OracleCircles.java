@@ -24,11 +24,17 @@ final class OracleCircles<W> {
      * @param needed how many of the blockers must stay to keep the wait out
      * @param first the first online wait of the queue, null if that is this one
      */
-    record Obstacle<W>(String lockName, List<Blocker<W>> blockers, long needed, @Nullable W first) {
+    record Obstacle<W>(
+            String lockName,
+            List<Blocker<W>> blockers,
+            long needed,
+            @Nullable W first) {
 
         /** @return the blockers with such a wait, if they are enough to keep the wait out */
         List<Blocker<W>> staying(Predicate<W> isStuck) {
-            List<Blocker<W>> staying = blockers.stream().filter(each -> each.waits.stream().anyMatch(isStuck)).toList();
+            List<Blocker<W>> staying = blockers.stream()
+                    .filter(each -> each.waits.stream().anyMatch(isStuck))
+                    .toList();
             return staying.size() >= needed ? staying : List.of();
         }
     }
@@ -42,15 +48,21 @@ final class OracleCircles<W> {
     }
 
     private Stream<W> waitsOfOwners(W wait) {
-        return obstacles.get(wait).stream().flatMap(each -> each.blockers.stream()).flatMap(each -> each.waits.stream());
+        return obstacles.get(wait).stream()
+                .flatMap(each -> each.blockers.stream())
+                .flatMap(each -> each.waits.stream());
     }
 
     /** @return the wait, those that it waits for, and so on */
     private List<W> reachedFrom(W start, boolean withQueues) {
         List<W> reached = new ArrayList<>(List.of(start));
         for (int i = 0; i < reached.size(); i++) {
-            Stream<W> firsts = obstacles.get(reached.get(i)).stream().map(Obstacle::first).filter(first -> withQueues && first != null);
-            Stream.concat(waitsOfOwners(reached.get(i)), firsts).filter(each -> !reached.contains(each)).forEach(reached::add);
+            Stream<W> firsts = obstacles.get(reached.get(i)).stream()
+                    .map(Obstacle::first)
+                    .filter(first -> withQueues && first != null);
+            Stream.concat(waitsOfOwners(reached.get(i)), firsts)
+                    .filter(each -> !reached.contains(each))
+                    .forEach(reached::add);
         }
         return reached;
     }
@@ -62,7 +74,8 @@ final class OracleCircles<W> {
                 .flatMap(each -> each.blockers.stream())
                 .filter(blocker -> blocker.waits.contains(wait))
                 .limit(1)
-                .anyMatch(blocker -> blocker.waits.stream().anyMatch(own -> reachedFrom(own, true).contains(other)));
+                .anyMatch(blocker -> blocker.waits.stream()
+                        .anyMatch(own -> reachedFrom(own, true).contains(other)));
     }
 
     /** @return the waits that owners of their own circle keep out */
@@ -76,7 +89,8 @@ final class OracleCircles<W> {
 
     private @Nullable Deadlock deadlockOf(W wait, Set<W> stuck) {
         for (Obstacle<W> obstacle : obstacles.get(wait)) {
-            List<Blocker<W>> staying = obstacle.staying(other -> stuck.contains(other) && reachedFrom(other, false).contains(wait));
+            List<Blocker<W>> staying = obstacle.staying(
+                    other -> stuck.contains(other) && reachedFrom(other, false).contains(wait));
             if (!staying.isEmpty()) {
                 return new Deadlock(obstacle.lockName, staying.get(0).userId);
             }
@@ -89,7 +103,8 @@ final class OracleCircles<W> {
         Set<W> stuck = new HashSet<>(obstacles.keySet());
         while (stuck.removeIf(wait -> obstacles.get(wait).stream()
                 .noneMatch(obstacle -> !obstacle.staying(stuck::contains).isEmpty()
-                        || (stuck.contains(obstacle.first) && !reachedFrom(obstacle.first, true).contains(wait))))) {}
+                        || (stuck.contains(obstacle.first)
+                                && !reachedFrom(obstacle.first, true).contains(wait))))) {}
         return stuck;
     }
 }

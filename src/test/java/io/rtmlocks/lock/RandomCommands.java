@@ -70,7 +70,8 @@ final class RandomCommands {
 
     private void learnGrants(String session, Reply reply) {
         for (Reply.Granted granted : ObservedState.grantsIn(reply)) {
-            grants.add(new Grant(session, granted.owner(), granted.channel(), granted.lockName(), granted.fencingToken()));
+            grants.add(
+                    new Grant(session, granted.owner(), granted.channel(), granted.lockName(), granted.fencingToken()));
         }
     }
 
@@ -135,7 +136,8 @@ final class RandomCommands {
         long epoch = epoch(session) + (chance(80) ? 1 : chance(70) ? 0 : -1);
         epochs.merge(session, epoch, Math::max);
         online.put(session, true);
-        List<Command.WaitForbidden> verdicts = chance(20) && forbid(session) instanceof Command.WaitForbidden verdict ? List.of(verdict) : List.of();
+        List<Command.WaitForbidden> verdicts =
+                chance(20) && forbid(session) instanceof Command.WaitForbidden verdict ? List.of(verdict) : List.of();
         return new Command.SessionOnline(session, epoch, config.userOf(session), chance(50) ? "g1" : "g2", verdicts);
     }
 
@@ -219,9 +221,13 @@ final class RandomCommands {
         }
         if (dice < 70) {
             long token = grants.isEmpty() || chance(70) ? 0 : pick(grants).token;
-            return chance(70) ? new Request.GetLock(channel, chance(80), "", 0) : new Request.GetLock(channel, false, lock, token);
+            return chance(70)
+                    ? new Request.GetLock(channel, chance(80), "", 0)
+                    : new Request.GetLock(channel, false, lock, token);
         }
-        return dice < 73 ? new Request.Subscribe(channel, chance(80), flag, otherFlag) : new Request.Unsubscribe(channel);
+        return dice < 73
+                ? new Request.Subscribe(channel, chance(80), flag, otherFlag)
+                : new Request.Unsubscribe(channel);
     }
 
     private long ttl() {
@@ -248,7 +254,8 @@ final class RandomCommands {
                 lock,
                 list,
                 new Request.GrantTerms(isShared, hold, withWaiters, keep, minHold, note),
-                new Request.WaitTerms(mayWait || (takeOver != null && takeOver.noticeSeconds() > 0), timeout, withPosition),
+                new Request.WaitTerms(
+                        mayWait || (takeOver != null && takeOver.noticeSeconds() > 0), timeout, withPosition),
                 new Request.NewLock(create, ttl, maxHolders),
                 takeOver,
                 chance(85) ? 0 : random.nextLong(1, 4));
@@ -282,7 +289,8 @@ final class RandomCommands {
         ChannelKey target = grant == null ? channel : grant.channel;
         String name = grant == null ? lock : grant.lockName;
         List<String> list = chance(30) ? randomList(name) : List.of();
-        long token = !list.isEmpty() || grants.isEmpty() || chance(60) ? 0 : (grant == null ? pick(grants) : grant).token;
+        long token =
+                !list.isEmpty() || grants.isEmpty() || chance(60) ? 0 : (grant == null ? pick(grants) : grant).token;
         String to = !list.isEmpty() || chance(75) ? "" : config.userOf(pick(config.sessions()));
         return new Request.ReleaseLock(target, name, token, list, to, chance(20), acquireId(session));
     }
@@ -319,9 +327,7 @@ final class RandomCommands {
         Grant ticket = !grants.isEmpty() && chance(20) ? pick(grants) : null;
         Request.WriteMetadata write = new Request.WriteMetadata(
                 target, operation, changes, majorRevision, new Request.LockGuard(guardLockName, token, isShared, ""));
-        return ticket == null
-                ? write
-                : write.inNameOf(ticket.userId, ticket.lockName, ticket.token);
+        return ticket == null ? write : write.inNameOf(ticket.userId, ticket.lockName, ticket.token);
     }
 
     private long revision() {

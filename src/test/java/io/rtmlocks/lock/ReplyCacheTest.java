@@ -117,7 +117,18 @@ class ReplyCacheTest {
             case 1 -> new Reply.Cancelled(CHANNEL, "l", true);
             case 2 -> new Reply.MetadataWritten(CHANNEL, 1, token, Map.of());
             case 3 -> new Reply.Granted(CHANNEL, "l", "another", 20, token, 1, false, 0, Mode.EXCLUSIVE, 0);
-            default -> new Reply.Granted(CHANNEL, "l", "u", 10, token, token % 3, false, 0, token % 7 == 0 ? Mode.SHARED : Mode.EXCLUSIVE, token % 11 == 0 ? 5 : 0);
+            default ->
+                new Reply.Granted(
+                        CHANNEL,
+                        "l",
+                        "u",
+                        10,
+                        token,
+                        token % 3,
+                        false,
+                        0,
+                        token % 7 == 0 ? Mode.SHARED : Mode.EXCLUSIVE,
+                        token % 11 == 0 ? 5 : 0);
         };
     }
 }

@@ -10,7 +10,13 @@ import java.util.stream.IntStream;
  *
  * @param extraAcquirePercent above 0 in a crowded run: more acquires and less time between them, so that waits cross
  */
-record RunConfig(long seed, TableLimits limits, List<ChannelKey> channels, List<String> locks, List<String> sessions, int extraAcquirePercent) {
+record RunConfig(
+        long seed,
+        TableLimits limits,
+        List<ChannelKey> channels,
+        List<String> locks,
+        List<String> sessions,
+        int extraAcquirePercent) {
 
     private static final int LARGE_ONE_IN = 8;
     private static final int CROWDED_ONE_IN = 3;

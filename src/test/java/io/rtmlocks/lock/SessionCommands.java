@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a session in a script. Each request gets the session's next number as its {@code id=}.
@@ -51,7 +51,10 @@ final class SessionCommands {
                         session, epoch(session, line), ScriptLine.millis(line.option("return", "0ms")));
             case "gone" -> new Command.SessionLogout(session, epoch(session, line));
             case "forbidden" -> {
-                Caller caller = new Caller(session, epoch(session, line), Long.parseLong(line.word().substring(1)));
+                Caller caller = new Caller(
+                        session,
+                        epoch(session, line),
+                        Long.parseLong(line.word().substring(1)));
                 yield new Command.WaitForbidden(caller, line.channel(), line.word(), line.flag("promotion"));
             }
             case "again" -> retry(session, line);
@@ -68,9 +71,14 @@ final class SessionCommands {
         epochs.put(session, epoch);
         String user = session.replaceAll("/.*", "");
         long forbiddenId = line.number("forbid", 0);
-        Command.WaitForbidden verdict = new Command.WaitForbidden(new Caller(session, epoch, forbiddenId), line.channel(), "", false);
+        Command.WaitForbidden verdict =
+                new Command.WaitForbidden(new Caller(session, epoch, forbiddenId), line.channel(), "", false);
         return new Command.SessionOnline(
-                session, epoch, user, line.option("at", ScriptNames.DEFAULT_GATEWAY), forbiddenId == 0 ? List.of() : List.of(verdict));
+                session,
+                epoch,
+                user,
+                line.option("at", ScriptNames.DEFAULT_GATEWAY),
+                forbiddenId == 0 ? List.of() : List.of(verdict));
     }
 
     private Caller caller(String session, ScriptLine line) {
@@ -105,12 +113,19 @@ final class SessionCommands {
             case "acquireLock" -> acquire(channel, line);
             case "askForLock" -> new Request.AskForLock(channel, line.word(), line.option("message", ""));
             case "cancelAcquire" -> new Request.CancelAcquire(channel, line.word(), line.number("acquire", 0));
-            case "changeWait" -> new Request.ChangeWait(channel, line.word(), line.number("acquire", 0), takeOver(line));
+            case "changeWait" ->
+                new Request.ChangeWait(channel, line.word(), line.number("acquire", 0), takeOver(line));
             case "releaseLock" -> {
                 String name = line.word();
                 boolean keep = line.flag("keep");
                 yield new Request.ReleaseLock(
-                        channel, firstOf(name), token(line), listOf(name), line.option("to", ""), keep, line.number("acquire", 0));
+                        channel,
+                        firstOf(name),
+                        token(line),
+                        listOf(name),
+                        line.option("to", ""),
+                        keep,
+                        line.number("acquire", 0));
             }
             case "revokeLock" -> revoke(channel, line);
             case "removeLock" -> new Request.RemoveLock(channel, line.word(), line.flag("onlyIfFree"));

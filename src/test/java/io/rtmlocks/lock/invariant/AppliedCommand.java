@@ -39,8 +39,9 @@ public record AppliedCommand(Moment moment, Command command, List<Effect> effect
     /** Whether the request has joined queues, or is in them: they change before it has a reply. */
     boolean hasQueued() {
         return effects.stream()
-                .takeWhile(effect -> !(effect instanceof Effect.Replied || effect instanceof Effect.GrantChanged))
-                .anyMatch(Effect.QueueChanged.class::isInstance)
+                        .takeWhile(
+                                effect -> !(effect instanceof Effect.Replied || effect instanceof Effect.GrantChanged))
+                        .anyMatch(Effect.QueueChanged.class::isInstance)
                 && (replies(caller().sessionId(), caller().requestId()) == 0 || !isRenewal());
     }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.HashSet;
-import java.util.Set;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * A lock goes to the online waiter that has waited longest; a new request never overtakes it (PROTOCOL.md §4, rule 3). Only a session
@@ -44,9 +44,10 @@ final class FirstComeFirstServed implements Invariant {
             return;
         }
         // Several waits may pass in one step, by the circles as they were before the first did.
-        observed.queues().forEach((each, queue) -> queue.forEach(waiter -> awaitedSessions
-                .computeIfAbsent(waiter, any -> new HashSet<>())
-                .addAll(observed.awaitedSessions(waiter, each.channel()))));
+        observed.queues()
+                .forEach((each, queue) -> queue.forEach(waiter -> awaitedSessions
+                        .computeIfAbsent(waiter, any -> new HashSet<>())
+                        .addAll(observed.awaitedSessions(waiter, each.channel()))));
         if (!awaitedSessions.get(waiters.get(0)).contains(winner.sessionId())) {
             fail("%s was granted before %s", winner, waiters);
         }

@@ -17,7 +17,9 @@ final class GatewaysKnowTheGrants implements Invariant {
     public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
         if (effect instanceof Effect.Resumed resumed) {
             Set<Effect.GrantRef> grants = new HashSet<>();
-            resumed.heldLocks().forEach(held -> grants.add(new Effect.GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+            resumed.heldLocks()
+                    .forEach(held ->
+                            grants.add(new Effect.GrantRef(held.channel(), held.lockName(), held.fencingToken())));
             reported.put(resumed.sessionId(), grants);
         } else if (effect instanceof Effect.GrantChanged change && change.isHeld()) {
             reported.get(change.sessionId()).add(change.grant());
@@ -32,7 +34,8 @@ final class GatewaysKnowTheGrants implements Invariant {
             Set<Effect.GrantRef> held = observed.owners().entrySet().stream()
                     .filter(owned -> owned.getValue().sessionId.equals(sessionId))
                     .map(Map.Entry::getKey)
-                    .map(key -> new Effect.GrantRef(key.lock().channel(), key.lock().name(), key.fencingToken()))
+                    .map(key ->
+                            new Effect.GrantRef(key.lock().channel(), key.lock().name(), key.fencingToken()))
                     .collect(Collectors.toSet());
             if (observed.isOnline(sessionId) && !held.equals(grants)) {
                 fail("the gateway of %s knows of %s, and it has %s", sessionId, grants, held);

@@ -29,8 +29,8 @@ public interface Invariant {
                 new LockLostBeforeNextGrant(sessionRetentionMillis),
                 new OneReplyPerRequest(sessionRetentionMillis),
                 new NoFreeLockWithOnlineWaiter(),
- new GrantsComeLast(),
- new GatewaysKnowTheGrants());
+                new GrantsComeLast(),
+                new GatewaysKnowTheGrants());
     }
 
     default void fail(String message, Object... arguments) {

@@ -2,9 +2,6 @@
 package io.rtmlocks.lock.invariant;
 
 import io.rtmlocks.lock.Caller;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.Set;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
@@ -14,10 +11,13 @@ import io.rtmlocks.lock.Rejection;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -261,8 +261,10 @@ public final class ObservedState {
         if (isPromoted) {
             promotions.add(0, waiter);
         }
-        queues.values().forEach(queue -> queue.sort(Comparator.comparingInt(
-                each -> promotions.contains(each) ? promotions.indexOf(each) - promotions.size() : arrivals.indexOf(each))));
+        queues.values()
+                .forEach(queue -> queue.sort(Comparator.comparingInt(each -> promotions.contains(each)
+                        ? promotions.indexOf(each) - promotions.size()
+                        : arrivals.indexOf(each))));
     }
 
     private static boolean isIdReuseRejection(Reply reply) {
@@ -302,7 +304,10 @@ public final class ObservedState {
                                 lock.ttlSeconds(),
                                 lock.fencingToken(),
                                 0,
-false, 0, all.mode(), lock.endsInMillis()))
+                                false,
+                                0,
+                                all.mode(),
+                                lock.endsInMillis()))
                         .toList()
                 : List.of();
     }
@@ -319,7 +324,10 @@ false, 0, all.mode(), lock.endsInMillis()))
                     onlineWaiters(lock).stream().limit(1).forEach(next::add);
                 }
             }
-            queues.keySet().forEach(lock -> onlineWaiters(lock).stream().filter(each -> awaited.contains(each.sessionId)).forEach(next::add));
+            queues.keySet()
+                    .forEach(lock -> onlineWaiters(lock).stream()
+                            .filter(each -> awaited.contains(each.sessionId))
+                            .forEach(next::add));
             next.stream().filter(each -> !reached.contains(each)).forEach(reached::add);
         }
         return awaited;
