@@ -68,6 +68,9 @@ final class ReplyCache {
     /** Translates the times in the rows to the clock of the present leader. */
     private long clockOffsetMillis;
 
+    /** No reply counts as older than from this time, which is on the same clock as the rows. */
+    private long renewedMillis = Long.MIN_VALUE;
+
     /** @param userId the user of the session, who is the owner in every grant */
     ReplyCache(String userId) {
         this.userId = userId;
@@ -108,6 +111,7 @@ final class ReplyCache {
         copy.oldestRow = oldestRow;
         copy.size = size;
         copy.clockOffsetMillis = clockOffsetMillis;
+        copy.renewedMillis = renewedMillis;
         isShared = true;
         return copy.new Entries();
     }
@@ -138,6 +142,11 @@ final class ReplyCache {
     /** Adds this offset to the times of all replies, because another clock counts their age from now on. */
     void shiftClock(long millis) {
         clockOffsetMillis += millis;
+    }
+
+    /** Starts the age of all replies anew. */
+    void renew(long nowMillis) {
+        renewedMillis = nowMillis - clockOffsetMillis;
     }
 
     // The ring
@@ -284,7 +293,7 @@ final class ReplyCache {
     }
 
     private long repliedAtMillis(int row) {
-        return number(row, REPLIED_AT_MILLIS) + clockOffsetMillis;
+        return Math.max(number(row, REPLIED_AT_MILLIS), renewedMillis) + clockOffsetMillis;
     }
 
     private long number(int row, int column) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -42,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * that is online moves to another gateway.
  *
  * <p>The reply to a rejected announcement has the epoch that the table knows. Every accepted one repeats the recent losses of
- * the session, because the gateway that had them may have died before it delivered them.
+ * the session, because the gateway that had them may have died before it delivered them. It also starts the age of the session's
+ * cached replies anew: gateway and client go on to repeat what has no reply, however long the shard was out of reach.
  */
 final class Sessions {
 
@@ -151,6 +153,9 @@ final class Sessions {
         session.eviction = null;
         context.deadlines.cancel(session.replyEnd);
         session.replyEnd = null;
+        if (context.knows(FormatVersion.EXPLICIT_GRANTS)) {
+            session.replyCache.renew(context.moment.monotonicMillis());
+        }
     }
 
     /** A late or repeated announcement: of an epoch that has ended, or by a gateway that lost the session to another one. */

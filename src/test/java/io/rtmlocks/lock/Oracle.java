@@ -180,7 +180,11 @@ final class Oracle implements Command.Visitor {
             ChannelKey channel,
             String lockName,
             long repliedAtMillis,
-            StampedReply stampedReply) {}
+            StampedReply stampedReply) {
+        CachedReply repliedAt(long millis) {
+            return new CachedReply(session, requestId, operation, channel, lockName, millis, stampedReply);
+        }
+    }
 
     record Counter(ChannelKey channel, String name, long value) {}
 
@@ -1996,6 +2000,7 @@ final class Oracle implements Command.Visitor {
         session.epoch = command.epoch();
         session.gateway = command.gateway();
         List.of("forget", "replies").forEach(kind -> cancelTimer(kind, present));
+        cachedReplies.replaceAll(each -> each.session == present ? each.repliedAt(moment.monotonicMillis()) : each);
         sendKeptEffects(session);
         command.verdicts().forEach(verdict -> forbid(present, verdict));
         long highestId = cachedRepliesOf(session).stream()
@@ -2234,14 +2239,7 @@ final class Oracle implements Command.Visitor {
         sessions.stream()
                 .filter(each -> each.keptUntilMillis != null)
                 .forEach(each -> each.keptUntilMillis += shiftMillis);
-        cachedReplies.replaceAll(each -> new CachedReply(
-                each.session,
-                each.requestId,
-                each.operation,
-                each.channel,
-                each.lockName,
-                each.repliedAtMillis + shiftMillis,
-                each.stampedReply));
+        cachedReplies.replaceAll(each -> each.repliedAt(each.repliedAtMillis + shiftMillis));
     }
 
     private long rescheduledMillis(Timer timer, long shiftMillis) {
