@@ -124,7 +124,11 @@ final class CommittedHistory {
 
     private void checkTableInvariants(AppliedCommand appliedCommand) {
         try {
-            observedState.observe(appliedCommand, tableInvariants);
+            observedState.observe(
+                    appliedCommand,
+                    tableInvariants.stream()
+                            .filter(each -> each.since() <= table.version())
+                            .toList());
         } catch (io.rtmlocks.lock.invariant.Invariant.Violation violation) {
             throw new InvariantViolation(violation.invariant(), String.valueOf(violation.getMessage()));
         }

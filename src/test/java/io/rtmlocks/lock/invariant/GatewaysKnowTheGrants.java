@@ -2,6 +2,7 @@
 package io.rtmlocks.lock.invariant;
 
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,6 +15,11 @@ final class GatewaysKnowTheGrants implements Invariant {
     private final Map<String, Set<Effect.GrantRef>> reported = new HashMap<>();
 
     @Override
+    public int since() {
+        return FormatVersion.EXPLICIT_GRANTS;
+    }
+
+    @Override
     public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
         if (effect instanceof Effect.Resumed resumed) {
             Set<Effect.GrantRef> grants = new HashSet<>();
@@ -22,9 +28,9 @@ final class GatewaysKnowTheGrants implements Invariant {
                             grants.add(new Effect.GrantRef(held.channel(), held.lockName(), held.fencingToken())));
             reported.put(resumed.sessionId(), grants);
         } else if (effect instanceof Effect.GrantChanged change && change.isHeld()) {
-            reported.get(change.sessionId()).add(change.grant());
+            reported.getOrDefault(change.sessionId(), new HashSet<>()).add(change.grant());
         } else if (effect instanceof Effect.GrantChanged change) {
-            reported.get(change.sessionId()).remove(change.grant());
+            reported.getOrDefault(change.sessionId(), new HashSet<>()).remove(change.grant());
         }
     }
 

@@ -3,9 +3,15 @@ package io.rtmlocks.lock.invariant;
 
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.version.FormatVersion;
 
 /** No command ends a grant after it has made one, so none of its steps meets an owner that an earlier step has replaced. */
 final class GrantsComeLast implements Invariant {
+
+    @Override
+    public int since() {
+        return FormatVersion.EXPLICIT_GRANTS;
+    }
 
     @Override
     public void afterCommand(AppliedCommand applied, ObservedState observed) {

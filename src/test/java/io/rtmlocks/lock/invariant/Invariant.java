@@ -7,6 +7,11 @@ import java.util.List;
 /** A rule that every run must keep. It throws {@link Violation} when a run breaks it. */
 public interface Invariant {
 
+    /** The format version of a table from which the rule holds. */
+    default int since() {
+        return 0;
+    }
+
     /** Checks one effect; {@code state} does not include it yet. */
     default void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {}
 
