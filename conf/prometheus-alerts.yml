@@ -60,6 +60,12 @@ groups:
         annotations:
           summary: "Replicas on {{ $labels.instance }} restart repeatedly"
 
+      - alert: RtmCommandsFail
+        expr: increase(rtm_command_failures_total[15m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "Commands fail with an internal error on {{ $labels.instance }}"
+
       - alert: RtmLeadersRestless
         expr: increase(rtm_leader_changes_total{change="lost"}[15m]) > 30
         labels: {severity: ticket}

@@ -525,7 +525,7 @@ components:
         cause:
           enum: [BUSY, TIMEOUT, CANCELLED, UNSUBSCRIBED, LOGOUT, OFFLINE, REMOVED, QUEUE_FULL, TOO_MANY_LOCKS,
             TOO_MANY_CHANNELS, TOO_MANY_SUBSCRIPTIONS, TOO_MANY_IN_FLIGHT, NO_SUCH_KEY, TOO_MANY_HELD, TOO_MANY_WAITS, OTHER_MODE,
-            PARTLY_OWNED, NOT_WAITING, TOO_MANY_IN_CHANNEL, TOO_MANY_BYTES, DISK_FULL, UPGRADING, OUTDATED_LOGIN]
+            PARTLY_OWNED, NOT_WAITING, TOO_MANY_IN_CHANNEL, INTERNAL_ERROR, TOO_MANY_BYTES, DISK_FULL, UPGRADING, OUTDATED_LOGIN]
         owner: {$ref: "#/components/schemas/UserIdOrNobody"}
         since: {$ref: "#/components/schemas/UtcMillis"}
         waiters: {$ref: "#/components/schemas/Count"}

@@ -13,6 +13,11 @@ public sealed interface Command {
 
     void accept(Visitor visitor);
 
+    /** The session that the command is about, or an empty string. */
+    default String sessionId() {
+        return "";
+    }
+
     /** One method for each command. */
     interface Visitor {
         void clientRequest(ClientRequest command);
@@ -32,6 +37,8 @@ public sealed interface Command {
         void limitsChanged(LimitsChanged command);
 
         void versionRaised(VersionRaised command);
+
+        void skipsConfirmed(SkipsConfirmed command);
     }
 
     /** A request with its sender. */
@@ -43,6 +50,11 @@ public sealed interface Command {
          */
         boolean isDeduplicated() {
             return caller.requestId() != 0 && request.operation().isReplyKept();
+        }
+
+        @Override
+        public String sessionId() {
+            return caller.sessionId();
         }
 
         @Override
@@ -123,6 +135,11 @@ public sealed interface Command {
             implements Command {
 
         @Override
+        public String sessionId() {
+            return caller.sessionId();
+        }
+
+        @Override
         public void accept(Visitor visitor) {
             visitor.waitForbidden(this);
         }
@@ -149,6 +166,20 @@ public sealed interface Command {
         @Override
         public void accept(Visitor visitor) {
             visitor.versionRaised(this);
+        }
+    }
+
+    /**
+     * The leader has skipped the commands with these indexes, because they threw. Every replica must do the same, see {@link
+     * SkippedCommands}. Repeating it changes nothing.
+     *
+     * @param checksum of the indexes of all commands that the leader's table has ever skipped
+     */
+    @Since(14)
+    record SkipsConfirmed(List<Long> indexes, long checksum) implements Command {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.skipsConfirmed(this);
         }
     }
 

@@ -79,7 +79,8 @@ final class CommandHandler implements Command.Visitor {
 
     @Override
     public void tick(Command.Tick command) {
-        for (int i = 0; i < context.limits.deadlinesPerTickMax(); i++) {
+        int deadlinesMax = table.skipped.beginTick(context.limits);
+        for (int i = 0; i < deadlinesMax; i++) {
             Deadline due = table.deadlines.pollDue(context.moment.monotonicMillis());
             if (due == null) {
                 return;
@@ -107,5 +108,10 @@ final class CommandHandler implements Command.Visitor {
     @Override
     public void versionRaised(Command.VersionRaised command) {
         table.raiseVersion(command.version());
+    }
+
+    @Override
+    public void skipsConfirmed(Command.SkipsConfirmed command) {
+        table.skipped.confirm(command);
     }
 }

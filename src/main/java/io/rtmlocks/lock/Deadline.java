@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,18 @@ record Deadline(long dueMillis, long serial, Action action) implements Comparabl
         return timeOrder != 0 ? timeOrder : Long.compare(serial, other.serial);
     }
 
+    Snapshot.DeadlineState state() {
+        return new Snapshot.DeadlineState(dueMillis, serial);
+    }
+
     /** The pending deadlines of a table, the earliest first. */
     static final class Queue {
 
         private final TreeSet<Deadline> pending = new TreeSet<>();
+
+        /** Deadlines whose action threw. They do not run until they are rescheduled. */
+        private final TreeSet<Deadline> suspended = new TreeSet<>();
+
         private long lastSerial;
 
         /** @param lastSerial the highest serial that a deadline of the table has had */
@@ -44,14 +53,33 @@ record Deadline(long dueMillis, long serial, Action action) implements Comparabl
 
         /** @return the same deadline at another time; its rank among deadlines of equal time stays */
         Deadline reschedule(Deadline deadline, long dueMillis) {
-            pending.remove(deadline);
+            cancel(deadline);
             return add(new Deadline(dueMillis, deadline.serial, deadline.action));
         }
 
         void cancel(@Nullable Deadline deadline) {
-            if (deadline != null) {
-                pending.remove(deadline);
+            if (deadline != null && !pending.remove(deadline)) {
+                suspended.remove(deadline);
             }
+        }
+
+        /** @return the deadlines that are due, the earliest first */
+        List<Snapshot.DeadlineState> due(long nowMillis, int countMax) {
+            return pending.stream()
+                    .takeWhile(each -> each.dueMillis <= nowMillis)
+                    .limit(countMax)
+                    .map(Deadline::state)
+                    .toList();
+        }
+
+        void suspend(Snapshot.DeadlineState state) {
+            Deadline deadline = new Deadline(state.dueMillis(), state.serial(), context -> {});
+            pending.remove(deadline);
+            suspended.add(deadline);
+        }
+
+        List<Snapshot.DeadlineState> suspended() {
+            return suspended.stream().map(Deadline::state).toList();
         }
 
         /** @return the earliest deadline if it is due, removed from the pending ones, else null */

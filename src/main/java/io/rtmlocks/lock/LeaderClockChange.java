@@ -30,6 +30,7 @@ final class LeaderClockChange {
     }
 
     void apply() {
+        table.skipped.forgetRecent();
         for (Session session : table.sessions.all()) {
             session.shiftClock(shiftMillis);
             session.eviction = shift(session.eviction, ANNOUNCEMENT_MILLIS);

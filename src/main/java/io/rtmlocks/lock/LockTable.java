@@ -19,10 +19,11 @@ public final class LockTable {
     private static final long TICK_PERIOD_MILLIS_MIN = 2_000;
     private static final int TICKS_PER_COUNTDOWN = 10;
 
-    final Channels channels = new Channels();
-    final Deadline.Queue deadlines;
     final LockRules rules;
-    final Sessions sessions;
+    Channels channels = new Channels();
+    Deadline.Queue deadlines;
+    Sessions sessions;
+    SkippedCommands skipped = new SkippedCommands();
 
     /** The limits in force, set by the {@link Command.LeaderChanged} of the current leader. */
     TableLimits limits;
@@ -37,6 +38,11 @@ public final class LockTable {
 
     /** No lock is granted before this time. */
     long grantsFromMillis = Long.MIN_VALUE;
+
+    /** The index of the command that ended the hold on grants. */
+    private long holdEndIndex;
+
+    private long forgottenBeforeReset;
 
     /** The size of a table: non-empty channels, locks, owned locks, and waiters. */
     public record Counts(int channels, int locks, int held, int waiters) {
@@ -63,7 +69,7 @@ public final class LockTable {
     }
 
     LockTable(TableLimits limits, LockRules rules) {
-        this(new Snapshot.Header(0, 0, 0, 0, 0, limits, 0), rules);
+        this(new Snapshot.Header(0, 0, 0, 0, 0, limits, 0, null), rules);
     }
 
     /** A table without channels and sessions that goes on from this header. */
@@ -88,12 +94,28 @@ public final class LockTable {
      * @throws IllegalArgumentException when the index does not grow
      */
     public List<Effect> apply(long index, Moment moment, Command command) {
+        return run(index, moment, command, false);
+    }
+
+    /**
+     * Takes the place of {@link #apply} for a command that throws, see {@link SkippedCommands}. The table must be in the state that it had
+     * before the command.
+     */
+    public List<Effect> skip(long index, Moment moment, Command command) {
+        return run(index, moment, command, true);
+    }
+
+    private List<Effect> run(long index, Moment moment, Command command, boolean isSkipped) {
         if (index <= lastIndex) {
             throw new IllegalArgumentException("index " + index + " comes after " + lastIndex);
         }
         lastIndex = index;
         ApplyContext context = new ApplyContext(command, moment, this);
-        command.accept(new CommandHandler(this, context));
+        if (isSkipped) {
+            skipped.add(command, this, context);
+        }
+        boolean isRefused = isSkipped || skipped.isRefused(command, this, moment);
+        command.accept(isRefused ? new SkipHandler(this, context) : new CommandHandler(this, context));
         context.finish();
         lastMonotonicMillis = moment.monotonicMillis();
         return context.effects;
@@ -107,11 +129,35 @@ public final class LockTable {
      */
     public void holdGrantsUntil(long monotonicMillis) {
         grantsFromMillis = monotonicMillis;
-        deadlines.schedule(monotonicMillis, context -> {
+        holdEndIndex = Long.MAX_VALUE;
+        deadlines.add(new Deadline(monotonicMillis, 0, context -> {
+            holdEndIndex = lastIndex;
             for (Channel channel : channels.nonEmpty()) {
                 channel.locks.values().forEach(context::touch);
             }
-        });
+        }));
+    }
+
+    /** Replaces the state by that of a snapshot, whatever a command that threw has left of it. A hold on grants stays. */
+    public void reset(Snapshot snapshot) {
+        LockTable restored = snapshot.toTable(rules);
+        forgottenBeforeReset = forgottenReplies();
+        channels = restored.channels;
+        deadlines = restored.deadlines;
+        sessions = restored.sessions;
+        skipped = restored.skipped;
+        limits = restored.limits;
+        version = restored.version;
+        lastIndex = restored.lastIndex;
+        lastMonotonicMillis = restored.lastMonotonicMillis;
+        if (holdEndIndex > lastIndex) {
+            holdGrantsUntil(grantsFromMillis);
+        }
+    }
+
+    /** The commands that this table has skipped. */
+    public SkippedCommands skipped() {
+        return skipped;
     }
 
     /** @return when the next deadline is due, {@code Long.MAX_VALUE} for never */
@@ -141,7 +187,7 @@ public final class LockTable {
 
     /** How many cached replies of ended sessions this table has dropped. The last snapshot keeps them in memory until the next one. */
     public long forgottenReplies() {
-        return sessions.forgottenReplies();
+        return forgottenBeforeReset + sessions.forgottenReplies();
     }
 
     /** @return counts for metrics; visits every lock */

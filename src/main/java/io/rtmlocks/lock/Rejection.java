@@ -49,7 +49,9 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         PARTLY_OWNED,
         NOT_WAITING,
         @Since(13)
-        TOO_MANY_IN_CHANNEL
+        TOO_MANY_IN_CHANNEL,
+        @Since(14)
+        INTERNAL_ERROR
     }
 
     /** Details for programs; fields that do not apply are left out. */
@@ -84,6 +86,12 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
     private static Rejection of(Kind kind, Cause cause, String reason) {
         return new Rejection(kind, reason, new Detail(cause, null, null));
+    }
+
+    /** @param isCauseKnown whether all nodes can read the cause */
+    static Rejection internalError(boolean isCauseKnown) {
+        String reason = "internal error: the request had no effect. The log of the service has the details";
+        return isCauseKnown ? of(Kind.FAILED, Cause.INTERNAL_ERROR, reason) : of(Kind.FAILED, reason);
     }
 
     static Rejection alreadyWaiting() {

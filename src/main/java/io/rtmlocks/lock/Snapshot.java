@@ -24,6 +24,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
      * @param lastIndex of the last command that was applied
      * @param limits those in force
      * @param version see {@link LockTable#version}
+     * @param skipped null if the table has never skipped a command
      */
     public record Header(
             long lastIndex,
@@ -32,7 +33,8 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
             long highestEvictedSeq,
             long highestEvictedToken,
             TableLimits limits,
-            int version) {}
+            int version,
+            @Since(14) SkippedCommands.@Nullable State skipped) {}
 
     /**
      * The state after a restore from a backup. Since the backup clients may have seen later event numbers and revisions, so all of
@@ -47,7 +49,8 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
                 header.highestEvictedSeq + NUMBERS_SINCE_BACKUP_MAX,
                 header.highestEvictedToken,
                 header.limits,
-                header.version);
+                header.version,
+                null);
         return new Snapshot(
                 next, channels.stream().map(ChannelState::afterRestore).toList(), List.of());
     }
@@ -231,7 +234,8 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
                 table.channels.highestEvictedSeq,
                 table.channels.highestEvictedToken,
                 table.limits,
-                table.version());
+                table.version(),
+                table.skipped.state(table.deadlines));
         return new Snapshot(header, channels, sessions);
     }
 
@@ -321,7 +325,7 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
     }
 
     private static @Nullable DeadlineState deadlineState(@Nullable Deadline deadline) {
-        return deadline == null ? null : new DeadlineState(deadline.dueMillis(), deadline.serial());
+        return deadline == null ? null : deadline.state();
     }
 
     private static <T, R> List<R> map(Iterable<T> values, Function<T, R> mapper) {

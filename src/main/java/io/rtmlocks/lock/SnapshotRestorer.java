@@ -20,6 +20,7 @@ final class SnapshotRestorer {
         snapshot.sessions().forEach(restorer::restoreSession);
         snapshot.channels().forEach(restorer::restoreChannel);
         snapshot.sessions().forEach(restorer::restoreOrder);
+        restorer.table.skipped.restore(snapshot.header().skipped(), restorer.table.deadlines);
         return restorer.table;
     }
 

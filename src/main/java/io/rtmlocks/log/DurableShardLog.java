@@ -13,15 +13,12 @@ import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.storage.ShardStorage.LogUnavailableException;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
-import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of a shard that has one replica, on the disk of this node. A command is applied when it is durable, so nothing that rests on it
@@ -32,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DurableShardLog implements ShardLog {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DurableShardLog.class);
     private static final int PENDING_COMMANDS_MAX = 20_000;
     private static final int ENTRY_COMMANDS_MAX = 500;
     private static final int ENTRY_BYTES_MAX = 64 * 1024;
@@ -181,18 +177,9 @@ public final class DurableShardLog implements ShardLog {
         }
     }
 
-    /** A command that fails changes the table up to the same point when it is restored, so the ones after it are applied. */
     private void apply(ShardLogEntry entry) {
         for (Proposal each : entry.proposals()) {
-            try {
-                stateMachine.apply(++lastCommandIndex, entry.moment(), each.gateway(), each.command());
-            } catch (RuntimeException e) {
-                LogEvent.COMMAND_FAILED
-                        .on(LOG)
-                        .addKeyValue("shard", shard)
-                        .setCause(e)
-                        .log();
-            }
+            stateMachine.apply(++lastCommandIndex, entry.moment(), each.gateway(), each.command());
         }
     }
 }

@@ -78,6 +78,16 @@ public interface ShardLog {
         return LogStatus.SINGLE_REPLICA;
     }
 
+    /**
+     * Starts to copy the table of another replica. It ends an earlier attempt.
+     *
+     * @param indexMin the copy must contain the command with this index
+     * @param unsettledIndex the copy must be settled beyond this index
+     */
+    default TableFetch fetchTable(long indexMin, long unsettledIndex) {
+        return TableFetch.WITHOUT_PEERS;
+    }
+
     /** Handles a message of another replica of the shard. */
     default void onMessage(byte[] message) {}
 
@@ -128,7 +138,10 @@ public interface ShardLog {
     /** The state that the log replicates. It is notified of changes of leadership. */
     interface ShardStateMachine {
 
-        /** Applies a committed command. Commands come in the order of their indexes. */
+        /**
+         * Applies a committed command. Commands come in the order of their indexes, without gaps. A command that fails is skipped, see {@link
+         * ReplicaTable}: this throws only if the replica cannot go on, and the log keeps its files then.
+         */
         void apply(long index, Moment moment, String gateway, Command command);
 
         /** @return the limits of this node. Those of the leader are in force on every replica. */

@@ -26,27 +26,27 @@ public final class StoredTable {
         for (LogEntry entry : contents.entries()) {
             entries.add(ShardLogEntry.read(new BinaryReader(entry.payload())));
         }
-        return replay(contents.snapshotPieces(), entries, limits);
+        return replay(contents.snapshotPieces(), entries, limits, true);
     }
 
     /**
-     * The state after these entries. A command that failed changed the table up to the same point.
+     * The state after these entries. Commands that throw are skipped as on a node, which has logged them.
      *
      * @param snapshotPieces the state before them, none for an empty table
+     * @param isOfSingleNode whether a node without a cluster wrote them
      */
-    public static Snapshot replay(List<byte[]> snapshotPieces, List<ShardLogEntry> entries, TableLimits limits)
+    public static Snapshot replay(
+            List<byte[]> snapshotPieces, List<ShardLogEntry> entries, TableLimits limits, boolean isOfSingleNode)
             throws BadMessageException {
         LockTable table = snapshotPieces.isEmpty()
                 ? new LockTable(limits)
                 : decode(snapshotPieces).toTable();
+        JournaledTable journaled =
+                new JournaledTable(table, LockTable::apply, (command, failure) -> {}, () -> isOfSingleNode);
         long index = table.lastIndex();
         for (ShardLogEntry entry : entries) {
             for (ShardLogEntry.Proposal each : entry.proposals()) {
-                try {
-                    table.apply(++index, entry.moment(), each.command());
-                } catch (RuntimeException e) {
-                    // The node has logged it when it applied the command.
-                }
+                journaled.apply(++index, entry.moment(), each.command());
             }
         }
         return table.snapshot();

@@ -5,6 +5,7 @@ import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.log.TableFetch;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.ShardClock;
 import java.util.HashMap;
@@ -17,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the replica of a shard on this node. When the replica fails or is removed, it starts again as a new endpoint
- * without state, and the leader sends it everything.
+ * Runs the replica of a shard on this node. When the replica is removed from its group, it starts again as a new
+ * endpoint without state, and the leader sends it everything.
  *
  * <p>The incarnation of an endpoint consists of the node's incarnation and the number of restarts; every message
  * carries it. Confined to the shard's context.
@@ -35,6 +36,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
     private final RaftPorts ports;
     private final ShardStateMachine stateMachine;
     private final @Nullable ReplicaStorage storage;
+    private final TableTransfer tableTransfer;
 
     /** The latest known endpoint of each node. */
     private final Map<String, ReplicaEndpoint> endpointsByNode = new HashMap<>();
@@ -62,6 +64,8 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
                 factory.clocks()::monotonicMillis,
                 factory.clocks().random());
         this.stateMachine = stateMachine;
+        this.tableTransfer = new TableTransfer(
+                ports, stateMachine::snapshot, factory.settings().snapshotChunkBytes());
         this.storage = factory.storages().apply(shard);
         if (storage != null) {
             storage.attach(executor::execute, factory.bootstrap());
@@ -136,6 +140,11 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
         return new LogStatus(log.pendingCommands(), lags.size(), lagEntriesMax, restarts, failures, droppedMessages);
     }
 
+    @Override
+    public TableFetch fetchTable(long indexMin, long unsettledIndex) {
+        return tableTransfer.fetch(indexMin, unsettledIndex, () -> log.peers());
+    }
+
     /** Sends a message of the current endpoint, once this endpoint is durable. */
     @Override
     public void send(ReplicaEndpoint target, byte[] content) {
@@ -170,9 +179,14 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
         }
         if (envelope.isRestartRequest()) {
             restartFailed();
-        } else if (!envelope.isEndpointAnnouncement() && !log.onMessage(envelope.content())) {
+        } else if (!envelope.isEndpointAnnouncement() && !deliver(envelope.sender(), envelope.content())) {
             droppedMessages++;
         }
+    }
+
+    /** @return false if the content cannot be read */
+    private boolean deliver(ReplicaEndpoint sender, byte[] content) {
+        return TableTransfer.isMessage(content) ? tableTransfer.onMessage(sender, content) : log.onMessage(content);
     }
 
     /** Replaces the known endpoint of a node if the sender is a later one of the same node incarnation. */
@@ -251,16 +265,6 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
                 .findFirst();
         target.ifPresent(log::transferLeadership);
         return target.isPresent();
-    }
-
-    @Override
-    public void onFailure(Throwable failure) {
-        LogEvent.REPLICA_FAILED
-                .on(LOG)
-                .addKeyValue("shard", shard)
-                .setCause(failure)
-                .log();
-        ports.executor().execute(this::restartFailed);
     }
 
     @Override

@@ -59,9 +59,6 @@ public final class ReplicatedLog {
     /** Restarts the replica when it cannot go on as the same endpoint. Called on the shard's context. */
     public interface Host {
 
-        /** Applying an entry failed and the replica has stopped. The host restarts it as a new endpoint. */
-        void onFailure(Throwable failure);
-
         /** The group has removed this endpoint. The host restarts the replica as a new endpoint. */
         void onRemoved();
     }
@@ -294,6 +291,14 @@ public final class ReplicatedLog {
         return ReplicaEndpoint.listOf(node.getCommittedMembers().getVotingMembers());
     }
 
+    /** @return the other voters for a leader, and the leader for a follower that knows it */
+    List<ReplicaEndpoint> peers() {
+        if (isLeader()) {
+            return voters().stream().filter(each -> !each.equals(self)).toList();
+        }
+        return node.getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader ? List.of(leader) : List.of();
+    }
+
     boolean isVoter() {
         return voters().contains(self);
     }
@@ -325,7 +330,7 @@ public final class ReplicatedLog {
             return null;
         }
 
-        /** Stops the replica if a command fails. Its state may differ from that of the others from then on. */
+        /** Stops the replica if its state machine cannot go on. The files stay as they are. */
         private void applyAll(long commitIndex, ShardLogEntry batch) {
             try {
                 for (Proposal each : batch.proposals()) {
@@ -335,7 +340,7 @@ public final class ReplicatedLog {
                 logCompaction.onApplied(commitIndex, batch.bytes());
             } catch (RuntimeException | Error e) {
                 stop();
-                host.onFailure(e);
+                stepDown();
                 throw e;
             }
         }

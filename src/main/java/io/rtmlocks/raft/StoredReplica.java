@@ -32,7 +32,7 @@ public final class StoredReplica {
         }
         // The first piece has the members of the group.
         List<byte[]> tablePieces = contents.snapshotPieces().stream().skip(1).toList();
-        return StoredTable.replay(tablePieces, entries, limits);
+        return StoredTable.replay(tablePieces, entries, limits, false);
     }
 
     /**

@@ -29,6 +29,7 @@ public final class ShardMeters {
     private final Timer holdTimes;
     private final Counter leadershipsGained;
     private final Counter leadershipsLost;
+    private final Counter commandFailures;
     private final LongSupplier nanos;
 
     /** @param nanos the monotonic clock of this process */
@@ -41,6 +42,7 @@ public final class ShardMeters {
         holdTimes = meters.histogram(Metric.HOLD_SECONDS);
         leadershipsGained = meters.counter(Metric.LEADER_CHANGES, Label.GAINED);
         leadershipsLost = meters.counter(Metric.LEADER_CHANGES, Label.LOST);
+        commandFailures = meters.counter(Metric.COMMAND_FAILURES);
     }
 
     /** The monotonic clock of this process. */
@@ -54,6 +56,10 @@ public final class ShardMeters {
 
     void onLeadershipLost() {
         leadershipsLost.increment();
+    }
+
+    void onCommandFailed() {
+        commandFailures.increment();
     }
 
     /** Counts the effects of a command that was applied at this moment. */
@@ -116,7 +122,8 @@ public final class ShardMeters {
                     OTHER_MODE,
                     PARTLY_OWNED,
                     NOT_WAITING,
-                    TOO_MANY_IN_CHANNEL -> null;
+                    TOO_MANY_IN_CHANNEL,
+                    INTERNAL_ERROR -> null;
         };
     }
 

@@ -17,7 +17,10 @@ import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ReplicaStatus;
+import io.rtmlocks.log.ReplicaTable;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.telemetry.LogThrottle;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.ShardClock;
 import io.vertx.core.Future;
@@ -28,17 +31,24 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Hosts the replica of a shard on one context: applies to its {@link LockTable} what the log commits. {@link ShardLeader} does the work of
+ * Hosts the replica of a shard on one context: applies to its {@link ReplicaTable} what the log commits. {@link ShardLeader} does the work of
  * the leader.
  *
  * <p>All its state belongs to its context. Other contexts use {@link #call}.
  */
 public final class ShardVerticle extends VerticleBase implements ShardLog.ShardStateMachine, ShardEndpoint {
 
-    /** Often enough that {@link ShardClock} can tell an idle shard from a paused process. */
-    private static final long REFRESH_MILLIS = 250;
+    private static final Logger LOG = LoggerFactory.getLogger(ShardVerticle.class);
+
+    /** Also often enough that {@link ShardClock} can tell an idle shard from a paused process. */
+    private static final long REFRESH_MILLIS = ReplicaTable.POLL_MILLIS;
+
+    /** The exit code of Java with {@code -XX:+ExitOnOutOfMemoryError}. */
+    private static final int OUT_OF_MEMORY_STATUS = 3;
 
     private static final long LEADER_SWEEP_MILLIS = 1_000;
 
@@ -53,7 +63,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     private final ShardMeters meters;
     private final EarlierGrants grants;
     private final LockHistory history = new LockHistory(TRANSITIONS_MAX);
-    private LockTable table;
+    private final ReplicaTable replicaTable;
+    private final LogThrottle failureLog;
     private ShardLog log;
     private @Nullable ShardLeader leader;
     private volatile ReplicaStatus replica = ReplicaStatus.NONE;
@@ -76,7 +87,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         this.logFactory = logFactory;
         this.meters = meters;
         this.grants = grants;
-        this.table = new LockTable(limits);
+        this.replicaTable = new ReplicaTable(limits, LockTable::apply, clock::millis, new TableHost());
+        this.failureLog = new LogThrottle(meters.nanos());
     }
 
     @Override
@@ -94,6 +106,11 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     private void refresh() {
         clock.millis();
         replica = new ReplicaStatus(log.bootstrapId(), log.isVoter(), leadingTerm(), log.group());
+        replicaTable.poll();
+    }
+
+    private LockTable table() {
+        return replicaTable.table();
     }
 
     private void sweep() {
@@ -146,14 +163,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         if (command instanceof Command.ClientRequest client) {
             noteTtl(client.request());
         }
-        List<Effect> effects = table.apply(index, moment, command);
-        history.addPublished(effects);
-        if (log.isLeader()) {
-            meters.count(moment, effects);
-        }
-        if (leader != null) {
-            leader.onApplied(gateway, command, effects);
-        }
+        replicaTable.apply(index, moment, gateway, command);
     }
 
     private void noteTtl(Request request) {
@@ -168,22 +178,22 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     /** Not looser than those in force: other nodes may have stricter ones, see {@link ShardLeader}. */
     @Override
     public TableLimits limits() {
-        return bus.liveNodes().isSingleNode() ? limits : TableLimits.strictest(limits, table.limits());
+        return bus.liveNodes().isSingleNode() ? limits : TableLimits.strictest(limits, table().limits());
     }
 
     @Override
     public int version() {
-        return table.version();
+        return table().version();
     }
 
     @Override
     public Snapshot snapshot() {
-        return table.snapshot();
+        return replicaTable.snapshot();
     }
 
     @Override
     public long forgottenReplies() {
-        return table.forgottenReplies();
+        return table().forgottenReplies();
     }
 
     @Override
@@ -194,41 +204,97 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                     .flatMap(channel -> channel.locks().stream())
                     .forEach(lock -> grants.noteTtl(lock.ttlSeconds()));
         }
-        table = snapshot == null ? new LockTable(limits) : snapshot.toTable();
+        replicaTable.install(snapshot);
     }
 
     @Override
     public void holdGrants(long millis) {
-        table.holdGrantsUntil(clock.millis() + millis);
+        table().holdGrantsUntil(clock.millis() + millis);
     }
 
     @Override
     public void onLeader(int term) {
-        closeLeader();
-        meters.onLeadershipGained();
-        leader = new ShardLeader(shard, term, table, history, log, bus, clock, meters.nanos(), context);
-        leader.start();
+        replicaTable.onLeader(term);
     }
 
     @Override
     public void onFollower() {
-        if (leader != null) {
-            meters.onLeadershipLost();
-        }
-        closeLeader();
-    }
-
-    private void closeLeader() {
-        if (leader != null) {
-            leader.close();
-            leader = null;
-        }
+        replicaTable.onFollower();
     }
 
     @Override
     public void onCommandsDropped(String gateway) {
         if (leader != null) {
             leader.onCommandsDropped(gateway);
+        }
+    }
+
+    private final class TableHost implements ReplicaTable.Host {
+        @Override
+        public ShardLog log() {
+            return log;
+        }
+
+        @Override
+        public void onApplied(Moment moment, String gateway, Command command, List<Effect> effects) {
+            history.addPublished(effects);
+            if (log.isLeader()) {
+                meters.count(moment, effects);
+            }
+            if (leader != null) {
+                leader.onApplied(gateway, command, effects);
+            }
+        }
+
+        /** Logs no more of a request than its operation and channel: the rest may be private. */
+        @Override
+        public void onCommandFailed(Command command, Throwable failure) {
+            meters.onCommandFailed();
+            Request request = command instanceof Command.ClientRequest client ? client.request() : null;
+            String name = (request == null ? command.getClass() : request.getClass()).getSimpleName();
+            if (failureLog.shouldLog(name + failure.getClass())) {
+                LogEvent.COMMAND_FAILED
+                        .on(LOG)
+                        .addKeyValue("shard", shard)
+                        .addKeyValue("command", name)
+                        .addKeyValue(
+                                "channel",
+                                request == null ? "" : request.channel().name())
+                        .setCause(failure)
+                        .log();
+            }
+        }
+
+        @Override
+        public void onSettledLeader(int term) {
+            meters.onLeadershipGained();
+            leader = new ShardLeader(shard, term, table(), history, log, bus, clock, meters.nanos(), context);
+            leader.start();
+        }
+
+        @Override
+        public void onNotLeader() {
+            if (leader != null) {
+                meters.onLeadershipLost();
+                leader.close();
+                leader = null;
+            }
+        }
+
+        @Override
+        public void onStopped(Throwable failure) {
+            try {
+                meters.onCommandFailed();
+                LogEvent.REPLICA_FAILED
+                        .on(LOG)
+                        .addKeyValue("shard", shard)
+                        .setCause(failure)
+                        .log();
+            } finally {
+                if (failure instanceof OutOfMemoryError) {
+                    Runtime.getRuntime().halt(OUT_OF_MEMORY_STATUS);
+                }
+            }
         }
     }
 
@@ -282,7 +348,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     public ShardCounts counts() {
         return leader == null
                 ? new ShardCounts(false, LockTable.Counts.NONE, 0, log.status())
-                : new ShardCounts(true, table.counts(), leader.queuedCommandCount(), log.status());
+                : new ShardCounts(true, table().counts(), leader.queuedCommandCount(), log.status());
     }
 
     /** @return the term in which this node leads the shard, 0 if it does not */
@@ -292,12 +358,12 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     /** @return the index of the last applied command */
     public long lastIndex() {
-        return table.lastIndex();
+        return table().lastIndex();
     }
 
     /** The table as an operator sees it. Only that of the leader is up to date. */
     public OperatorView view() {
-        return new OperatorView(table);
+        return new OperatorView(table());
     }
 
     public LockHistory history() {

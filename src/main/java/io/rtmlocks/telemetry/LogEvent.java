@@ -35,7 +35,7 @@ public enum LogEvent {
     DATA_SET_ASIDE(Level.WARN, "these shards go on with another state: the one on this disk is kept as a backup"),
     DATA_STATUS_CHANGED(Level.WARN, "the status of the data folder changed"),
     DATA_FAILED(Level.ERROR, "the data folder failed: the node stops"),
-    COMMAND_FAILED(Level.ERROR, "internal error: a command could not be applied"),
+    COMMAND_FAILED(Level.ERROR, "internal error: a command failed, and the shard goes on without it"),
     DRAINING(Level.INFO, "the node drains: it hands over its shards and disconnects its clients"),
     DRAINED(Level.INFO, "the node has drained and stops"),
     NOT_DRAINED(Level.WARN, "the node stops without having drained"),
@@ -73,7 +73,7 @@ public enum LogEvent {
     REPLICAS_MISSING(
             Level.WARN,
             "nodes are missing, and shards have fewer replicas: start them, or others with the same node.name"),
-    REPLICA_FAILED(Level.ERROR, "internal error: a replica could not apply a committed entry"),
+    REPLICA_FAILED(Level.ERROR, "a replica cannot apply its log: it has stopped, and keeps its data"),
     REPLICA_DAMAGED(Level.ERROR, "a replica on disk is damaged: it copies the state of the leader"),
     REPLICA_RESTARTED(Level.WARN, "a replica has failed: it restarts and copies the state of the leader"),
 

@@ -72,6 +72,10 @@ public enum Metric {
             "rtm_queued_commands",
             "Commands that are not committed yet, of the shards that this node leads"),
 
+    COMMAND_FAILURES(
+            Kind.COUNTER,
+            "rtm_command_failures_total",
+            "Commands that failed with an internal error on a replica of this node"),
     SHARDS_HOSTED(Kind.GAUGE, "rtm_shards_hosted", "Shards with a replica on this node"),
     SHARDS_LED(Kind.GAUGE, "rtm_shards_led", "Shards that this node leads"),
     SHARDS_WITHOUT_LEADER(

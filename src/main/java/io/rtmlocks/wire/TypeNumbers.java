@@ -41,7 +41,8 @@ final class TypeNumbers {
                     entry(18, Command.LimitsChanged.class),
                     entry(19, Request.AskForLock.class),
                     entry(20, Request.ChangeWait.class),
-                    entry(21, Command.WaitForbidden.class)),
+                    entry(21, Command.WaitForbidden.class),
+                    entry(22, Command.SkipsConfirmed.class)),
             Reply.class,
             Map.ofEntries(
                     entry(1, Reply.LockSet.class),

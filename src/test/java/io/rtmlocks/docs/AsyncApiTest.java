@@ -142,7 +142,7 @@ class AsyncApiTest {
         assertThat(API.allowed("lockChange", "cause")).isEqualTo(stringsOfAll(LockEvent.Cause.values(), Enum::name));
     }
 
-    /** The reply to a wait that ended with its session has no receiver, and no scenario fills a disk. */
+    /** The reply to a wait that ended with its session has no receiver, and no scenario fills a disk or finds a bug. */
     @Test
     void everyCauseSentToClients_hasAnExample() {
         Set<String> shown = API.examples("failure").stream()
@@ -153,7 +153,7 @@ class AsyncApiTest {
                 .collect(Collectors.toSet());
         Set<String> causes = stringsOfAll(Rejection.Cause.values(), Enum::name);
         causes.addAll(GatewayCauses.fromSources());
-        causes.removeAll(Set.of("LOGOUT", "OFFLINE", "DISK_FULL", "UPGRADING"));
+        causes.removeAll(Set.of("LOGOUT", "OFFLINE", "DISK_FULL", "INTERNAL_ERROR", "UPGRADING"));
 
         assertThat(shown).isEqualTo(causes);
         assertThat(exampleValues("heartbeat", "quorum")).isEqualTo(Set.of("true", "false"));

@@ -13,6 +13,9 @@ final class CommandCoverage {
     private static final Set<Class<?>> SENT_BY_LEADER = Set.of(
             Effect.RequestForbidden.class, Effect.DiskFull.class, Effect.QueuePublished.class, Effect.LockWanted.class);
 
+    /** Only a command that throws leads to these. */
+    private static final Set<Object> OF_SKIPPED_COMMANDS = Set.of(Command.SkipsConfirmed.class, Rejection.Cause.INTERNAL_ERROR);
+
     private final Set<Object> unused = new LinkedHashSet<>();
 
     CommandCoverage() {
@@ -26,6 +29,7 @@ final class CommandCoverage {
                 Rejection.Kind.values(), Rejection.Cause.values(), LockEvent.Type.values(), LockEvent.Cause.values())) {
             unused.addAll(List.of(constants));
         }
+        unused.removeAll(OF_SKIPPED_COMMANDS);
     }
 
     private void addRecords(Class<?> sealed) {

@@ -2229,6 +2229,9 @@ final class Oracle implements Command.Visitor {
     public void versionRaised(Command.VersionRaised command) {}
 
     @Override
+    public void skipsConfirmed(Command.SkipsConfirmed command) {}
+
+    @Override
     public void leaderChanged(Command.LeaderChanged command) {
         limits = command.limits();
         storage.limits = limits;

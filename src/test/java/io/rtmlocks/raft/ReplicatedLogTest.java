@@ -148,11 +148,6 @@ class ReplicatedLogTest {
         }
 
         @Override
-        public void onFailure(Throwable failure) {
-            throw new IllegalStateException(failure);
-        }
-
-        @Override
         public void onRemoved() {}
     }
 

@@ -14,7 +14,10 @@ public record Vote(int shard, ReplicaEndpoint voter, int term, ReplicaEndpoint c
     /** @return null for a message that tells of no vote */
     public static @Nullable Vote in(ReplicaMessage message) {
         ReplicaEnvelope envelope = ReplicaEnvelope.decode(message.bytes());
-        if (envelope == null || envelope.isRestartRequest() || envelope.isEndpointAnnouncement()) {
+        if (envelope == null
+                || envelope.isRestartRequest()
+                || envelope.isEndpointAnnouncement()
+                || TableTransfer.isMessage(envelope.content())) {
             return null;
         }
         try {

@@ -58,6 +58,7 @@ final class GroupNode {
                 Simulation.BOOTSTRAP.encode());
         this.replica = new ReplicaNode(
                 shard,
+                simulation.failures(),
                 platform,
                 bus,
                 node -> logFactory.open(

@@ -6,6 +6,7 @@ import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Requests;
+import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.Vote;
@@ -33,6 +34,7 @@ final class GroupSimulation {
     private static final long RECOVERY_MILLIS_MAX = 60_000;
 
     private final boolean hasDisks;
+    private final PlantedFailures failures;
     private final SplittableRandom random;
     private final SimulatedShard shard;
     private final Map<String, GroupNode> nodes = new TreeMap<>();
@@ -42,7 +44,12 @@ final class GroupSimulation {
     private boolean isLastCommandApplied;
 
     GroupSimulation(long seed, boolean hasDisks) {
+        this(seed, hasDisks, new PlantedFailures());
+    }
+
+    GroupSimulation(long seed, boolean hasDisks, PlantedFailures failures) {
         this.hasDisks = hasDisks;
+        this.failures = failures;
         this.random = new SplittableRandom(seed);
         this.shard = new SimulatedShard(random, (node, command) -> isLastCommandApplied |= command.equals(lastCommand));
     }
@@ -61,11 +68,14 @@ final class GroupSimulation {
     void run() {
         ConsensusFailures.reset();
         Simulation.NODES.forEach(this::start);
-        shard.every(COMMAND_INTERVAL_MILLIS_MAX, () -> append(nextCommand()));
+        shard.every(
+                COMMAND_INTERVAL_MILLIS_MAX,
+                () -> failures.nextCommands(this::nextCommand).forEach(this::append));
         GroupFaults faults = new GroupFaults(this, shard, random.split());
         faults.start();
         runFor(FAULTS_MILLIS);
         faults.stopAndHeal();
+        failures.stop();
         int appliedBefore = shard.history().size();
         long deadlineMillis = shard.scheduler().nowMillis() + RECOVERY_MILLIS_MAX;
         while (!(shard.history().size() > appliedBefore && isHealthy() && hasAgreed())) {
@@ -75,17 +85,22 @@ final class GroupSimulation {
             runFor(100);
         }
         ConsensusFailures.check();
+        failures.check(counts());
     }
 
     void runFor(long millis) {
         shard.runFor(millis);
     }
 
-    private boolean hasAgreed() {
+    PlantedFailures failures() {
+        return failures;
+    }
+
+    boolean hasAgreed() {
+        Snapshot expected = failures.expectedTable();
         return nodes.values().stream()
                 .filter(each -> each.log().isVoter())
-                .allMatch(
-                        each -> each.replica().snapshot().equals(shard.history().snapshot()));
+                .allMatch(each -> each.replica().snapshot().equals(expected));
     }
 
     /**
@@ -165,7 +180,7 @@ final class GroupSimulation {
     void append(Command command) {
         lastCommand = command;
         isLastCommandApplied = false;
-        nodes.values().forEach(node -> node.process().run(() -> node.log().append("", command)));
+        nodes.values().forEach(node -> node.process().run(() -> node.replica().append(command)));
     }
 
     private Command nextCommand() {

@@ -6,17 +6,19 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.log.ReplicaTable;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.raft.RaftSettings;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node that has one shard, or a replica of it, and no gateway. */
-final class ReplicaNode implements ShardLog.ShardStateMachine, ShardEndpoint {
+final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host, ShardEndpoint {
 
     static final int SHARD = 0;
     static final RaftSettings RAFT_SETTINGS = new RaftSettings(4, 500, 20, 4_096, 16, 60, 20_000, 2_048, 20);
@@ -25,7 +27,9 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ShardEndpoint {
     private final SimulatedVertx platform;
     private final NodeBus bus;
     private final ShardLog log;
-    private LockTable table = new LockTable(TableLimits.STANDARD);
+    private final PlantedFailures failures;
+    private final ReplicaTable table;
+    private boolean isServing;
 
     /** Hears what happens on the nodes. */
     interface Observer {
@@ -35,10 +39,19 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ShardEndpoint {
     }
 
     /** @param logFactory opens the log, given this node as its state machine */
-    ReplicaNode(Observer observer, SimulatedVertx platform, NodeBus bus, Function<ReplicaNode, ShardLog> logFactory) {
+    ReplicaNode(
+            Observer observer,
+            PlantedFailures failures,
+            SimulatedVertx platform,
+            NodeBus bus,
+            Function<ReplicaNode, ShardLog> logFactory) {
         this.observer = observer;
         this.platform = platform;
         this.bus = bus;
+        this.failures = failures;
+        this.table =
+                new ReplicaTable(TableLimits.STANDARD, failures.applierOf(process()), process()::monotonicMillis, this);
+        process().every(ReplicaTable.POLL_MILLIS, table::poll);
         bus.registerShard(SHARD, platform.asVertx().getOrCreateContext(), this);
         bus.open();
         this.log = logFactory.apply(this);
@@ -58,14 +71,56 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ShardEndpoint {
         platform.receive(bus.address(), message);
     }
 
-    ShardLog log() {
+    @Override
+    public ShardLog log() {
         return log;
     }
 
     @Override
     public void apply(long index, Moment moment, String gateway, Command command) {
         observer.onApplied(this, index, moment, command);
-        table.apply(index, moment, command);
+        failures.onCommitted(index, moment, command);
+        table.apply(index, moment, gateway, command);
+    }
+
+    @Override
+    public void onApplied(Moment moment, String gateway, Command command, List<Effect> effects) {
+        if (isServing) {
+            failures.onTold(moment, command, effects);
+        }
+    }
+
+    @Override
+    public void onCommandFailed(Command command, Throwable failure) {
+        observer.count(
+                failure instanceof PlantedFailures.PlantedException ? "failed commands" : PlantedFailures.UNPLANNED);
+    }
+
+    @Override
+    public void onSettledLeader(int term) {
+        isServing = true;
+    }
+
+    @Override
+    public void onNotLeader() {
+        isServing = false;
+    }
+
+    @Override
+    public void onStopped(Throwable failure) {
+        observer.count(PlantedFailures.UNPLANNED);
+    }
+
+    /** Appends the command if this replica leads. */
+    void append(Command command) {
+        if (isServing) {
+            log.append("", command);
+        }
+    }
+
+    /** Whether clients would hear from this replica. */
+    boolean isServing() {
+        return isServing;
     }
 
     @Override
@@ -75,7 +130,7 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ShardEndpoint {
 
     @Override
     public int version() {
-        return table.version();
+        return table.table().version();
     }
 
     @Override
@@ -85,21 +140,24 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ShardEndpoint {
 
     @Override
     public long forgottenReplies() {
-        return table.forgottenReplies();
+        return table.table().forgottenReplies();
     }
 
     @Override
     public void install(@Nullable Snapshot snapshot) {
-        table = snapshot == null ? new LockTable(TableLimits.STANDARD) : snapshot.toTable();
+        table.install(snapshot);
     }
 
     @Override
     public void onLeader(int term) {
         observer.count("leaders");
+        table.onLeader(term);
     }
 
     @Override
-    public void onFollower() {}
+    public void onFollower() {
+        table.onFollower();
+    }
 
     @Override
     public void onCommandsDropped(String gateway) {}

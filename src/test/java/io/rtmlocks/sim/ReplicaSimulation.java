@@ -7,6 +7,7 @@ import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Requests;
+import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.log.DurableShardLog;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.raft.ReplicaStorage;
@@ -51,6 +52,7 @@ final class ReplicaSimulation {
     private static final long RECOVERY_MILLIS_MAX = 60_000;
 
     private final List<String> nodeNames;
+    private final PlantedFailures failures;
     private final SplittableRandom random;
     private final SimulatedShard shard;
     private final Map<String, ReplicaNode> nodes = new TreeMap<>();
@@ -60,6 +62,11 @@ final class ReplicaSimulation {
     private long lastRequestId;
 
     ReplicaSimulation(long seed) {
+        this(seed, new PlantedFailures());
+    }
+
+    ReplicaSimulation(long seed, PlantedFailures failures) {
+        this.failures = failures;
         nodeNames = Math.floorMod(seed, 3) == 1 ? List.of("n0") : List.of("n0", "n1", "n2");
         random = new SplittableRandom(seed);
         shard = new SimulatedShard(random, (node, command) -> acknowledged(node));
@@ -90,6 +97,7 @@ final class ReplicaSimulation {
             shard.runFor(1_000);
         }
         powerCuts.stop();
+        failures.stop();
         int appliedBefore = shard.history().size();
         long deadlineMillis = shard.scheduler().nowMillis() + RECOVERY_MILLIS_MAX;
         while (!(shard.history().size() > appliedBefore && hasAgreed())) {
@@ -99,17 +107,19 @@ final class ReplicaSimulation {
             shard.runFor(100);
         }
         ConsensusFailures.check();
+        failures.check(counts());
     }
 
     private boolean hasAgreed() {
+        Snapshot expected = failures.expectedTable();
         return nodes.values().stream()
-                .allMatch(node -> !node.process().isDead()
-                        && node.snapshot().equals(shard.history().snapshot()));
+                .allMatch(node -> !node.process().isDead() && node.snapshot().equals(expected));
     }
 
     private void appendNext() {
-        Command command = nextCommand();
-        nodes.values().forEach(node -> node.process().run(() -> node.log().append("", command)));
+        for (Command command : failures.nextCommands(this::nextCommand)) {
+            nodes.values().forEach(node -> node.process().run(() -> node.append(command)));
+        }
     }
 
     private Command nextCommand() {
@@ -161,7 +171,8 @@ final class ReplicaSimulation {
         SimulatedVertx platform = new SimulatedVertx(process, this::route);
         NodeBus bus = new NodeBus(platform.asVertx(), process.name());
         NodeClocks clocks = new NodeClocks(process::utcMillis, process::nanos, nodeRandom);
-        ReplicaNode node = new ReplicaNode(shard, platform, bus, host -> openLog(host, platform, bus, clocks, folder));
+        ReplicaNode node =
+                new ReplicaNode(shard, failures, platform, bus, host -> openLog(host, platform, bus, clocks, folder));
         node.log().start();
         node.log().onMembershipChange(members());
         return node;

@@ -20,7 +20,7 @@ class SnapshotCodecTest {
     private static final int ROUNDS = 3_000;
     private static final int PART_BYTES = 150;
     private static final Snapshot.Header HEADER =
-            new Snapshot.Header(1, 2, 3, 4, 5, TableLimits.STANDARD, FormatVersion.CURRENT);
+            new Snapshot.Header(1, 2, 3, 4, 5, TableLimits.STANDARD, FormatVersion.CURRENT, null);
 
     @Test
     void randomSnapshot_survivesRoundTripInParts() throws BadMessageException {

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+/**
+ * What a table does in place of a command that throws, see {@link SkippedCommands}. No lock, wait, item or session changes.
+ *
+ * <pre>
+ * command                       | in its place
+ * ------------------------------+----------------------------------------------------------------------------------
+ * request                       | the reply INTERNAL_ERROR, which a retry gets as well
+ * retry of a request            | the reply that the request had; a wait goes on
+ * report about a session        | nothing: its gateway repeats it in the next stream
+ * Tick                          | the deadline that throws is suspended until the next leader; the others run
+ * LimitsChanged                 | nothing: the leader repeats it
+ * LeaderChanged                 | only the change of the clock, without which no deadline would mean anything
+ * VersionRaised, SkipsConfirmed | the command itself: a table cannot go on without it
+ * </pre>
+ *
+ * <p>Below version {@value SkippedCommands#SINCE} the state has no room for any of this: the reply has no cause and is not cached, and a
+ * tick changes nothing.
+ */
+final class SkipHandler implements Command.Visitor {
+
+    private final LockTable table;
+    private final ApplyContext context;
+    private final boolean isRecorded;
+
+    SkipHandler(LockTable table, ApplyContext context) {
+        this.table = table;
+        this.context = context;
+        this.isRecorded = context.knows(SkippedCommands.SINCE);
+    }
+
+    @Override
+    public void clientRequest(Command.ClientRequest command) {
+        Caller caller = command.caller();
+        Session session = table.sessions.getOnline(caller.sessionId(), caller.epoch());
+        if (session == null || (command.isDeduplicated() && session.replyCache.get(caller.requestId()) != null)) {
+            new CommandHandler(table, context).clientRequest(command);
+        } else if (session.waiterOf(caller.requestId()) == null) {
+            Reply reply = Reply.Rejected.of(command.request(), Rejection.internalError(isRecorded));
+            if (isRecorded) {
+                context.reply(session, reply);
+            } else {
+                context.send(session, caller.requestId(), context.stamp(reply));
+            }
+        }
+    }
+
+    @Override
+    public void sessionOnline(Command.SessionOnline command) {}
+
+    @Override
+    public void sessionOffline(Command.SessionOffline command) {}
+
+    @Override
+    public void sessionLogout(Command.SessionLogout command) {}
+
+    @Override
+    public void waitForbidden(Command.WaitForbidden command) {}
+
+    @Override
+    public void tick(Command.Tick command) {
+        if (isRecorded) {
+            table.skipped.skipTick(context);
+        }
+    }
+
+    @Override
+    public void leaderChanged(Command.LeaderChanged command) {
+        new LeaderClockChange(table, context.moment.monotonicMillis()).apply();
+    }
+
+    @Override
+    public void limitsChanged(Command.LimitsChanged command) {}
+
+    @Override
+    public void versionRaised(Command.VersionRaised command) {
+        table.raiseVersion(command.version());
+    }
+
+    @Override
+    public void skipsConfirmed(Command.SkipsConfirmed command) {
+        table.skipped.confirm(command);
+    }
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a table remembers of the commands that it skipped because they threw. It is part of the replicated state, and stays empty below
+ * version {@value #SINCE}. {@link SkipHandler} says what happens in place of such a command.
+ *
+ * <p>A replica skips a command on its own, and the leader then confirms its own skips in the log. A table is <i>settled</i> when it has
+ * skipped exactly the confirmed commands. Settled tables are equal at equal indexes, whichever commands throw on which replica.
+ *
+ * <p>Each command that throws costs a rebuild of the table. So a user whose requests of one operation keep throwing, or a session whose
+ * reports do, is refused without another attempt until the failures are {@value #RECENT_MILLIS} ms old.
+ */
+public final class SkippedCommands {
+
+    /** The {@link io.rtmlocks.version.FormatVersion} since which skips are recorded. */
+    public static final int SINCE = 14;
+
+    private static final long RECENT_MILLIS = 10_000;
+    private static final int FAILURES_IN_CHANNEL_MAX = 3;
+    private static final int FAILURES_IN_SHARD_MAX = 10;
+    private static final int RECENT_FAILURES_MAX = 1_000;
+    private static final long CHECKSUM_FACTOR = 0x9E3779B97F4A7C15L;
+
+    /** What a client does to cause each report about its session. */
+    private static final Map<Class<?>, Operation> CAUSES_OF_REPORTS = Map.of(
+            Command.SessionOnline.class, Operation.LOGIN,
+            Command.SessionOffline.class, Operation.HEARTBEAT,
+            Command.SessionLogout.class, Operation.LOGOUT,
+            Command.WaitForbidden.class, Operation.RENEW_TOKEN);
+
+    private final List<Long> unconfirmed = new ArrayList<>();
+    private final Deque<Failure> recent = new ArrayDeque<>();
+    private long confirmedChecksum;
+    private boolean isOutOfStep;
+    private int singleDeadlineTicks;
+
+    /**
+     * The same in a snapshot.
+     *
+     * @param singleDeadlineTicks how many of the next ticks run only one deadline, to find the one that throws
+     */
+    public record State(
+            List<Long> unconfirmed,
+            long confirmedChecksum,
+            boolean isOutOfStep,
+            List<Failure> recent,
+            int singleDeadlineTicks,
+            List<Snapshot.DeadlineState> suspendedDeadlines) {
+
+        private static final State NONE = new State(List.of(), 0, false, List.of(), 0, List.of());
+
+        /** See {@link SkippedCommands#firstUnsettledIndex()}. */
+        public long firstUnsettledIndex() {
+            return firstUnsettled(isOutOfStep, unconfirmed);
+        }
+    }
+
+    /**
+     * A recent command that threw.
+     *
+     * @param sender the user of a request, or the session of a report
+     * @param channel null for a report about a session
+     */
+    public record Failure(
+            String sender, Operation operation, @Nullable ChannelKey channel, long monotonicMillis) {}
+
+    SkippedCommands() {}
+
+    /** Whether the table has skipped exactly the commands that the log confirms. */
+    public boolean isSettled() {
+        return !isOutOfStep && unconfirmed.isEmpty();
+    }
+
+    /** Whether the last confirmation showed that the leader has skipped other commands than this table. */
+    public boolean isOutOfStep() {
+        return isOutOfStep;
+    }
+
+    /** From which command on the table may differ from the log's decisions: 0 if out of step, {@code Long.MAX_VALUE} if settled. */
+    public long firstUnsettledIndex() {
+        return firstUnsettled(isOutOfStep, unconfirmed);
+    }
+
+    private static long firstUnsettled(boolean isOutOfStep, List<Long> unconfirmed) {
+        if (isOutOfStep) {
+            return 0;
+        }
+        return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.get(0);
+    }
+
+    /** The command that makes every replica skip what this table has skipped. */
+    public Command.SkipsConfirmed confirmation() {
+        long checksum = confirmedChecksum;
+        for (long index : unconfirmed) {
+            checksum += checksumOf(index);
+        }
+        return new Command.SkipsConfirmed(List.copyOf(unconfirmed), checksum);
+    }
+
+    private static long checksumOf(long index) {
+        long product = index * CHECKSUM_FACTOR;
+        return (product ^ (product >>> Integer.SIZE)) * CHECKSUM_FACTOR;
+    }
+
+    void confirm(Command.SkipsConfirmed command) {
+        for (Long index : command.indexes()) {
+            confirmedChecksum += unconfirmed.remove(index) ? checksumOf(index) : 0;
+        }
+        isOutOfStep = confirmedChecksum != command.checksum();
+    }
+
+    /** The table skips the command that it is at. */
+    void add(Command command, LockTable table, ApplyContext context) {
+        if (!context.knows(SINCE)) {
+            return;
+        }
+        unconfirmed.add(table.lastIndex());
+        Failure failure = failureOf(command, table, context.moment);
+        if (failure != null) {
+            if (recent.size() == RECENT_FAILURES_MAX) {
+                recent.remove();
+            }
+            recent.add(failure);
+        }
+    }
+
+    /** Whether so many commands like this one have just thrown that it is not tried. */
+    boolean isRefused(Command command, LockTable table, Moment moment) {
+        while (!recent.isEmpty() && moment.monotonicMillis() - recent.element().monotonicMillis >= RECENT_MILLIS) {
+            recent.remove();
+        }
+        Failure next = recent.isEmpty() ? null : failureOf(command, table, moment);
+        if (next == null) {
+            return false;
+        }
+        int inShard = 0;
+        int inChannel = 0;
+        for (Failure each : recent) {
+            if (each.operation == next.operation && each.sender.equals(next.sender)) {
+                inShard++;
+                inChannel += Objects.equals(each.channel, next.channel) ? 1 : 0;
+            }
+        }
+        return inChannel >= FAILURES_IN_CHANNEL_MAX || inShard >= FAILURES_IN_SHARD_MAX;
+    }
+
+    /** @return null for a command that no client can cause at will */
+    private static @Nullable Failure failureOf(Command command, LockTable table, Moment moment) {
+        if (command instanceof Command.ClientRequest client) {
+            Session session = table.sessions.get(command.sessionId());
+            String sender = session == null ? command.sessionId() : session.userId;
+            return new Failure(
+                    sender, client.request().operation(), client.request().channel(), moment.monotonicMillis());
+        }
+        Operation cause = CAUSES_OF_REPORTS.get(command.getClass());
+        return cause == null ? null : new Failure(command.sessionId(), cause, null, moment.monotonicMillis());
+    }
+
+    /** The times of the recent failures are those of another leader's clock. */
+    void forgetRecent() {
+        recent.clear();
+    }
+
+    /** @return how many deadlines the tick may run */
+    int beginTick(TableLimits limits) {
+        if (singleDeadlineTicks == 0) {
+            return limits.deadlinesPerTickMax();
+        }
+        singleDeadlineTicks--;
+        return 1;
+    }
+
+    /** Suspends the deadline of a tick that threw. If it had several, the next ticks run them one by one. */
+    void skipTick(ApplyContext context) {
+        List<Snapshot.DeadlineState> due =
+                context.deadlines.due(context.moment.monotonicMillis(), beginTick(context.limits));
+        if (due.size() == 1) {
+            context.deadlines.suspend(due.get(0));
+        } else {
+            singleDeadlineTicks = due.size();
+        }
+    }
+
+    @Nullable
+    State state(Deadline.Queue deadlines) {
+        State state = new State(
+                List.copyOf(unconfirmed),
+                confirmedChecksum,
+                isOutOfStep,
+                List.copyOf(recent),
+                singleDeadlineTicks,
+                deadlines.suspended());
+        return state.equals(State.NONE) ? null : state;
+    }
+
+    void restore(@Nullable State state, Deadline.Queue deadlines) {
+        if (state != null) {
+            unconfirmed.addAll(state.unconfirmed);
+            confirmedChecksum = state.confirmedChecksum;
+            isOutOfStep = state.isOutOfStep;
+            recent.addAll(state.recent);
+            singleDeadlineTicks = state.singleDeadlineTicks;
+            state.suspendedDeadlines.forEach(deadlines::suspend);
+        }
+    }
+}

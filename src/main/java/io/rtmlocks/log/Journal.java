@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.log;
+
+import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Moment;
+import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryReader;
+import io.rtmlocks.wire.BinaryWriter;
+import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.SnapshotPart;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A snapshot of a table and the commands since then, in memory. Both are kept as bytes, which are small and cost the garbage collector
+ * nothing.
+ *
+ * <p>It is full when the commands take twice the room of the snapshot. So the cost of snapshots per command does not depend on the size
+ * of the table, and neither memory nor the time of a rebuild exceeds a multiple of that size.
+ */
+final class Journal {
+
+    static final int COMMAND_BYTES_MIN = 256 * 1024;
+
+    private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
+    private static final int CHUNK_BYTES = 16 * 1024;
+    private static final int CACHED_REPLY_BYTES = 64;
+
+    private final List<SnapshotPart> base;
+    private final long baseIndex;
+    private final long commandBytesMax;
+    private final List<byte[]> chunks = new ArrayList<>();
+    private BinaryWriter out = new BinaryWriter();
+    private long chunkBytes;
+
+    /** Gets the commands of a journal in order. */
+    interface Reader {
+
+        /** @return whether to go on */
+        boolean onCommand(long index, Moment moment, Command command);
+    }
+
+    Journal(Snapshot snapshot) {
+        base = SnapshotCodec.encode(snapshot, CHUNK_BYTES);
+        baseIndex = snapshot.lastIndex();
+        long replies = snapshot.sessions().stream()
+                .mapToLong(session -> session.cachedReplies().size())
+                .sum();
+        long baseBytes = (long) base.size() * CHUNK_BYTES + replies * CACHED_REPLY_BYTES;
+        commandBytesMax = Math.max(COMMAND_BYTES_MIN, 2 * baseBytes);
+    }
+
+    /** The index of the last command that the snapshot contains. */
+    long baseIndex() {
+        return baseIndex;
+    }
+
+    Snapshot base() {
+        try {
+            return SnapshotCodec.decode(base);
+        } catch (BadMessageException e) {
+            throw new IllegalStateException("the snapshot of the journal cannot be read", e);
+        }
+    }
+
+    /** Adds the command with the next index. */
+    void add(Moment moment, Command command) {
+        COMMAND.encode(out.number(moment.utcMillis()).number(moment.monotonicMillis()), command);
+        if (out.size() >= CHUNK_BYTES) {
+            endChunk();
+        }
+    }
+
+    private void endChunk() {
+        chunkBytes += out.size();
+        chunks.add(out.toBytes());
+        out = new BinaryWriter();
+    }
+
+    boolean isFull() {
+        return chunkBytes >= commandBytesMax;
+    }
+
+    /** @return whether the reader took all commands */
+    boolean read(Reader reader) {
+        if (out.size() > 0) {
+            endChunk();
+        }
+        long index = baseIndex;
+        try {
+            for (byte[] chunk : chunks) {
+                for (BinaryReader in = new BinaryReader(chunk); in.hasMore(); ) {
+                    if (!reader.onCommand(++index, new Moment(in.number(), in.number()), COMMAND.decode(in))) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        } catch (BadMessageException e) {
+            throw new IllegalStateException("a command of the journal cannot be read", e);
+        }
+    }
+}

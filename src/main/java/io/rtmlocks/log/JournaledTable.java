@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.log;
+
+import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.Moment;
+import io.rtmlocks.lock.SkippedCommands;
+import io.rtmlocks.lock.Snapshot;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A lock table that can take a command back, by building itself again from its {@link Journal}. It skips the commands that throw, and
+ * those that the log says were skipped. {@link ReplicaTable} has the whole policy.
+ *
+ * <p>It throws only when the replica cannot go on: out of memory, a later release wrote the log, or a command cannot even be skipped.
+ */
+public final class JournaledTable {
+
+    /** The snapshot of the journal keeps replies in memory that the table has forgotten, up to so many. */
+    private static final int FORGOTTEN_REPLIES_MAX = 8_000;
+
+    private final LockTable table;
+    private final Applier applier;
+    private final BiConsumer<Command, Throwable> onFailure;
+    private final BooleanSupplier isReplayOfSingleNode;
+
+    // Indexes of commands in the journal
+    private final Set<Long> failed = new HashSet<>();
+    private final Set<Long> confirmed = new HashSet<>();
+
+    private Journal journal;
+    private long forgottenAtSnapshot;
+    private List<Effect> lastEffects = List.of();
+
+    /** {@link LockTable#apply}. A simulation replaces it by one that throws. */
+    @FunctionalInterface
+    public interface Applier {
+        List<Effect> apply(LockTable table, long index, Moment moment, Command command);
+    }
+
+    /**
+     * @param onFailure is told of each command that throws, before the rebuild
+     * @param isReplayOfSingleNode whether the commands come from the data folder of a single node
+     */
+    JournaledTable(
+            LockTable table,
+            Applier applier,
+            BiConsumer<Command, Throwable> onFailure,
+            BooleanSupplier isReplayOfSingleNode) {
+        this.table = table;
+        this.applier = applier;
+        this.onFailure = onFailure;
+        this.isReplayOfSingleNode = isReplayOfSingleNode;
+        this.journal = new Journal(table.snapshot());
+    }
+
+    LockTable table() {
+        return table;
+    }
+
+    /** Applies the command with the next index, or skips it. */
+    List<Effect> apply(long index, Moment moment, Command command) {
+        journal.add(moment, command);
+        if (!tryApply(index, moment, command)) {
+            if (!keepPartialChanges()) {
+                rebuild();
+            }
+        } else if (command instanceof Command.SkipsConfirmed confirmation) {
+            onConfirmed(confirmation.indexes());
+        }
+        return lastEffects;
+    }
+
+    /** @return false if the command threw; the table is unusable then */
+    private boolean tryApply(long index, Moment moment, Command command) {
+        try {
+            lastEffects = applier.apply(table, index, moment, command);
+            return true;
+        } catch (RuntimeException | Error e) {
+            if (e instanceof OutOfMemoryError || command instanceof Command.VersionRaised) {
+                throw e;
+            }
+            lastEffects = List.of();
+            failed.add(index);
+            onFailure.accept(command, e);
+            return false;
+        }
+    }
+
+    /**
+     * A single node of an earlier release went on with what a command had changed when it threw, and the later commands in its log were
+     * acknowledged on that basis.
+     *
+     * @return false if that does not apply, or the changes leave no valid table
+     */
+    private boolean keepPartialChanges() {
+        if (table.version() >= SkippedCommands.SINCE || !isReplayOfSingleNode.getAsBoolean()) {
+            return false;
+        }
+        try {
+            table.reset(table.snapshot());
+        } catch (RuntimeException e) {
+            return false;
+        }
+        startJournal();
+        return true;
+    }
+
+    /** Takes back the commands that the leader skipped and this table applied. Later ones that threw here may not throw then. */
+    private void onConfirmed(List<Long> indexes) {
+        boolean hasAppliedOne = false;
+        for (Long index : indexes) {
+            hasAppliedOne |= index > journal.baseIndex() && confirmed.add(index) && !failed.contains(index);
+        }
+        if (hasAppliedOne) {
+            failed.clear();
+            rebuild();
+        }
+    }
+
+    /** Starts again whenever another command throws, which is skipped from then on. */
+    private void rebuild() {
+        do {
+            table.reset(journal.base());
+        } while (!journal.read(this::replay));
+    }
+
+    private boolean replay(long index, Moment moment, Command command) {
+        if (failed.contains(index) || confirmed.contains(index)) {
+            lastEffects = table.skip(index, moment, command);
+            return true;
+        }
+        return tryApply(index, moment, command);
+    }
+
+    /** The lowest index of a table that {@link #adopt} can take. */
+    long adoptableIndexMin() {
+        return journal.baseIndex();
+    }
+
+    /** Goes on from the table of another replica, which is not ahead of this one, and applies the later commands again. */
+    void adopt(Snapshot copy) {
+        Journal next = new Journal(copy);
+        boolean unused = journal.read((index, moment, command) -> {
+            if (index > copy.lastIndex()) {
+                next.add(moment, command);
+            }
+            return true;
+        });
+        journal = next;
+        failed.clear();
+        rebuild();
+    }
+
+    /**
+     * Starts a new journal if this one is large, or has a failure that may be followed by more. Commands before it cannot be taken back any
+     * more, so this is not called in the middle of a stored log.
+     */
+    void compact() {
+        if (journal.isFull()
+                || table.forgottenReplies() - forgottenAtSnapshot >= FORGOTTEN_REPLIES_MAX
+                || (!failed.isEmpty() && table.skipped().isSettled())) {
+            startJournal();
+        }
+    }
+
+    private void startJournal() {
+        journal = new Journal(table.snapshot());
+        forgottenAtSnapshot = table.forgottenReplies();
+        failed.clear();
+        confirmed.clear();
+    }
+}

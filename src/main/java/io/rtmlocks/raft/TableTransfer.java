@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.raft;
+
+import io.rtmlocks.lock.SkippedCommands;
+import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.log.StoredTable;
+import io.rtmlocks.log.TableFetch;
+import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryReader;
+import io.rtmlocks.wire.BinaryWriter;
+import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.SnapshotPart;
+import io.rtmlocks.wire.TaggedCodec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Both ends of a {@link TableFetch}. It runs beside Raft, so the replica that fetches goes on voting and storing entries.
+ *
+ * <p>The receiver asks for one part after the other, and stays with the first replica that sends one. Confined to the shard's context.
+ */
+final class TableTransfer {
+
+    /** The first byte of each message. No message of {@link RaftMessageCodec} begins with it. */
+    private static final byte MARK = 0;
+
+    private static final long OFFER_IDLE_MILLIS = 5_000;
+
+    /** So many requests in a row without a part end the transfer from one replica. */
+    private static final int UNANSWERED_REQUESTS_MAX = 8;
+
+    private static final BinaryCodec<PartRequest> REQUEST = BinaryCodec.of(PartRequest.class);
+    private static final BinaryCodec<Part> PART = BinaryCodec.of(Part.class);
+    private static final TaggedCodec<Object> MESSAGES =
+            new TaggedCodec<>().with(1, PartRequest.class, REQUEST, REQUEST).with(2, Part.class, PART, PART);
+
+    /** See {@link io.rtmlocks.log.ShardLog#fetchTable} for the indexes. */
+    record PartRequest(long indexMin, long unsettledIndex, int number) {}
+
+    /**
+     * @param progress of the sender's table
+     * @param count of all parts; 0 if the sender refuses
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent, and never compared
+    record Part(Progress progress, int number, int count, byte[] bytes) {}
+
+    /** How far a table has come, and how far it is settled. */
+    record Progress(long lastIndex, long unsettledIndex) {
+
+        static Progress of(Snapshot snapshot) {
+            SkippedCommands.State skipped = snapshot.header().skipped();
+            return new Progress(snapshot.lastIndex(), skipped == null ? Long.MAX_VALUE : skipped.firstUnsettledIndex());
+        }
+
+        boolean satisfies(PartRequest request) {
+            return lastIndex >= request.indexMin && unsettledIndex > request.unsettledIndex;
+        }
+    }
+
+    private record Offer(Progress progress, List<SnapshotPart> parts) {}
+
+    private final RaftPorts ports;
+    private final Supplier<Snapshot> table;
+    private final int partBytes;
+    private @Nullable Offer offer;
+    private long partsSent;
+    private @Nullable Fetch fetch;
+
+    TableTransfer(RaftPorts ports, Supplier<Snapshot> table, int partBytes) {
+        this.ports = ports;
+        this.table = table;
+        this.partBytes = partBytes;
+    }
+
+    /** @param sources the replicas to ask, which may change meanwhile */
+    TableFetch fetch(long indexMin, long unsettledIndex, Supplier<List<ReplicaEndpoint>> sources) {
+        fetch = new Fetch(indexMin, unsettledIndex, sources);
+        return fetch;
+    }
+
+    /** Whether the content of a {@link ReplicaEnvelope} is meant for this class, not for Raft. */
+    static boolean isMessage(byte[] content) {
+        return content.length > 1 && content[0] == MARK;
+    }
+
+    /** @return false for a message that cannot be decoded */
+    boolean onMessage(ReplicaEndpoint sender, byte[] bytes) {
+        try {
+            BinaryReader in = new BinaryReader(bytes);
+            long unused = in.number();
+            Object message = MESSAGES.decode(in);
+            in.end();
+            if (message instanceof PartRequest request) {
+                serve(sender, request);
+            } else if (fetch != null) {
+                fetch.onPart(sender, (Part) message);
+            }
+            return true;
+        } catch (BadMessageException e) {
+            return false;
+        }
+    }
+
+    private void send(ReplicaEndpoint target, Object message) {
+        BinaryWriter out = new BinaryWriter(ports.transport().version()).number(MARK);
+        ports.transport().send(target, out.value(message, MESSAGES).toBytes());
+    }
+
+    private void serve(ReplicaEndpoint receiver, PartRequest request) {
+        if (offer == null || !offer.progress.satisfies(request)) {
+            Snapshot snapshot = table.get();
+            Progress progress = Progress.of(snapshot);
+            if (!progress.satisfies(request)) {
+                send(receiver, new Part(progress, 0, 0, new byte[0]));
+                return;
+            }
+            offer = new Offer(progress, SnapshotCodec.encode(snapshot, partBytes));
+        }
+        int count = offer.parts.size();
+        int number = request.number >= 0 && request.number < count ? request.number : 0;
+        send(
+                receiver,
+                new Part(offer.progress, number, count, offer.parts.get(number).bytes()));
+        long sent = ++partsSent;
+        ports.executor().schedule(OFFER_IDLE_MILLIS, () -> offer = sent == partsSent ? null : offer);
+    }
+
+    private final class Fetch implements TableFetch {
+        private final long indexMin;
+        private final long unsettledIndex;
+        private final Supplier<List<ReplicaEndpoint>> sources;
+        private final Set<ReplicaEndpoint> refusing = new HashSet<>();
+        private final List<byte[]> parts = new ArrayList<>();
+        private @Nullable ReplicaEndpoint source;
+        private @Nullable Progress progress;
+        private int unansweredRequests;
+        private @Nullable Snapshot copy;
+
+        Fetch(long indexMin, long unsettledIndex, Supplier<List<ReplicaEndpoint>> sources) {
+            this.unsettledIndex = unsettledIndex;
+            this.indexMin = indexMin;
+            this.sources = sources;
+        }
+
+        @Override
+        public void request() {
+            if (++unansweredRequests > UNANSWERED_REQUESTS_MAX) {
+                restart();
+            }
+            List<ReplicaEndpoint> targets = source == null ? sources.get() : List.of(source);
+            targets.forEach(target -> send(target, nextRequest()));
+        }
+
+        private PartRequest nextRequest() {
+            return new PartRequest(indexMin, unsettledIndex, parts.size());
+        }
+
+        private void restart() {
+            source = null;
+            parts.clear();
+        }
+
+        /** The refusal of a replica that is behind does not count: it is asked again. */
+        void onPart(ReplicaEndpoint sender, Part part) throws BadMessageException {
+            if (part.progress.lastIndex < indexMin || copy != null) {
+                return;
+            }
+            if (!part.progress.satisfies(nextRequest())) {
+                refusing.add(sender);
+                return;
+            }
+            refusing.remove(sender);
+            if (source == null && part.number == 0 && part.count > 0) {
+                source = sender;
+                progress = part.progress;
+            }
+            if (sender.equals(source) && part.progress.equals(progress) && part.number == parts.size()) {
+                add(sender, part);
+            }
+        }
+
+        private void add(ReplicaEndpoint sender, Part part) throws BadMessageException {
+            unansweredRequests = 0;
+            parts.add(part.bytes);
+            if (parts.size() < part.count) {
+                send(sender, nextRequest());
+            } else {
+                List<SnapshotPart> complete = StoredTable.partsOf(parts);
+                restart();
+                copy = SnapshotCodec.decode(complete);
+            }
+        }
+
+        @Override
+        public @Nullable Snapshot copy() {
+            return copy;
+        }
+
+        @Override
+        public boolean isRefusedByMajority() {
+            List<ReplicaEndpoint> others = sources.get();
+            long refusals = others.stream().filter(refusing::contains).count();
+            return source == null && 2 * (refusals + 1) > others.size() + 1;
+        }
+
+        @Override
+        public boolean isRefusedByAll() {
+            return refusing.containsAll(sources.get());
+        }
+
+        @Override
+        public void close() {
+            fetch = fetch == this ? null : fetch;
+        }
+    }
+}
