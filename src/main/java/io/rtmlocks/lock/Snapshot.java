@@ -142,8 +142,8 @@ public record Snapshot(Header header, List<ChannelState> channels, List<SessionS
      * How a wait began.
      *
      * @param arrival the index of its command, which orders the waits of a table
-     * @param creates whether the request has {@code create}, for which it needs a right
-     * @param takesOver the same for {@code takeOver}
+     * @param creates whether the request may create its locks, for which it needs a right
+     * @param takesOver whether it began as a take-over, which needs a right as well
      */
     public record WaitOrigin(long arrival, boolean creates, boolean takesOver) {}
 

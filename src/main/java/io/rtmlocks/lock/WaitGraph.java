@@ -95,6 +95,9 @@ final class WaitGraph {
 
     /** @return tells whether a wait of the channel is in a deadlock, or behind one */
     static Predicate<Waiter> stuckIn(Channel channel) {
+        if (channel.locks.values().stream().allMatch(lock -> lock.queue.isEmpty() || lock.waitingOwners().isEmpty())) {
+            return waiter -> false;
+        }
         List<Node> waits = channel.locks.values().stream()
                 .flatMap(lock -> lock.queue.stream().limit(LockView.QUEUE_SHOWN_MAX))
                 .<Node>map(Wait::new)

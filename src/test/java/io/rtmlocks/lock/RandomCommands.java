@@ -35,6 +35,7 @@ final class RandomCommands {
     private final Map<String, Long> epochs = new LinkedHashMap<>();
     private final Map<String, Long> lastIds = new HashMap<>();
     private final Map<String, Boolean> online = new HashMap<>();
+    private final Map<String, Integer> percentsByOption = new HashMap<>();
     private final List<SentRequest> sentRequests = new ArrayList<>();
     private final List<Grant> grants = new ArrayList<>();
     private long monotonicMillis = 1_000;
@@ -77,6 +78,11 @@ final class RandomCommands {
 
     private boolean chance(int percent) {
         return random.nextInt(PERCENT) < percent;
+    }
+
+    /** In some runs an option is rare and in others frequent, so that options meet which would seldom do so by their usual chances. */
+    private boolean option(String name, int usualPercent) {
+        return chance(percentsByOption.computeIfAbsent(name, any -> pick(List.of(usualPercent, 3, 85))));
     }
 
     private <T> T pick(List<T> values) {
@@ -182,6 +188,9 @@ final class RandomCommands {
         if (chance(config.extraAcquirePercent())) {
             return acquire(channel, lock);
         }
+        if (chance(config.extraAcquirePercent())) {
+            return release(session, channel, lock);
+        }
         if (chance(8)) {
             return chance(35)
                     ? new Request.CancelAcquire(channel, lock, acquireId(session))
@@ -240,14 +249,14 @@ final class RandomCommands {
         boolean withPosition = chance(40);
         boolean create = chance(70);
         long ttl = ttl();
-        long hold = chance(80) ? 0 : random.nextLong(1, 120);
-        boolean isShared = chance(40);
-        List<String> list = chance(30) ? randomList(lock) : List.of();
+        long hold = option("maxHold", 20) ? random.nextLong(1, 120) : 0;
+        boolean isShared = option("shared", 40);
+        List<String> list = option("list", 40) ? randomList(lock) : List.of();
         boolean withWaiters = chance(40);
         long maxHolders = chance(60) ? 0 : random.nextLong(1, 4);
-        Request.TakeOverTerms takeOver = isShared || !list.isEmpty() || chance(70) ? null : takeOver();
-        long keep = chance(75) ? 0 : random.nextLong(1, 120);
-        long minHold = chance(85) ? 0 : random.nextLong(1, 90);
+        Request.TakeOverTerms takeOver = isShared || !list.isEmpty() || !option("takeOver", 30) ? null : takeOver();
+        long keep = option("keep", 25) ? random.nextLong(1, 120) : 0;
+        long minHold = option("minHold", 15) ? random.nextLong(1, 90) : 0;
         String note = chance(70) ? null : chance(50) ? "" : "reads page " + random.nextInt(9);
         return new Request.AcquireLock(
                 channel,
@@ -268,8 +277,9 @@ final class RandomCommands {
     /** Some locks in any order. */
     private List<String> randomList(String first) {
         Set<String> names = new LinkedHashSet<>(List.of(first));
-        for (int i = random.nextInt(4); i > 0; i--) {
-            names.add(pick(config.locks()));
+        List<String> others = config.locks().stream().filter(name -> !name.equals(first)).toList();
+        for (int i = chance(10) ? 0 : random.nextInt(1, 4); i > 0; i--) {
+ names.add(pick(others));
         }
         return List.copyOf(names);
     }
@@ -288,11 +298,11 @@ final class RandomCommands {
         Grant grant = chance(60) ? recentGrant(session) : null;
         ChannelKey target = grant == null ? channel : grant.channel;
         String name = grant == null ? lock : grant.lockName;
-        List<String> list = chance(30) ? randomList(name) : List.of();
+        List<String> list = option("releaseList", 40) ? randomList(name) : List.of();
         long token =
                 !list.isEmpty() || grants.isEmpty() || chance(60) ? 0 : (grant == null ? pick(grants) : grant).token;
         String to = !list.isEmpty() || chance(75) ? "" : config.userOf(pick(config.sessions()));
-        return new Request.ReleaseLock(target, name, token, list, to, chance(20), acquireId(session));
+        return new Request.ReleaseLock(target, name, token, list, to, option("releaseToKeep", 40), acquireId(session));
     }
 
     /** Any recent id of the session, or none. */

@@ -28,7 +28,8 @@ record RunConfig(
         boolean isLarge = random.nextInt(LARGE_ONE_IN) == 0;
         TableLimits limits = random.nextBoolean() ? TableLimits.STANDARD : NARROW;
         if (random.nextInt(CROWDED_ONE_IN) == 0) {
-            return new RunConfig(seed, TableLimits.STANDARD, channels(1), names("lock", 7), names("s", 8), 50);
+            boolean isSmall = random.nextBoolean();
+            return new RunConfig(seed, TableLimits.STANDARD, channels(1), names("lock", isSmall ? 2 : 7), names("s", isSmall ? 4 : 8), 50);
         }
         return isLarge
                 ? new RunConfig(seed, limits, channels(5), names("lock", 8), names("s", 24), 0)
@@ -52,8 +53,8 @@ record RunConfig(
         return isOdd == limits.equals(NARROW) ? TableLimits.STANDARD : NARROW;
     }
 
-    /** Each user has two sessions. */
+    /** Each user has two sessions, or four in a crowded run. */
     String userOf(String sessionId) {
-        return "u" + sessions.indexOf(sessionId) / SESSIONS_PER_USER;
+        return "u" + sessions.indexOf(sessionId) / (extraAcquirePercent > 0 ? 2 * SESSIONS_PER_USER : SESSIONS_PER_USER);
     }
 }
