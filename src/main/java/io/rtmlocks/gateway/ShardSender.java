@@ -129,10 +129,11 @@ final class ShardSender {
             if (shardOf(pending.request().channel()) != shard) {
                 continue;
             }
-            if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
+            if (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants()) {
+                send(session, pending.request(), pending);
+            } else if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
                 cancelWait(session, pending.request());
-            } else if (session.rights().allowsRequest(pending.request())
-                    || (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants())) {
+            } else if (session.rights().allowsRequest(pending.request())) {
                 send(session, pending.request(), pending);
             }
         }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.auth.Authenticator;
+import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.EffectBatch;
@@ -27,7 +28,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A gateway without shards: the test sends their messages. */
+/** A gateway without shards: the test sends their messages. A login token is one line of rights. */
 final class GatewayWithFakeShards implements AutoCloseable {
 
     static final int METADATA_BYTES_MAX = 1_000;
@@ -66,7 +67,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
     GatewayWithFakeShards(int deliveryTimeoutMs, int replyTimeoutMs) {
         gateway = new GatewayVerticle(
                 new GatewaySettings(CONFIG, 1_000, List.of("secret"), deliveryTimeoutMs, replyTimeoutMs),
-                Authenticator.ANONYMOUS,
+                (user, token) -> new Access(token == null ? Rights.ALL : Rights.of(List.of(token)), Access.NEVER),
                 TicketSigner.ofSecret("", ""),
                 bus,
                 NodeClocks.SYSTEM,

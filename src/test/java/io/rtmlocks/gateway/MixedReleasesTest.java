@@ -42,11 +42,15 @@ class MixedReleasesTest {
     }
 
     /** The gateway may reply to later requests before the shard has this one. */
-    private void expectAcquireInShard() {
-        for (int i = 0; i < PINGS_MAX && gateway.receivedCommands().stream().noneMatch(ACQUIRE); i++) {
+    private void expectAcquiresInShard(int count) {
+        for (int i = 0; i < PINGS_MAX && acquiresInShard() < count; i++) {
             alice.awaitReplies();
         }
-        assertThat(gateway.receivedCommands()).anyMatch(ACQUIRE);
+        assertThat(acquiresInShard()).isGreaterThanOrEqualTo(count);
+    }
+
+    private long acquiresInShard() {
+        return gateway.receivedCommands().stream().filter(ACQUIRE).count();
     }
 
     @Test
@@ -60,7 +64,7 @@ class MixedReleasesTest {
 
         gateway.announceLeader(2, FormatVersion.CURRENT);
         alice.send(takeOver());
-        expectAcquireInShard();
+        expectAcquiresInShard(1);
     }
 
     /** A release must never be refused, so it goes without the field. */
@@ -70,7 +74,7 @@ class MixedReleasesTest {
 
         alice.sendLock("releaseLock", "a", "acquireId", 7);
         alice.sendLock("acquireLock", "a");
-        expectAcquireInShard();
+        expectAcquiresInShard(1);
 
         assertThat(gateway.receivedCommands())
                 .anyMatch(command -> command instanceof Command.ClientRequest client
@@ -84,6 +88,18 @@ class MixedReleasesTest {
 
         alice.send("acquireLock", "channel", "c", "lockName", "a");
 
-        expectAcquireInShard();
+        expectAcquiresInShard(1);
+    }
+
+    /** If the wait was lost on its way, the cancel that the earlier release needs finds nothing, and the wait gets no reply from it. */
+    @Test
+    void waitForbiddenBeforeUpgrade_goesToTheUpgradedShard() {
+        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS - 1);
+        alice.send("acquireLock", "channel", "c", "lockName", "l", "retry", true);
+        alice.call("renewToken", "token", "c=get");
+
+        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS);
+
+        expectAcquiresInShard(2);
     }
 }
