@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.vertx.core.json.JsonArray;
+import io.rtmlocks.sim.HeldLocks.Grant;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +21,19 @@ final class Client implements SimulatedConnection.ClientHandler {
 
     private static final int NORMAL_CLOSURE = 1_000;
     private static final int GOING_AWAY = 1_001;
-    private static final int RELOAD_MILLIS_MAX = 60_000;
+    private static final int PAGE_LEAVES = 4_001;
+    private static final int DISPLACED = 4_409;
 
     private final Simulation simulation;
     private final VirtualScheduler scheduler;
     private final SplittableRandom random;
-    private final String user;
+    private final String name;
+    private final ClientLogins logins;
     private final HeldLocks heldLocks = new HeldLocks();
     private final ClientObservations observations;
     private final ClientRequests requests;
     private final Map<Long, Long> heartbeatMillis = new HashMap<>();
     private String sessionId = "";
-    private @Nullable String resumeToken;
     private @Nullable SimulatedConnection connection;
     private boolean isLoggedIn;
 
@@ -55,17 +54,27 @@ final class Client implements SimulatedConnection.ClientHandler {
 
     private boolean wasSentAway;
 
-    Client(Simulation simulation, VirtualScheduler scheduler, SplittableRandom random, String user) {
+    Client(
+            Simulation simulation,
+            VirtualScheduler scheduler,
+            SplittableRandom random,
+            String name,
+            ClientLogins logins) {
         this.simulation = simulation;
         this.scheduler = scheduler;
         this.random = random;
-        this.user = user;
+        this.name = name;
+        this.logins = logins;
         this.observations = new ClientObservations(simulation, this);
         this.requests = new ClientRequests(simulation, scheduler, random, this);
     }
 
-    String user() {
-        return user;
+    String name() {
+        return name;
+    }
+
+    ClientLogins logins() {
+        return logins;
     }
 
     String sessionId() {
@@ -120,34 +129,42 @@ final class Client implements SimulatedConnection.ClientHandler {
     }
 
     String describe() {
-        return user + " (" + sessionId + ", logged in: " + isLoggedIn + ") asks " + requests.pendingRequests()
+        return name + " (" + sessionId + ", logged in: " + isLoggedIn + ") asks " + requests.pendingRequests()
                 + ", holds " + heldLocks.all();
     }
 
     void connect(SimulatedNode node) {
-        simulation.trace(() -> user + " connects to " + node.process().processId());
+        simulation.trace(() -> name + " connects to " + node.process().processId());
         connection = open(node);
         heartbeatMillis.clear();
         lastAcknowledged = 0;
         lastReceivedMillis = scheduler.nowMillis();
         loginMillis = scheduler.nowMillis();
         loginId = ++lastId;
-        JsonObject login =
-                new JsonObject().put("id", loginId).put("op", "login").put("userId", user);
-        if (resumeToken != null) {
-            login.put("resumeToken", resumeToken);
-        }
-        if (random.nextBoolean()) {
-            login.put("reloadMs", random.nextInt(RELOAD_MILLIS_MAX));
-        }
-        connection.send(login.encode());
+        send(connection, logins.nextLogin(loginId));
+    }
+
+    /** Sends a login on a connection that stalls, and gives that up. The login arrives all the same. */
+    void sendLateLogin(SimulatedNode node, long delayMillis) {
+        JsonObject login = logins.nextLateLogin(++lastId);
+        simulation.count("late logins");
+        scheduler.after(delayMillis, () -> {
+            SimulatedConnection late = openWebSocket(node, new AbandonedConnection());
+            simulation.trace(() -> name + " is late at " + node.process().processId());
+            send(late, login);
+            scheduler.after(random.nextInt(SimulatedNode.OFFLINE_AFTER_MILLIS), late::disconnect);
+        });
     }
 
     private SimulatedConnection open(SimulatedNode node) {
         if (simulation.hasClientsOverHttp() && random.nextBoolean()) {
             return new SimulatedHttpConnection(simulation, scheduler, node, random.split(), this);
         }
-        SimulatedWebSocket webSocket = new SimulatedWebSocket(scheduler, node.process(), random.split(), this);
+        return openWebSocket(node, this);
+    }
+
+    private SimulatedConnection openWebSocket(SimulatedNode node, SimulatedConnection.ClientHandler handler) {
+        SimulatedWebSocket webSocket = new SimulatedWebSocket(scheduler, node.process(), random.split(), handler);
         node.process().run(() -> node.platform().accept(webSocket.serverSocket()));
         return webSocket;
     }
@@ -167,7 +184,20 @@ final class Client implements SimulatedConnection.ClientHandler {
         }
     }
 
-    /** Closes with 1000, which ends the session. The next login starts another one. */
+    /**
+     * A proxy restarts, and closes towards the service with 1000 or 1001. That ends the locks of a client that does not announce its leave,
+     * so such a client has no proxy.
+     */
+    void loseProxy() {
+        if (connection != null && logins.announcesLeave()) {
+            simulation.count("proxies that close");
+            simulation.trace(() -> name + " loses its proxy");
+            connection.close(random.nextBoolean() ? NORMAL_CLOSURE : GOING_AWAY);
+            onDisconnected();
+        }
+    }
+
+    /** Closes with 1000 and gives the session up. The next login starts another one. */
     void closeNormally() {
         if (connection != null) {
             connection.close(NORMAL_CLOSURE);
@@ -178,18 +208,33 @@ final class Client implements SimulatedConnection.ClientHandler {
 
     /** Ends the session by a request. */
     void logout() {
-        if (connection != null && isLoggedIn) {
-            connection.send(
-                    new JsonObject().put("op", "logout").put("id", ++lastId).encode());
+        if (sendRequest(JsonObject.of("op", "logout", "id", ++lastId))) {
             isLoggedIn = false;
             resetSession();
+        }
+    }
+
+    void ping() {
+        sendRequest(JsonObject.of("op", "ping", "id", ++lastId));
+    }
+
+    void renewToken() {
+        nextToken();
+        sendRequest(JsonObject.of("op", "renewToken", "id", ++lastId, "token", logins.token()));
+    }
+
+    /** Gets the token for the next login or renewal. */
+    void nextToken() {
+        if (logins.nextToken(!simulation.isWindingDown())) {
+            requests.onRightsChanged();
+            simulation.notifyInvariants(invariant -> invariant.onRightsChanged(this));
         }
     }
 
     /** Closes the page. Another one with its resume token may follow, as in a reload. */
     void reloadPage() {
         if (connection != null) {
-            connection.close(GOING_AWAY);
+            connection.close(random.nextBoolean() ? GOING_AWAY : PAGE_LEAVES);
             onDisconnected();
             heldLocks.reset(0);
             isReloaded = true;
@@ -215,7 +260,7 @@ final class Client implements SimulatedConnection.ClientHandler {
     }
 
     private void resetSession() {
-        resumeToken = null;
+        logins.setResumeToken(null);
         sessionId = "";
         isReloaded = false;
         requests.reset();
@@ -226,47 +271,19 @@ final class Client implements SimulatedConnection.ClientHandler {
     @Override
     public void onClose(int code) {
         simulation.count("connections closed with " + code);
-        simulation.trace(() -> user + " is closed with " + code);
+        simulation.trace(() -> name + " is closed with " + code);
         if (code == GOING_AWAY && isLoggedIn && returnMillis > 0) {
             heldLocks.onServiceLeft(heartbeatMillis.getOrDefault(lastAcknowledged, loginMillis), returnMillis);
             simulation.count("locks kept for their return");
             wasSentAway = true;
+        } else if (code == DISPLACED) {
+            simulation.notifyInvariants(invariant -> invariant.onDisplaced(this));
         }
         onDisconnected();
     }
 
-    void releaseLock(HeldLocks.LockRef lock) {
-        long token = heldLocks.startRelease(lock);
-        requests.request(Frames.of("releaseLock", lock).put("fencingToken", token), lock);
-    }
-
-    /** Releases the lock to a user who may wait for it. */
-    void releaseLock(HeldLocks.LockRef lock, String to) {
-        long token = heldLocks.startRelease(lock);
-        requests.request(
-                Frames.of("releaseLock", lock).put("fencingToken", token).put("to", to), lock);
-    }
-
-    /**
-     * Releases the locks that it has in the channel by one request. The service ignores the field {@code tokens}, so a lock that the client
-     * is acquiring again is not among them: the request would end a grant of which the client learns later.
-     */
-    void releaseLocks(ChannelKey channel) {
-        List<HeldLocks.LockRef> locks = heldLocks.activeIn(channel).stream()
-                .filter(each -> !requests.isAcquiring(each))
-                .toList();
-        if (!locks.isEmpty()) {
-            JsonObject frame = Frames.of("releaseLock", channel)
-                    .put(
-                            "lockNames",
-                            new JsonArray(
-                                    locks.stream().map(HeldLocks.LockRef::name).toList()))
-                    .put(
-                            "tokens",
-                            new JsonArray(
-                                    locks.stream().map(heldLocks::startRelease).toList()));
-            requests.request(frame, null);
-        }
+    long lastId() {
+        return lastId;
     }
 
     long nextId() {
@@ -278,46 +295,63 @@ final class Client implements SimulatedConnection.ClientHandler {
         if (connection == null || !isLoggedIn) {
             return false;
         }
-        simulation.trace(() -> user + " says " + frame);
-        connection.send(frame.encode());
+        send(connection, frame);
         return true;
+    }
+
+    private void send(SimulatedConnection on, JsonObject frame) {
+        simulation.trace(() -> name + " says " + frame);
+        simulation.fields().onSent(frame);
+        on.send(frame.encode());
+    }
+
+    /** Whether this reply or entry of {@code held} states the latest end of a grant, and the client reads it. */
+    boolean readsEndsIn(JsonObject statement) {
+        return statement.containsKey("mode") && !logins.isEarlierRelease();
     }
 
     @Override
     public void onText(String text) {
         JsonObject frame = new JsonObject(text);
-        simulation.trace(() -> user + " hears " + text);
+        simulation.trace(() -> name + " hears " + text);
         lastReceivedMillis = scheduler.nowMillis();
-        if (!frame.containsKey("event")) {
-            onReply(frame, text);
-            return;
-        }
-        switch (frame.getString("event")) {
+        switch (frame.getString("event", "")) {
+            case "" -> onReply(frame, text);
             case "heartbeat" -> onHeartbeat(frame);
             case "session" -> onSessionEvent(frame);
             case "lock" -> onLockEvent(frame, text);
             case "storage" -> observations.onStorageEvent(Frames.channelOf(frame), frame, text);
-            default -> throw new InvariantViolation("Protocol", user + " heard " + text);
+            default -> throw new InvariantViolation("Protocol", name + " heard " + text);
         }
+        simulation.notifyInvariants(invariant -> invariant.onFrameHandled(this));
     }
 
     private void onHeartbeat(JsonObject heartbeat) {
         long heartbeatNumber = heartbeat.getLong("n");
         if (connection != null) {
-            connection.send(new JsonObject()
-                    .put("op", "heartbeat")
-                    .put("n", heartbeatNumber)
-                    .encode());
+            JsonObject reply = JsonObject.of("op", "heartbeat", "n", heartbeatNumber);
+            send(connection, random.nextBoolean() ? reply : reply.put("visible", random.nextBoolean()));
             heartbeatMillis.put(heartbeatNumber, scheduler.nowMillis());
         }
         lastAcknowledged = heartbeat.getLong("acked");
         returnMillis = heartbeat.getLong("returnMs", 0L);
         Long sentMillis = heartbeatMillis.get(lastAcknowledged);
+        if (heartbeat.containsKey("held") && isLoggedIn) {
+            List<Grant> held = grantsOf(heartbeat);
+            simulation.count("heartbeats with held");
+            simulation.notifyInvariants(
+                    invariant -> invariant.onHeld(this, held, Objects.requireNonNullElse(sentMillis, loginMillis)));
+            heldLocks.retain(held);
+        }
         if (sentMillis != null && heartbeat.getBoolean("quorum")) {
             heldLocks.onAcknowledged(sentMillis);
         } else if (sentMillis != null) {
             simulation.count("heartbeats without quorum");
         }
+    }
+
+    private static List<Grant> grantsOf(JsonObject frame) {
+        return Frames.objectsOf(frame, "held").stream().map(Frames::grantOf).toList();
     }
 
     private void onReply(JsonObject reply, String text) {
@@ -331,24 +365,10 @@ final class Client implements SimulatedConnection.ClientHandler {
     private void onLogin(JsonObject reply) {
         isLoggedIn = true;
         stableSinceMillis = scheduler.nowMillis();
-        resumeToken = reply.getString("resumeToken");
         String formerSessionId = sessionId;
         sessionId = reply.getString("sessionId");
         if (reply.getBoolean("resumed")) {
-            Map<HeldLocks.LockRef, Long> heldTokens = new LinkedHashMap<>();
-            reply.getJsonArray("held").forEach(each -> {
-                JsonObject lock = (JsonObject) each;
-                heldTokens.put(Frames.lockOf(lock), lock.getLong("fencingToken"));
-            });
-            if (isReloaded) {
-                heldTokens.keySet().forEach(lock -> heldLocks.onUnsubscribe(lock.channel(), NO_SUBSCRIPTION_MILLIS));
-                Set<Long> waitingRequestIds = new HashSet<>();
-                reply.getJsonArray("waiting")
-                        .forEach(each -> waitingRequestIds.add(((JsonObject) each).getLong("requestId")));
-                requests.retainPending(waitingRequestIds);
-                simulation.count("pages reloaded");
-            }
-            heldLocks.onResumed(heldTokens, loginMillis);
+            onResumed(reply);
         } else {
             simulation.count("sessions begun");
             simulation.notifyInvariants(invariant -> invariant.onNewSession(this, formerSessionId));
@@ -357,7 +377,28 @@ final class Client implements SimulatedConnection.ClientHandler {
             heldLocks.reset(loginMillis);
         }
         isReloaded = false;
+        logins.setResumeToken(reply.getString("resumeToken"));
+        simulation.notifyInvariants(invariant -> invariant.onLoggedIn(this, loginMillis));
         requests.resendAll();
+    }
+
+    private void onResumed(JsonObject reply) {
+        List<Grant> held = grantsOf(reply);
+        if (isReloaded) {
+            held.forEach(grant -> heldLocks.onUnsubscribe(grant.lock().channel(), NO_SUBSCRIPTION_MILLIS));
+            requests.retainPending(Frames.objectsOf(reply, "waiting").stream()
+                    .map(each -> each.getLong("requestId"))
+                    .collect(Collectors.toSet()));
+            simulation.count("pages reloaded");
+        }
+        heldLocks.onResumed(held, loginMillis);
+        for (JsonObject entry : Frames.objectsOf(reply, "held")) {
+            simulation.notifyInvariants(invariant -> invariant.onGranted(this, Frames.grantOf(entry), entry));
+            if (readsEndsIn(entry)) {
+                heldLocks.ends().onStated(Frames.grantOf(entry), entry, loginMillis, 0, scheduler.nowMillis());
+            }
+        }
+        Frames.objectsOf(reply, "waiting").forEach(requests::checkModeOfWait);
     }
 
     @Override
@@ -366,13 +407,13 @@ final class Client implements SimulatedConnection.ClientHandler {
     }
 
     private void onSessionEvent(JsonObject event) {
-        if (event.containsKey("endsInMs")) {
-            simulation.count("take overs announced");
-        }
-        if (event.getString("type").equals("LOCK_LOST")) {
-            simulation.count("losses told");
+        String type = event.getString("type");
+        simulation.count(type);
+        if (type.equals("LOCK_LOST")) {
             observations.onLockLost(Frames.grantOf(event));
-            heldLocks.onLost(Frames.lockOf(event), event.getLong("fencingToken"));
+            heldLocks.onLost(Frames.grantOf(event));
+        } else if (type.equals("LOCK_ENDING") || type.equals("LOCK_KEPT")) {
+            heldLocks.ends().onEvent(event, scheduler.nowMillis());
         }
     }
 
@@ -392,9 +433,9 @@ final class Client implements SimulatedConnection.ClientHandler {
         if (type.equals("ACQUIRED")) {
             checkLockLostBeforeNextGrant(event, text);
         }
-        if (type.equals("ACQUIRED") ? !event.getString("owner").equals(user) : !type.equals("SET")) {
+        if (!type.equals("SET")) {
             long endedToken = event.getLong("fencingToken", 0L) - (type.equals("ACQUIRED") ? 1 : 0);
-            heldLocks.onLost(Frames.lockOf(event), endedToken);
+            heldLocks.onLost(new Grant(Frames.lockOf(event), endedToken));
         }
     }
 
@@ -402,7 +443,19 @@ final class Client implements SimulatedConnection.ClientHandler {
     private void checkLockLostBeforeNextGrant(JsonObject acquired, String text) {
         long ownToken = heldLocks.activeToken(Frames.lockOf(acquired));
         if (ownToken != 0 && ownToken < acquired.getLong("fencingToken") && !simulation.isSuperseded(sessionId)) {
-            throw new InvariantViolation("LossFirst", user + " has " + ownToken + " and hears " + text);
+            throw new InvariantViolation("LossFirst", name + " has " + ownToken + " and hears " + text);
         }
+    }
+
+    /** Nobody reads what comes on a connection that the client has given up. */
+    private static final class AbandonedConnection implements SimulatedConnection.ClientHandler {
+        @Override
+        public void onFrameSent(String text) {}
+
+        @Override
+        public void onText(String text) {}
+
+        @Override
+        public void onClose(int code) {}
     }
 }

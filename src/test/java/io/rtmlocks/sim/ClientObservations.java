@@ -15,12 +15,10 @@ final class ClientObservations {
     private final Client client;
     private final Map<Long, Integer> requestCounts = new HashMap<>();
     private final Map<Long, Integer> replyCounts = new HashMap<>();
-    private final Map<Long, Outcome> outcomeById = new HashMap<>();
+    private final Map<Long, String> outcomeById = new HashMap<>();
     private final Set<HeldLocks.Grant> lostGrants = new HashSet<>();
     private final Map<ChannelKey, Long> lastSeqs = new HashMap<>();
     private final Map<ChannelKey, Long> lastRevisions = new HashMap<>();
-
-    private record Outcome(String text, long atMillis) {}
 
     ClientObservations(Simulation simulation, Client client) {
         this.simulation = simulation;
@@ -57,37 +55,24 @@ final class ClientObservations {
         int replyCount = replyCounts.merge(id, 1, Integer::sum);
         if (requestCounts.containsKey(id) && replyCount > requestCounts.get(id)) {
             throw new InvariantViolation(
-                    "OneReply", client.user() + " asked " + requestCounts.get(id) + " times and heard also: " + text);
+                    "OneReply", client.name() + " asked " + requestCounts.get(id) + " times and heard also: " + text);
         }
     }
 
     void onOutcome(long id, String text) {
-        outcomeById.put(id, new Outcome(text, simulation.nowMillis()));
+        outcomeById.put(id, text);
     }
 
-    /** A repeated request gets the same reply, unless it reaches the shard when that has forgotten the first one. */
+    /** A repeated request gets the same reply. */
     void checkSameOutcome(long id, String text) {
-        Outcome first = outcomeById.get(id);
+        String first = outcomeById.get(id);
+        CommittedHistory.RequestKey request = new CommittedHistory.RequestKey(client.sessionId(), id);
         if (first != null
-                && !first.text.equals(text)
-                && !isFromOtherRelease(first.text, text)
-                && startMillis(text) - first.atMillis <= SimulatedNode.REPLY_RETENTION_MILLIS) {
+                && !first.equals(text)
+                && simulation.histories().stream().noneMatch(each -> each.mayHaveForgotten(request))) {
             throw new InvariantViolation(
-                    "OneOutcome", client.user() + " heard " + first.text + ", and when it asked again " + text);
+                    "OneOutcome", client.name() + " heard " + first + ", and when it asked again " + text);
         }
-    }
-
-    /** When the shard took the request of this reply, at the latest. */
-    private long startMillis(String reply) {
-        return simulation.nowMillis() - new JsonObject(reply).getLong("waitedMs", 0L);
-    }
-
-    /** During an upgrade a reply has more fields when a node of the new release sends it. */
-    private boolean isFromOtherRelease(String one, String other) {
-        Set<Map.Entry<String, Object>> fields = new JsonObject(one).getMap().entrySet();
-        Set<Map.Entry<String, Object>> otherFields =
-                new JsonObject(other).getMap().entrySet();
-        return simulation.isUpgrade() && (fields.containsAll(otherFields) || otherFields.containsAll(fields));
     }
 
     /** Whether the client has seen the last event of each channel. */
@@ -130,7 +115,7 @@ final class ClientObservations {
         Long previousRevision = lastRevisions.put(channel, revision);
         if (!isSnapshot && (previousRevision == null || previousRevision + 1 != revision)) {
             throw new InvariantViolation(
-                    "StorageInOrder", client.user() + " heard after " + previousRevision + ": " + text);
+                    "StorageInOrder", client.name() + " heard after " + previousRevision + ": " + text);
         }
     }
 

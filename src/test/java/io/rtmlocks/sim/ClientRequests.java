@@ -2,17 +2,18 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.lock.ChannelKey;
-import io.vertx.core.json.JsonArray;
+import io.rtmlocks.lock.Operation;
+import io.rtmlocks.sim.HeldLocks.Grant;
+import io.rtmlocks.sim.HeldLocks.LockRef;
 import io.vertx.core.json.JsonObject;
-import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /** The requests of a client without a reply, and what the client learns from the replies. */
 final class ClientRequests {
@@ -21,8 +22,8 @@ final class ClientRequests {
     private static final Set<Integer> REFUSED = Set.of(-14_009, -12_019);
     private static final Set<Integer> EXPECTED_REJECTIONS =
             Set.of(-14_001, -14_003, -14_004, -14_006, -14_007, -14_008, -12_008, -12_014);
-    private static final int NOBODY_WAITS = -14_007;
-    private static final Set<String> NOT_DEDUPLICATED = Set.of("subscribe", "unsubscribe", "getLock", "askForLock");
+    private static final int FORBIDDEN = -14_010;
+    private static final Set<Integer> NOT_THE_OWNER = Set.of(-14_006, -14_008);
     private static final long RETRY_MILLIS = 1_000;
     private static final int PERCENT = 100;
     private static final int REPEAT_PERCENT = 3;
@@ -37,8 +38,11 @@ final class ClientRequests {
     private final Client client;
     private final Map<Long, PendingRequest> pendingRequests = new LinkedHashMap<>();
 
-    /** The channels it wants to be subscribed to. */
-    private final Set<ChannelKey> wantedChannels = new LinkedHashSet<>(Simulation.CHANNELS);
+    /** The subscriptions that it wants to have, as requests. */
+    private final Map<ChannelKey, JsonObject> wantedSubscriptions = new LinkedHashMap<>();
+
+    /** The channels whose shard has stated the mode of a grant, and so knows {@code acquireId}. */
+    private final Set<ChannelKey> upgradedChannels = new HashSet<>();
 
     private final Map<ChannelKey, Long> lastSubscriptionRequestIds = new HashMap<>();
 
@@ -48,13 +52,19 @@ final class ClientRequests {
     /** A request without a reply. */
     private static final class PendingRequest {
         final JsonObject frame;
-        final HeldLocks.@Nullable LockRef lock;
         final long createdMillis;
         long firstSentMillis;
 
-        PendingRequest(JsonObject frame, HeldLocks.@Nullable LockRef lock, long createdMillis) {
+        /** Whether the client has had other rights since it made the request. */
+        boolean hasMetOtherRights;
+
+        /** Whether it has had all rights since it last sent the request. */
+        boolean isSentWithAllRights;
+
+        boolean wasForbidden;
+
+        PendingRequest(JsonObject frame, long createdMillis) {
             this.frame = frame;
-            this.lock = lock;
             this.createdMillis = createdMillis;
         }
 
@@ -72,6 +82,7 @@ final class ClientRequests {
         this.scheduler = scheduler;
         this.random = random;
         this.client = client;
+        Simulation.CHANNELS.forEach(channel -> wantedSubscriptions.put(channel, subscriptionToAll(channel)));
     }
 
     int pendingCount() {
@@ -82,24 +93,13 @@ final class ClientRequests {
         return pendingRequests.values().stream().map(each -> each.frame).toList();
     }
 
-    boolean isAcquiring(HeldLocks.LockRef lock) {
+    /** Whether a request with all these fields has no reply yet. */
+    boolean isPending(JsonObject fields) {
         return pendingRequests.values().stream()
-                .anyMatch(each -> each.op().equals("acquireLock")
-                        && Frames.locksOf(each.frame).contains(lock));
-    }
-
-    /** Whether a release without a fencing token may still reach the service, and end a later grant of one of these locks. */
-    private boolean isReleasingOneOf(List<HeldLocks.LockRef> locks) {
-        return pendingRequests.values().stream()
-                .anyMatch(each ->
-                        each.frame.containsKey("tokens") && !Collections.disjoint(Frames.locksOf(each.frame), locks));
-    }
-
-    /** Acquires the locks that the frame names, unless it has to wait for a reply first. */
-    void acquire(JsonObject frame, HeldLocks.LockRef lock) {
-        if (!isReleasingOneOf(Frames.locksOf(frame))) {
-            request(frame, lock);
-        }
+                .anyMatch(each -> each.frame
+                        .getMap()
+                        .entrySet()
+                        .containsAll(fields.getMap().entrySet()));
     }
 
     void reset() {
@@ -110,45 +110,77 @@ final class ClientRequests {
     /** A reloaded page knows only the requests that the login reply lists. */
     void retainPending(Set<Long> ids) {
         pendingRequests.keySet().retainAll(ids);
-        wantedChannels.addAll(Simulation.CHANNELS);
+        Simulation.CHANNELS.forEach(channel -> wantedSubscriptions.put(channel, subscriptionToAll(channel)));
         resetCount++;
+    }
+
+    /** An entry of a login's {@code waiting} has the mode of its request. */
+    void checkModeOfWait(JsonObject wait) {
+        PendingRequest acquire = pendingRequests.get(wait.getLong("requestId"));
+        String mode = wait.getString("mode");
+        if (acquire != null && mode != null && !mode.equals(acquire.frame.getString("mode", "exclusive"))) {
+            throw new InvariantViolation("Protocol", client.name() + " asked " + acquire.frame + " and heard " + wait);
+        }
     }
 
     /** Sends all requests again, on a new connection. */
     void resendAll() {
         pendingRequests.values().removeIf(each -> each.op().endsWith("subscribe"));
         List.copyOf(pendingRequests.values()).forEach(this::send);
-        List.copyOf(wantedChannels).forEach(this::subscribe);
+        List.copyOf(wantedSubscriptions.values()).forEach(this::request);
     }
 
-    long request(JsonObject frame, HeldLocks.@Nullable LockRef lock) {
+    void onRightsChanged() {
+        for (PendingRequest each : pendingRequests.values()) {
+            each.hasMetOtherRights = true;
+            each.isSentWithAllRights = false;
+        }
+    }
+
+    /** Makes a request that has no id yet. */
+    void request(JsonObject frame) {
+        ChannelKey channel = Frames.channelOf(frame);
         long id = client.nextId();
-        PendingRequest pendingRequest = new PendingRequest(frame.put("id", id), lock, scheduler.nowMillis());
+        long nowMillis = scheduler.nowMillis();
+        PendingRequest pendingRequest = new PendingRequest(frame.copy().put("id", id), nowMillis);
+        HeldLocks heldLocks = client.heldLocks();
+        switch (pendingRequest.op()) {
+            case "acquireLock" -> heldLocks.ends().onAcquireSent(pendingRequest.frame, nowMillis);
+            case "releaseLock" -> heldLocks.releases().onSent(pendingRequest.frame, upgradedChannels.contains(channel));
+            case "subscribe" -> {
+                wantedSubscriptions.put(channel, frame);
+                lastSubscriptionRequestIds.put(channel, id);
+            }
+            case "unsubscribe" -> {
+                wantedSubscriptions.remove(channel);
+                lastSubscriptionRequestIds.put(channel, id);
+                heldLocks.onUnsubscribe(channel, nowMillis);
+            }
+            default -> {}
+        }
         pendingRequests.put(id, pendingRequest);
+        simulation.notifyInvariants(invariant -> invariant.onRequest(client, pendingRequest.frame));
         send(pendingRequest);
-        return id;
     }
 
-    boolean isWanted(ChannelKey channel) {
-        return wantedChannels.contains(channel);
+    /** Subscribes wherever the client does not get all events. */
+    void subscribeToAll() {
+        for (ChannelKey channel : Simulation.CHANNELS) {
+            if (!subscriptionToAll(channel).equals(wantedSubscriptions.get(channel))) {
+                request(subscriptionToAll(channel));
+            }
+        }
     }
 
-    void subscribe(ChannelKey channel) {
-        wantedChannels.add(channel);
-        JsonObject frame = Frames.of("subscribe", channel).put("withStorage", true);
-        lastSubscriptionRequestIds.put(channel, request(frame.put("withQueue", random.nextBoolean()), null));
-    }
-
-    void unsubscribe(ChannelKey channel) {
-        wantedChannels.remove(channel);
-        client.heldLocks().onUnsubscribe(channel, scheduler.nowMillis());
-        lastSubscriptionRequestIds.put(channel, request(Frames.of("unsubscribe", channel), null));
+    private static JsonObject subscriptionToAll(ChannelKey channel) {
+        return Frames.of("subscribe", channel).put("withStorage", true);
     }
 
     private void send(PendingRequest pendingRequest) {
         if (client.sendRequest(pendingRequest.frame)) {
             pendingRequest.firstSentMillis =
                     pendingRequest.firstSentMillis == 0 ? scheduler.nowMillis() : pendingRequest.firstSentMillis;
+            pendingRequest.isSentWithAllRights = client.logins().hasAllRights();
             client.observations().onRequest(pendingRequest.id());
         }
     }
@@ -163,7 +195,8 @@ final class ClientRequests {
             if (isOutcome) {
                 client.observations().checkSameOutcome(id, text);
             }
-        } else if (UNKNOWN_OUTCOME.contains(code)) {
+        } else if (UNKNOWN_OUTCOME.contains(code) || mayBeApplied(pendingRequest, reply)) {
+            pendingRequest.wasForbidden |= code == FORBIDDEN;
             simulation.count("outcomes unknown for a while");
             scheduler.after(RETRY_MILLIS, () -> {
                 if (pendingRequests.get(id) == pendingRequest) {
@@ -171,75 +204,121 @@ final class ClientRequests {
                 }
             });
         } else if (REFUSED.contains(code)) {
-            pendingRequests.remove(id);
+            simulation.count("definite refusals");
+            simulation.notifyInvariants(invariant -> invariant.onRefused(client, id));
+            onRefused(pendingRequest);
+        } else if (code == FORBIDDEN) {
+            simulation.count("requests without a right");
             onRefused(pendingRequest);
         } else if (isOutcome) {
             pendingRequests.remove(id);
             onOutcome(pendingRequest, reply, text);
         } else {
             throw new InvariantViolation(
-                    "Protocol", client.user() + " asked " + pendingRequest.frame + " and heard " + text);
+                    "Protocol", client.name() + " asked " + pendingRequest.frame + " and heard " + text);
         }
     }
 
+    /**
+     * When the gateway refuses a request for the present rights, a copy that was sent with other rights may have taken effect. Only the shard,
+     * whose replies name the channel, can tell from then on.
+     */
+    private static boolean mayBeApplied(PendingRequest request, JsonObject reply) {
+        int code = reply.getInteger("errorCode");
+        return code == FORBIDDEN
+                ? !reply.containsKey("channel") && request.hasMetOtherRights && !request.isSentWithAllRights
+                : REFUSED.contains(code) && request.wasForbidden;
+    }
+
     private void onRefused(PendingRequest pendingRequest) {
-        simulation.count("definite refusals");
-        simulation.notifyInvariants(invariant -> invariant.onRefused(client, pendingRequest.id()));
-        if (pendingRequest.op().equals("releaseLock")) {
-            Frames.locksOf(pendingRequest.frame).forEach(client.heldLocks()::cancelRelease);
-        } else if (pendingRequest.op().equals("subscribe") && isWanted(Frames.channelOf(pendingRequest.frame))) {
-            subscribe(Frames.channelOf(pendingRequest.frame));
+        pendingRequests.remove(pendingRequest.id());
+        client.heldLocks().releases().forget(pendingRequest.id());
+        client.heldLocks().ends().onAcquireEnded(pendingRequest.id());
+        JsonObject subscription = wantedSubscriptions.get(Frames.channelOf(pendingRequest.frame));
+        if (pendingRequest.op().equals("subscribe") && subscription != null) {
+            request(subscription);
         }
     }
 
     private void onOutcome(PendingRequest pendingRequest, JsonObject reply, String text) {
         int code = reply.getInteger("errorCode");
-        simulation.count(code == 0 ? "answers" : "refusals by rule");
-        if (!pendingRequest.op().equals("unsubscribe")) {
+        simulation.count(pendingRequest.op() + (code == 0 ? " done" : " refused"));
+        boolean isOfShard = !isDecidedByGateway(pendingRequest.frame);
+        if (isOfShard) {
             simulation.notifyInvariants(invariant -> invariant.onReply(client, pendingRequest.id(), text));
         }
         switch (pendingRequest.op()) {
             case "acquireLock" -> {
+                client.heldLocks().ends().onAcquireEnded(pendingRequest.id());
                 if (code == 0) {
                     onGranted(pendingRequest, reply);
                 }
             }
             case "releaseLock" -> onReleased(pendingRequest, code);
+            case "getLock" -> onLocks(pendingRequest, reply);
             case "subscribe" -> onSubscribed(pendingRequest, Frames.channelOf(pendingRequest.frame));
             case "unsubscribe" -> client.observations().onUnsubscribed(Frames.channelOf(pendingRequest.frame));
             default -> {}
         }
-        if (!NOT_DEDUPLICATED.contains(pendingRequest.op())) {
+        if (isOfShard
+                && Objects.requireNonNull(Operation.ofOp(pendingRequest.op())).isReplyKept()) {
             client.observations().onOutcome(pendingRequest.id(), text);
             maybeRepeat(pendingRequest);
         }
     }
 
-    private void onGranted(PendingRequest pendingRequest, JsonObject reply) {
+    /** The gateway signs and verifies tickets, and knows whether there is a subscription. */
+    private static boolean isDecidedByGateway(JsonObject frame) {
+        return frame.containsKey("ticket") || Set.of("getTicket", "unsubscribe").contains(frame.getString("op"));
+    }
+
+    private void onGranted(PendingRequest acquire, JsonObject reply) {
         ChannelKey channel = Frames.channelOf(reply);
-        for (Object each : reply.getJsonArray("locks", JsonArray.of(reply))) {
-            JsonObject granted = (JsonObject) each;
-            HeldLocks.LockRef lock = new HeldLocks.LockRef(channel, granted.getString("lockName"));
-            long token = granted.getLong("fencingToken");
-            client.heldLocks().onGranted(lock, token, pendingRequest.firstSentMillis);
-            simulation.notifyInvariants(invariant -> invariant.onGranted(client, lock, token));
+        boolean isStated = client.readsEndsIn(reply);
+        if (isStated) {
+            upgradedChannels.add(channel);
+        }
+        for (JsonObject granted : reply.containsKey("locks") ? Frames.objectsOf(reply, "locks") : List.of(reply)) {
+            Grant grant =
+                    new Grant(new LockRef(channel, granted.getString("lockName")), granted.getLong("fencingToken"));
+            simulation.notifyInvariants(invariant -> invariant.onGranted(client, grant, reply));
+            client.heldLocks().onGranted(grant, acquire.firstSentMillis, acquire.id(), isStated);
+            if (isStated) {
+                onEndStated(grant, granted, acquire, reply.getLong("waitedMs"));
+            }
         }
     }
 
-    /**
-     * A list that was refused was not released, nor was a lock for a user who does not wait. Any other single lock is not the client's any
-     * more.
-     */
-    private void onReleased(PendingRequest pendingRequest, int code) {
-        JsonObject frame = pendingRequest.frame;
-        JsonArray tokens = frame.getJsonArray("tokens", JsonArray.of(frame.getLong("fencingToken")));
-        List<HeldLocks.LockRef> locks = Frames.locksOf(frame);
-        for (int i = 0; i < locks.size(); i++) {
-            if (code == 0 || (code != NOBODY_WAITS && !frame.containsKey("tokens"))) {
-                client.heldLocks().onLost(locks.get(i), tokens.getLong(i));
-            } else {
-                client.heldLocks().cancelRelease(locks.get(i));
+    /** The list of locks may give a later end than the client knows. */
+    private void onLocks(PendingRequest getLock, JsonObject reply) {
+        for (JsonObject lock : Frames.objectsOf(reply, "locks")) {
+            LockRef ref = new LockRef(Frames.channelOf(reply), lock.getString("lockName"));
+            for (JsonObject owner : lock.containsKey("holders") ? Frames.objectsOf(lock, "holders") : List.of(lock)) {
+                Grant grant = new Grant(ref, owner.getLong("fencingToken"));
+                if (client.heldLocks().ends().isStated(grant)) {
+                    onEndStated(grant, owner, getLock, 0);
+                }
             }
+        }
+    }
+
+    private void onEndStated(Grant grant, JsonObject statement, PendingRequest request, long waitedMillis) {
+        client.heldLocks()
+                .ends()
+                .onStated(grant, statement, request.firstSentMillis, waitedMillis, scheduler.nowMillis());
+    }
+
+    /** A refusal says that a token has ended, unless the reason may be the {@code acquireId}. */
+    private void onReleased(PendingRequest release, int code) {
+        JsonObject frame = release.frame;
+        boolean hasToken = frame.containsKey("fencingToken");
+        if (hasToken && (code == 0 || (NOT_THE_OWNER.contains(code) && !frame.containsKey("acquireId")))) {
+            client.heldLocks().onLost(Frames.grantOf(frame));
+        }
+        if (code == 0 && !hasToken) {
+            client.heldLocks().releases().onSucceeded(release.id(), client.lastId());
+        } else {
+            client.heldLocks().releases().forget(release.id());
         }
     }
 

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.vertx.core.json.JsonArray;
+import io.rtmlocks.sim.HeldLocks.Grant;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Makes a client send random requests until the run winds down, and disturbs its connection. */
 final class ClientWorkload {
-
-    static final long TTL_SECONDS = 10;
 
     private static final int PERCENT = 100;
     private static final int PER_MILLE = 1_000;
@@ -21,20 +17,16 @@ final class ClientWorkload {
     private static final int RELOAD_MILLIS_MAX = 2_000;
     private static final int NOT_READING_MILLIS_MAX = 9_000;
     private static final int PENDING_MAX = 6;
-    private static final int NOTICE_SECONDS_MAX = 20;
-    private static final int KEEP_SECONDS_MAX = 12;
-    private static final List<String> LOCKS = List.of("k", "l", "m");
+    private static final int LATE_LOGIN_MILLIS_MAX = 4_000;
 
     private final Simulation simulation;
     private final Client client;
     private final VirtualScheduler scheduler;
     private final SplittableRandom random;
+    private final RandomRequests randomRequests;
 
     /** How often the connection fails. */
     private final int connectionFaultsPerMille;
-
-    /** How often it releases a lock. Some clients keep their locks until the run winds down. */
-    private final int releasePerMille;
 
     private long reconnectAtMillis;
 
@@ -44,7 +36,7 @@ final class ClientWorkload {
         this.scheduler = scheduler;
         this.random = random;
         this.connectionFaultsPerMille = random.nextInt(4, 80);
-        this.releasePerMille = random.nextBoolean() ? 400 : 10;
+        this.randomRequests = new RandomRequests(client, random.split());
     }
 
     void scheduleNext() {
@@ -65,37 +57,49 @@ final class ClientWorkload {
             reconnect();
         } else if (simulation.isWindingDown()) {
             windDown();
-        } else {
-            if (random.nextInt(PER_MILLE) < connectionFaultsPerMille) {
-                injectConnectionFault(random.nextInt(PERCENT));
-            } else if (client.isLoggedIn() && client.requests().pendingCount() < PENDING_MAX) {
-                sendRandomRequest(random.nextInt(PER_MILLE));
-            }
+        } else if (random.nextInt(PER_MILLE) < connectionFaultsPerMille) {
+            injectConnectionFault(random.nextInt(PERCENT));
+        } else if (client.isLoggedIn()) {
+            sendRandomRequest(random.nextInt(PERCENT));
         }
     }
 
     private void reconnect() {
-        List<String> names = simulation.nodeNames();
-        String name = names.get(random.nextInt(names.size()));
+        SimulatedNode node = anyNode();
         boolean canReconnect = scheduler.nowMillis() >= reconnectAtMillis || simulation.isWindingDown();
-        if (canReconnect && !simulation.node(name).process().isDead()) {
-            client.connect(simulation.node(name));
+        if (!canReconnect || node.process().isDead()) {
+            return;
         }
+        if (random.nextInt(4) == 0) {
+            client.nextToken();
+        }
+        if (random.nextInt(5) == 0 && !simulation.isWindingDown()) {
+            long delayMillis =
+                    random.nextInt(random.nextBoolean() ? LATE_LOGIN_MILLIS_MAX : LATE_LOGIN_MILLIS_MAX / 50);
+            client.sendLateLogin(random.nextBoolean() ? node : anyNode(), delayMillis);
+        }
+        client.connect(node);
+    }
+
+    private SimulatedNode anyNode() {
+        List<String> names = simulation.nodeNames();
+        return simulation.node(names.get(random.nextInt(names.size())));
     }
 
     private void injectConnectionFault(int percent) {
-        if (percent < 25) {
-            reconnectAtMillis = scheduler.nowMillis() + random.nextInt(OFFLINE_MILLIS_MAX);
+        if (percent < 35) {
+            reconnectAtMillis = scheduler.nowMillis() + (percent < 20 ? random.nextInt(OFFLINE_MILLIS_MAX) : 0);
             client.drop();
-        } else if (percent < 40) {
-            client.drop();
-        } else if (percent < 50) {
+        } else if (percent < 45) {
             client.abandonConnection();
-        } else if (percent < 57) {
-            client.closeNormally();
+        } else if (percent < 55) {
+            reconnectAtMillis = scheduler.nowMillis() + random.nextInt(OFFLINE_MILLIS_MAX / 2);
+            client.loseProxy();
         } else if (percent < 61) {
+            client.closeNormally();
+        } else if (percent < 65) {
             client.logout();
-        } else if (percent < 70) {
+        } else if (percent < 74) {
             reconnectAtMillis = scheduler.nowMillis() + random.nextInt(RELOAD_MILLIS_MAX);
             client.reloadPage();
         } else {
@@ -104,95 +108,29 @@ final class ClientWorkload {
         }
     }
 
+    private void sendRandomRequest(int percent) {
+        if (percent < (client.logins().hasAllRights() ? 2 : 20)) {
+            client.renewToken();
+        } else if (percent == PERCENT - 1) {
+            client.ping();
+        } else if (client.requests().pendingCount() < PENDING_MAX) {
+            client.requests().request(randomRequests.next());
+        }
+    }
+
     private void windDown() {
-        if (client.isLoggedIn() && client.requests().pendingCount() < PENDING_MAX) {
-            client.heldLocks().any().ifPresent(client::releaseLock);
-            Simulation.CHANNELS.stream()
-                    .filter(each -> !client.requests().isWanted(each))
-                    .forEach(client.requests()::subscribe);
+        if (!client.isLoggedIn()) {
+            return;
         }
-    }
-
-    private void sendRandomRequest(int perMille) {
-        ChannelKey channel = Simulation.CHANNELS.get(random.nextInt(Simulation.CHANNELS.size()));
-        HeldLocks.LockRef lock = new HeldLocks.LockRef(channel, LOCKS.get(random.nextInt(LOCKS.size())));
-        if (perMille < releasePerMille / 4) {
-            client.releaseLocks(channel);
-        } else if (perMille < releasePerMille / 3) {
-            List<Client> clients = simulation.clients();
-            String user = clients.get(random.nextInt(clients.size())).user();
-            client.heldLocks().any().ifPresent(held -> client.releaseLock(held, user));
-        } else if (perMille < releasePerMille) {
-            client.heldLocks().any().ifPresent(client::releaseLock);
-        } else if (perMille < 870) {
-            acquire(lock);
-        } else if (perMille < 890) {
-            toggleSubscription(channel);
-        } else if (perMille < 900) {
-            JsonObject frame = Frames.of("setLock", lock).put("ttl", random.nextLong(TTL_SECONDS, 2 * TTL_SECONDS));
-            client.requests().request(random.nextBoolean() ? frame.put("ifExists", "keep") : frame, lock);
-        } else if (perMille < 915) {
-            client.requests().request(Frames.of("revokeLock", lock).put("reason", "a break"), lock);
-        } else if (perMille < 920) {
-            client.requests().request(Frames.of("removeLock", lock), lock);
-        } else if (perMille < 940) {
-            client.requests().request(Frames.of("cancelAcquire", lock), lock);
-        } else if (perMille < 950) {
-            client.requests().request(Frames.of("askForLock", lock).put("message", "may I?"), lock);
-        } else if (perMille < 960) {
-            client.requests().request(Frames.of("getLock", channel), null);
-        } else {
-            write(lock);
+        if (!client.logins().hasAllRights()) {
+            client.renewToken();
         }
-    }
-
-    /** Subscribes or unsubscribes; sometimes both at once, as a component does that is mounted twice. */
-    private void toggleSubscription(ChannelKey channel) {
-        if (client.requests().isWanted(channel)) {
-            client.requests().unsubscribe(channel);
-        }
-        if (!client.requests().isWanted(channel) && random.nextBoolean()) {
-            client.requests().subscribe(channel);
-        }
-    }
-
-    private void acquire(HeldLocks.LockRef lock) {
-        JsonObject frame = Frames.of("acquireLock", lock).put("create", true).put("ttl", TTL_SECONDS);
-        if (random.nextInt(PER_MILLE) < 800) {
-            frame.put("retry", true);
-            frame.put("withPosition", random.nextInt(3) == 0).put("withWaiters", random.nextInt(3) == 0);
-            if (random.nextBoolean()) {
-                frame.put("timeoutMs", random.nextLong(1, 20_000));
+        for (Grant grant : client.heldLocks().grants()) {
+            JsonObject release = Frames.of("releaseLock", grant.lock()).put("fencingToken", grant.token());
+            if (!client.requests().isPending(release)) {
+                client.requests().request(release);
             }
         }
-        if (random.nextInt(4) == 0) {
-            frame.put("mode", "shared");
-        } else if (random.nextInt(8) == 0) {
-            frame.put(random.nextInt(3) > 0 ? "keepSeconds" : "minHoldSeconds", random.nextLong(1, KEEP_SECONDS_MAX));
-            frame.put("note", "on page " + random.nextInt(9));
-        }
-        if (random.nextInt(4) == 0) {
-            List<String> names = new ArrayList<>(LOCKS);
-            names.remove(random.nextInt(LOCKS.size()));
-            frame.remove("lockName");
-            frame.put("lockNames", new JsonArray(random.nextBoolean() ? names : names.subList(0, 1)));
-        } else if (!frame.containsKey("mode") && random.nextInt(6) == 0) {
-            long noticeSeconds = random.nextBoolean() ? 0 : random.nextLong(1, NOTICE_SECONDS_MAX);
-            frame.put("retry", true).put("takeOver", new JsonObject().put("noticeSeconds", noticeSeconds));
-        }
-        client.requests().acquire(frame, lock);
-    }
-
-    /** Writes to the storage. A lock guards half of the writes. */
-    private void write(HeldLocks.LockRef other) {
-        JsonObject item = new JsonObject().put("key", "k").put("value", String.valueOf(random.nextLong()));
-        HeldLocks.LockRef guard =
-                random.nextBoolean() ? client.heldLocks().any().orElse(null) : null;
-        JsonObject frame = Frames.of("setChannelMetadata", guard == null ? other.channel() : guard.channel())
-                .put("data", new JsonArray().add(item));
-        if (guard != null) {
-            frame.put("lockName", guard.name());
-        }
-        client.requests().request(frame, null);
+        client.requests().subscribeToAll();
     }
 }

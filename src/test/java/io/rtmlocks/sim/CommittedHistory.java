@@ -33,9 +33,6 @@ final class CommittedHistory {
 
     private static final BinaryCodec<Effect> EFFECT = BinaryCodec.of(Effect.class);
 
-    /** A field that nodes of the earlier release do not know. */
-    private static final String WANTED = ",\"wanted\":true";
-
     private final List<io.rtmlocks.lock.invariant.Invariant> tableInvariants =
             io.rtmlocks.lock.invariant.Invariant.all(TableLimits.STANDARD.sessionRetentionMillis());
     private final LockTable table = new LockTable(TableLimits.STANDARD);
@@ -45,6 +42,11 @@ final class CommittedHistory {
     private final Map<EventKey, Set<String>> eventsByKey = new HashMap<>();
     private final Map<ChannelKey, Long> lastSeq = new HashMap<>();
     private final int earlierVersion;
+
+    /** When the shard first replied to each request, on its own clock, while it behaved as the earlier release does. */
+    private final Map<RequestKey, Long> earlierReplyMillis = new HashMap<>();
+
+    private long shardMillis;
     private int traceHash = 1;
 
     /** @param earlierVersion the lowest version of a node */
@@ -53,7 +55,11 @@ final class CommittedHistory {
     }
 
     /** A request of a session. */
-    record RequestKey(String sessionId, long id) {}
+    record RequestKey(String sessionId, long id) {
+        static RequestKey of(Command.ClientRequest command) {
+            return new RequestKey(command.caller().sessionId(), command.caller().requestId());
+        }
+    }
 
     private record Entry(Moment moment, Command command) {}
 
@@ -76,6 +82,10 @@ final class CommittedHistory {
         }
         if (index != entries.size() + 1) {
             throw new InvariantViolation("ReplicasAgree", replica + " applied " + index + " after " + entries.size());
+        }
+        if (!entries.isEmpty() && !(command instanceof Command.LeaderChanged)) {
+            shardMillis += moment.monotonicMillis()
+                    - entries.get(entries.size() - 1).moment.monotonicMillis();
         }
         entries.add(entry);
         List<Effect> effects = table.apply(index, moment, command);
@@ -104,14 +114,15 @@ final class CommittedHistory {
         if (effect instanceof Effect.Replied replied) {
             String frame = FrameWriter.reply(replied.requestId(), replied.stampedReply());
             RequestKey request = new RequestKey(replied.sessionId(), replied.requestId());
-            Set<String> frames = repliesByRequest.computeIfAbsent(request, key -> new HashSet<>());
-            frames.add(frame);
-            frames.add(frame.replace(WANTED, ""));
+            repliesByRequest.computeIfAbsent(request, key -> new HashSet<>()).add(frame);
+            if (!isUpgraded()) {
+                earlierReplyMillis.putIfAbsent(request, shardMillis);
+            }
         } else if (effect instanceof Effect.LockEventPublished published) {
             LockEvent event = published.event();
             recordEffect(new EventKey(event.channel(), event.seq(), false), FrameWriter.event(event));
             lastSeq.put(event.channel(), event.seq());
-        } else if (effect instanceof Effect.SubscriptionStarted subscription) {
+        } else if (effect instanceof Effect.SubscriptionStarted subscription && subscription.locks() != null) {
             String frame = FrameWriter.lockSnapshot(
                     subscription.channel(), subscription.seq(), subscription.locks(), subscription.utcMillis());
             recordEffect(new EventKey(subscription.channel(), subscription.seq(), true), frame);
@@ -132,6 +143,30 @@ final class CommittedHistory {
         } catch (io.rtmlocks.lock.invariant.Invariant.Violation violation) {
             throw new InvariantViolation(violation.invariant(), String.valueOf(violation.getMessage()));
         }
+    }
+
+    /** Whether the shard uses all that the present release has. */
+    boolean isUpgraded() {
+        return table.version() == FormatVersion.CURRENT;
+    }
+
+    /** The time that the table has counted, over all its leaders. */
+    long shardMillis() {
+        return shardMillis;
+    }
+
+    /** Whether the first reply to the request is from before the upgrade. */
+    boolean isFromEarlierRelease(RequestKey request) {
+        return earlierReplyMillis.containsKey(request);
+    }
+
+    /**
+     * Whether the request may take effect again (PROTOCOL.md §4, rule 6). The earlier release counts the age of a reply also while its session
+     * cannot be reached.
+     */
+    boolean mayHaveForgotten(RequestKey request) {
+        return shardMillis - earlierReplyMillis.getOrDefault(request, shardMillis)
+                > SimulatedNode.REPLY_RETENTION_MILLIS;
     }
 
     boolean hasReply(RequestKey request) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ final class EventInvariants {
         public void onSnapshot(Client client, ChannelKey channel, long seq, String frame) {
             lastSeqs.put(List.of(client, channel), seq);
             if (simulation.histories().stream().noneMatch(each -> each.isLockSnapshot(channel, seq, frame))) {
-                fail("%s saw %s, which it never looked like", client.user(), frame);
+                fail("%s saw %s, which it never looked like", client.name(), frame);
             }
         }
 
@@ -47,10 +48,10 @@ final class EventInvariants {
         public void onEvent(Client client, ChannelKey channel, long seq, String frame) {
             Long previousSeq = lastSeqs.put(List.of(client, channel), seq);
             if (previousSeq == null || previousSeq + 1 != seq) {
-                fail("%s saw %d after %d", client.user(), seq, previousSeq);
+                fail("%s saw %d after %d", client.name(), seq, previousSeq);
             }
             if (simulation.histories().stream().noneMatch(each -> each.isLockEvent(channel, seq, frame))) {
-                fail("%s saw %s, which was not committed", client.user(), frame);
+                fail("%s saw %s, which was not committed", client.name(), frame);
             }
         }
 
@@ -62,7 +63,7 @@ final class EventInvariants {
                     if (client.observations().lastSeq(channel) != lastSeq) {
                         fail(
                                 "%s saw %d of %d events of %s",
-                                client.user(), client.observations().lastSeq(channel), lastSeq, channel);
+                                client.name(), client.observations().lastSeq(channel), lastSeq, channel);
                     }
                 }
             }
@@ -72,7 +73,6 @@ final class EventInvariants {
     /** A client that lost a lock without releasing it is told so at some time. */
     static final class LockLossesAreReported implements Invariant {
         private final Simulation simulation;
-        private final Map<Grant, String> holders = new HashMap<>();
         private final Map<String, Set<Grant>> losses = new HashMap<>();
 
         LockLossesAreReported(Simulation simulation) {
@@ -80,25 +80,11 @@ final class EventInvariants {
         }
 
         @Override
-        public void onApplied(int shard, Command command, List<Effect> effects) {
-            Invariants.recordHolders(effects, holders);
-            for (Effect effect : effects) {
-                if (effect instanceof Effect.LockEventPublished published && isLoss(published.event())) {
-                    Grant endedGrant = Invariants.grantOf(published.event());
-                    losses.computeIfAbsent(holders.getOrDefault(endedGrant, ""), none -> new HashSet<>())
-                            .add(endedGrant);
-                }
+        public void onGrantEnded(Command command, GrantLedger.Entry entry) {
+            LockEvent.Cause cause = Objects.requireNonNull(entry.end).cause();
+            if (cause != LockEvent.Cause.RELEASED && cause != LockEvent.Cause.LOGOUT) {
+                losses.computeIfAbsent(entry.sessionId, none -> new HashSet<>()).add(entry.grant);
             }
-        }
-
-        /** The event has no fencing token when no session had the lock. */
-        private static boolean isLoss(LockEvent event) {
-            boolean isTaken = switch (event.type()) {
-                case EXPIRED, REMOVED -> true;
-                case RELEASED -> event.cause() == LockEvent.Cause.REVOKED;
-                default -> false;
-            };
-            return isTaken && event.fencingToken() != 0;
         }
 
         @Override
@@ -107,7 +93,7 @@ final class EventInvariants {
                 Set<Grant> missing = new HashSet<>(losses.getOrDefault(client.sessionId(), Set.of()));
                 missing.removeAll(client.observations().lostGrants());
                 if (!missing.isEmpty()) {
-                    fail("%s (%s) was not told of %s", client.user(), client.sessionId(), missing);
+                    fail("%s (%s) was not told of %s", client.name(), client.sessionId(), missing);
                 }
             }
         }
@@ -182,7 +168,7 @@ final class EventInvariants {
                             && loser.connection == loser.client.connection()) {
                         fail(
                                 "%s is told %s, %s not yet of the loss of %d",
-                                client.user(), frame, loser.client.user(), grant.token());
+                                client.name(), frame, loser.client.name(), grant.token());
                     }
                 });
             }
@@ -209,7 +195,7 @@ final class EventInvariants {
                     if (client.observations().lastRevision(channel) != lastRevision) {
                         fail(
                                 "%s saw %d of %d",
-                                client.user(), client.observations().lastRevision(channel), lastRevision);
+                                client.name(), client.observations().lastRevision(channel), lastRevision);
                     }
                 }
             }

@@ -39,6 +39,13 @@ final class Frames {
                 .toList();
     }
 
+    /** The objects of a list in the frame; none if the field is absent. */
+    static List<JsonObject> objectsOf(JsonObject frame, String field) {
+        return frame.getJsonArray(field, new JsonArray()).stream()
+                .map(JsonObject.class::cast)
+                .toList();
+    }
+
     static HeldLocks.Grant grantOf(JsonObject frame) {
         return new HeldLocks.Grant(lockOf(frame), frame.getLong("fencingToken"));
     }

@@ -6,19 +6,27 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** The locks that a client believes to own, and how long it may trust each (PROTOCOL.md §2). */
+/**
+ * The locks that a client believes to own, and how long it may trust each (PROTOCOL.md §2): until its ttl can have passed, until its
+ * {@linkplain GrantEnds latest end}, and only while none of the client's {@linkplain Releases releases} can have ended it.
+ */
 final class HeldLocks {
 
-    private static final long TTL_MILLIS = ClientWorkload.TTL_SECONDS * 1_000L;
+    private static final long TTL_MILLIS = RandomRequests.TTL_SECONDS_MIN * 1_000L;
 
     private final Map<LockRef, HeldLock> locksByRef = new LinkedHashMap<>();
 
     /** The highest token of each lock that is known to have ended. */
     private final Map<LockRef, Long> endedTokens = new HashMap<>();
 
+    /** When the client left a channel: the ttl of its locks there may run since then. */
+    private final Map<ChannelKey, Long> unsubscribedMillis = new HashMap<>();
+
+    private final GrantEnds ends = new GrantEnds();
+    private final Releases releases = new Releases();
     private long acknowledgedMillis;
 
     /** For how long a lock is safe after an acknowledged frame: its ttl, or what the service promised when it closed the connection. */
@@ -30,30 +38,60 @@ final class HeldLocks {
     /** One ownership of a lock, identified by its fencing token. */
     record Grant(LockRef lock, long token) {}
 
-    /** When the client left a channel: the ttl of its locks there may run since then. */
-    private final Map<ChannelKey, Long> unsubscribedMillis = new HashMap<>();
+    /** A grant that the client has got. */
+    static final class HeldLock {
+        final Grant grant;
 
-    /** @param acknowledgedMillis when the client last sent a frame that the server has confirmed while it owned the lock */
-    private record HeldLock(long token, long acknowledgedMillis, boolean isReleasing) {}
+        /** When the client last sent a frame that the server has confirmed while it owned the lock. */
+        private long acknowledgedMillis;
+
+        /** The highest id of an acquire whose reply named the grant, 0 for a grant that only a login has named. */
+        long acquireId;
+
+        /** The same among the replies of a shard that knows {@code acquireId}. */
+        long protectedAcquireId;
+
+        private HeldLock(Grant grant) {
+            this.grant = grant;
+        }
+    }
+
+    GrantEnds ends() {
+        return ends;
+    }
+
+    Releases releases() {
+        return releases;
+    }
 
     void reset(long sentMillis) {
         locksByRef.clear();
         endedTokens.clear();
         unsubscribedMillis.clear();
+        ends.clear();
+        releases.clear();
         acknowledgedMillis = sentMillis;
         trustedMillis = TTL_MILLIS;
     }
 
-    void onGranted(LockRef lock, long token, long sentMillis) {
-        HeldLock previous = locksByRef.get(lock);
-        if (token > endedTokens.getOrDefault(lock, 0L) && (previous == null || previous.token <= token)) {
-            boolean isSameGrant = previous != null && previous.token == token;
-            locksByRef.put(
-                    lock,
-                    new HeldLock(
-                            token, isSameGrant ? previous.acknowledgedMillis : 0, isSameGrant && previous.isReleasing));
-            onAcknowledged(lock, Math.max(sentMillis, acknowledgedMillis));
+    /** @param isProtected whether the shard knows {@code acquireId} */
+    void onGranted(Grant grant, long sentMillis, long acquireId, boolean isProtected) {
+        HeldLock held = add(grant, sentMillis);
+        if (held != null) {
+            held.acquireId = Math.max(held.acquireId, acquireId);
+            held.protectedAcquireId = Math.max(held.protectedAcquireId, isProtected ? acquireId : 0);
         }
+    }
+
+    /** @return null for a grant that is known to have ended */
+    private @Nullable HeldLock add(Grant grant, long sentMillis) {
+        if (grant.token <= endedTokens.getOrDefault(grant.lock, 0L)) {
+            return null;
+        }
+        onLost(new Grant(grant.lock, grant.token - 1));
+        HeldLock held = locksByRef.computeIfAbsent(grant.lock, none -> new HeldLock(grant));
+        onAcknowledged(held, Math.max(sentMillis, acknowledgedMillis));
+        return held;
     }
 
     /** The node stops, and the locks wait for the client. */
@@ -63,31 +101,27 @@ final class HeldLocks {
     }
 
     /** The locks in a login reply are all that the session owns. */
-    void onResumed(Map<LockRef, Long> locks, long sentMillis) {
+    void onResumed(List<Grant> grants, long sentMillis) {
         trustedMillis = TTL_MILLIS;
-        new LinkedHashMap<>(locksByRef).forEach((lock, each) -> {
-            if (each.token != locks.getOrDefault(lock, 0L)) {
-                onLost(lock, each.token);
-            }
-        });
+        retain(grants);
         onAcknowledged(sentMillis);
-        locks.forEach((lock, token) -> onGranted(lock, token, sentMillis));
+        grants.forEach(grant -> add(grant, sentMillis));
+    }
+
+    /** All other grants have ended. */
+    void retain(List<Grant> grants) {
+        grants().stream().filter(each -> !grants.contains(each)).forEach(this::onLost);
     }
 
     /** The server has confirmed a frame that was sent at that time. */
     void onAcknowledged(long sentMillis) {
         acknowledgedMillis = Math.max(acknowledgedMillis, sentMillis);
-        locksByRef.keySet().forEach(lock -> onAcknowledged(lock, sentMillis));
+        locksByRef.values().forEach(held -> onAcknowledged(held, sentMillis));
     }
 
-    private void onAcknowledged(LockRef lock, long sentMillis) {
-        long untilMillis = unsubscribedMillis.getOrDefault(lock.channel, Long.MAX_VALUE);
-        locksByRef.computeIfPresent(
-                lock,
-                (key, current) -> new HeldLock(
-                        current.token,
-                        Math.max(current.acknowledgedMillis, Math.min(sentMillis, untilMillis)),
-                        current.isReleasing));
+    private void onAcknowledged(HeldLock held, long sentMillis) {
+        long untilMillis = unsubscribedMillis.getOrDefault(held.grant.lock.channel, Long.MAX_VALUE);
+        held.acknowledgedMillis = Math.max(held.acknowledgedMillis, Math.min(sentMillis, untilMillis));
     }
 
     void onUnsubscribe(ChannelKey channel, long nowMillis) {
@@ -97,53 +131,36 @@ final class HeldLocks {
     /** The subscription has stopped the ttl of the locks that the client still owns there. */
     void onSubscribed(ChannelKey channel, long sentMillis) {
         unsubscribedMillis.remove(channel);
-        locksByRef.keySet().stream()
-                .filter(lock -> lock.channel.equals(channel))
-                .forEach(lock -> onAcknowledged(lock, sentMillis));
+        locksByRef.values().stream()
+                .filter(held -> held.grant.lock.channel.equals(channel))
+                .forEach(held -> onAcknowledged(held, sentMillis));
     }
 
-    void onLost(LockRef lock, long token) {
-        endedTokens.merge(lock, token, Math::max);
-        HeldLock current = locksByRef.get(lock);
-        if (current != null && current.token <= token) {
-            locksByRef.remove(lock);
-        }
-    }
-
-    /** @return the fencing token of a lock that it believes to own and does not release; 0 for none */
-    long activeToken(LockRef lock) {
-        HeldLock current = locksByRef.get(lock);
-        return current == null || current.isReleasing ? 0 : current.token;
-    }
-
-    /** Stops using a lock that is about to be released. */
-    long startRelease(LockRef lock) {
-        HeldLock current = locksByRef.get(lock);
-        locksByRef.put(lock, new HeldLock(current.token, current.acknowledgedMillis, true));
-        return current.token;
-    }
-
-    void cancelRelease(LockRef lock) {
-        locksByRef.computeIfPresent(
-                lock, (key, current) -> new HeldLock(current.token, current.acknowledgedMillis, false));
+    /** This grant has ended, and so have the client's earlier grants of the lock. */
+    void onLost(Grant grant) {
+        endedTokens.merge(grant.lock, grant.token, Math::max);
+        locksByRef.computeIfPresent(grant.lock, (lock, held) -> held.grant.token <= grant.token ? null : held);
     }
 
     Set<LockRef> all() {
         return locksByRef.keySet();
     }
 
-    /** The locks of a channel that it does not release. */
-    List<LockRef> activeIn(ChannelKey channel) {
-        return locksByRef.keySet().stream()
-                .filter(lock -> lock.channel.equals(channel) && activeToken(lock) != 0)
-                .toList();
+    /** The grants that it may still have, trusted or not. */
+    List<Grant> grants() {
+        return locksByRef.values().stream().map(held -> held.grant).toList();
     }
 
-    Optional<LockRef> any() {
-        return locksByRef.entrySet().stream()
-                .filter(each -> !each.getValue().isReleasing)
-                .map(Map.Entry::getKey)
-                .findFirst();
+    /** @return the token of its present grant, else one that has ended */
+    long lastToken(LockRef lock) {
+        HeldLock held = locksByRef.get(lock);
+        return held == null ? Math.max(1, endedTokens.getOrDefault(lock, 0L)) : held.grant.token;
+    }
+
+    /** @return the fencing token of a lock that it believes to own and does not release; 0 for none */
+    long activeToken(LockRef lock) {
+        HeldLock held = locksByRef.get(lock);
+        return held == null || releases.mayEnd(held) ? 0 : held.grant.token;
     }
 
     /** The promise of a node that stops is not for channels that the client has left. */
@@ -151,12 +168,12 @@ final class HeldLocks {
         return unsubscribedMillis.containsKey(channel) ? TTL_MILLIS : trustedMillis;
     }
 
-    /** @return the fencing token with which the client would write now, 0 for none */
-    long trustedToken(LockRef lock, long nowMillis) {
-        HeldLock current = locksByRef.get(lock);
-        boolean isTrusted = current != null
-                && !current.isReleasing
-                && nowMillis < current.acknowledgedMillis + trustedMillis(lock.channel);
-        return isTrusted ? current.token : 0;
+    /** Whether the client would act as the owner now. */
+    boolean isTrusted(Grant grant, long nowMillis) {
+        HeldLock held = locksByRef.get(grant.lock);
+        return held != null
+                && activeToken(grant.lock) == grant.token
+                && nowMillis < held.acknowledgedMillis + trustedMillis(grant.lock.channel)
+                && nowMillis < ends.endMillis(grant);
     }
 }

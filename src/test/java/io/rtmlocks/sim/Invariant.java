@@ -4,6 +4,8 @@ package io.rtmlocks.sim;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.sim.HeldLocks.Grant;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /** A guarantee to clients, checked from outside. Throws an {@link InvariantViolation} when a run breaks it. */
@@ -15,11 +17,32 @@ interface Invariant {
     /** A replica is the first to apply an entry. */
     default void onApplied(int shard, Command command, List<Effect> effects) {}
 
-    /** A client got a final reply. */
+    /** A committed command ends a grant. Comes after {@link #onApplied} for that command. */
+    default void onGrantEnded(Command command, GrantLedger.Entry entry) {}
+
+    /** A client makes a request, which it sends until it has a reply. */
+    default void onRequest(Client client, JsonObject frame) {}
+
+    /** A client got a final reply of a shard. */
     default void onReply(Client client, long requestId, String frame) {}
 
-    /** A client was granted a lock. */
-    default void onGranted(Client client, HeldLocks.LockRef lock, long token) {}
+    /** A client is told of a grant, by the reply to an acquire or by an entry of a login's {@code held}. */
+    default void onGranted(Client client, Grant grant, JsonObject statement) {}
+
+    /** A client gets a heartbeat with {@code held}, which acknowledges what it sent at that time. */
+    default void onHeld(Client client, List<Grant> held, long acknowledgedMillis) {}
+
+    /** A client has drawn its conclusions from a frame. */
+    default void onFrameHandled(Client client) {}
+
+    /** A client got the reply to a login that it sent at that time. */
+    default void onLoggedIn(Client client, long sentMillis) {}
+
+    /** A client is about to send a token with other rights. */
+    default void onRightsChanged(Client client) {}
+
+    /** The service closed the connection of a client, because another one has its session. */
+    default void onDisplaced(Client client) {}
 
     /** A client was told that its request had no effect. */
     default void onRefused(Client client, long requestId) {}

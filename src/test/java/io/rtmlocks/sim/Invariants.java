@@ -5,11 +5,10 @@ import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.TableLimits;
-import io.rtmlocks.lock.invariant.ObservedState;
+import io.rtmlocks.sim.CommittedHistory.RequestKey;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,98 +26,24 @@ final class Invariants {
 
     static List<Invariant> all(Simulation simulation) {
         return List.of(
-                new OneHolderPerLock(simulation),
+                new GrantInvariants.OnlyOwnersTrust(simulation),
+                new GrantInvariants.NoticesAreKept(simulation),
+                new GrantInvariants.HeartbeatsListGrants(simulation),
+                new GrantInvariants.LaterAcquiresAreSpared(simulation),
+                new GrantInvariants.WaitsNeedTheirRights(simulation),
                 new FencingTokensIncrease(),
                 new RepliesAreCommitted(simulation),
                 new RefusedRequestsHaveNoEffect(simulation),
-                new RequestsAreIdempotent(),
+                new RequestsAreIdempotent(simulation),
                 new EventInvariants.NoEventLost(simulation),
                 new NoLockExpiresBeforeTtl(simulation),
                 new SessionsAreResumed(simulation),
+                new LateLoginsDisplaceNobody(),
                 new EveryRequestIsAnswered(simulation),
                 new EventInvariants.LockLossesAreReported(simulation),
                 new EventInvariants.LockLostBeforeNextGrant(simulation),
                 new EventInvariants.StorageConverges(simulation),
                 new ReplicasAgree(simulation));
-    }
-
-    /** Records which session got each grant. */
-    static void recordHolders(List<Effect> effects, Map<Grant, String> holders) {
-        for (Effect effect : effects) {
-            if (effect instanceof Effect.Replied reply) {
-                for (Reply.Granted granted :
-                        ObservedState.grantsIn(reply.stampedReply().reply())) {
-                    HeldLocks.LockRef lock = new HeldLocks.LockRef(granted.channel(), granted.lockName());
-                    holders.put(new Grant(lock, granted.fencingToken()), reply.sessionId());
-                }
-            }
-        }
-    }
-
-    static Grant grantOf(LockEvent event) {
-        return new Grant(new HeldLocks.LockRef(event.channel(), event.lockName()), event.fencingToken());
-    }
-
-    /** No fencing token is given to two sessions, and no lock is granted while another client may still trust its grant. */
-    static final class OneHolderPerLock implements Invariant {
-        private final Simulation simulation;
-        private final Map<Grant, String> holders = new HashMap<>();
-
-        /** A client may learn late that its lock was revoked. Its fencing token protects the data until then. */
-        private final Set<Grant> revokedGrants = new HashSet<>();
-
-        private final Set<Grant> sharedGrants = new HashSet<>();
-
-        OneHolderPerLock(Simulation simulation) {
-            this.simulation = simulation;
-        }
-
-        @Override
-        public void onApplied(int shard, Command command, List<Effect> effects) {
-            for (Effect effect : effects) {
-                if (effect instanceof Effect.LockEventPublished published && isTakenAway(published.event())) {
-                    Grant first = grantOf(published.event());
-                    revokedGrants.add(first);
-                    sharedGrants.stream()
-                            .filter(each -> each.lock().equals(first.lock()))
-                            .forEach(revokedGrants::add);
-                }
-                if (effect instanceof Effect.LockEventPublished published
-                        && published.event().type() == LockEvent.Type.ACQUIRED
-                        && published.event().isShared()) {
-                    sharedGrants.add(grantOf(published.event()));
-                }
-            }
-        }
-
-        private static boolean isTakenAway(LockEvent event) {
-            return event.type() == LockEvent.Type.REMOVED
-                    || (event.type() == LockEvent.Type.RELEASED && event.cause() == LockEvent.Cause.REVOKED);
-        }
-
-        @Override
-        public void onGranted(Client client, HeldLocks.LockRef lock, long token) {
-            String otherSessionId = holders.putIfAbsent(new Grant(lock, token), client.sessionId());
-            if (otherSessionId != null && !otherSessionId.equals(client.sessionId())) {
-                fail("%s was told %s under %d, and so was %s", client.sessionId(), lock, token, otherSessionId);
-            }
-            if (client.heldLocks().trustedToken(lock, simulation.nowMillis()) == token) {
-                simulation.clients().stream()
-                        .filter(each -> each != client)
-                        .forEach(each -> check(client, token, each, lock));
-            }
-        }
-
-        private void check(Client client, long token, Client other, HeldLocks.LockRef lock) {
-            long trustedToken = other.heldLocks().trustedToken(lock, simulation.nowMillis());
-            boolean isSharedByBoth = sharedGrants.contains(new Grant(lock, trustedToken))
-                    && sharedGrants.contains(new Grant(lock, token));
-            if (trustedToken != 0
-                    && !isSharedByBoth
-                    && !revokedGrants.contains(new Grant(lock, Math.min(trustedToken, token)))) {
-                fail("%s has %s under %d, %s trusts in %d", client.user(), lock, token, other.user(), trustedToken);
-            }
-        }
     }
 
     /** Each grant has a higher fencing token than the one before, also after a change of leader or clock. */
@@ -130,7 +55,7 @@ final class Invariants {
             for (Effect effect : effects) {
                 if (effect instanceof Effect.LockEventPublished published
                         && published.event().type() == LockEvent.Type.ACQUIRED) {
-                    Grant grant = grantOf(published.event());
+                    Grant grant = GrantLedger.grantOf(published.event());
                     Long previousToken = lastTokens.put(grant.lock(), grant.token());
                     if (previousToken != null && previousToken >= grant.token()) {
                         fail("%s after %d", grant, previousToken);
@@ -150,7 +75,7 @@ final class Invariants {
 
         @Override
         public void onReply(Client client, long requestId, String frame) {
-            CommittedHistory.RequestKey request = new CommittedHistory.RequestKey(client.sessionId(), requestId);
+            RequestKey request = new RequestKey(client.sessionId(), requestId);
             if (simulation.histories().stream().noneMatch(each -> each.isReply(request, frame))) {
                 fail("%s was answered %s, which was not committed", request, frame);
             }
@@ -160,7 +85,7 @@ final class Invariants {
     /** A request whose reply says that it had no effect is never applied. */
     static final class RefusedRequestsHaveNoEffect implements Invariant {
         private final Simulation simulation;
-        private final Set<CommittedHistory.RequestKey> refusedRequests = new HashSet<>();
+        private final Set<RequestKey> refusedRequests = new HashSet<>();
 
         RefusedRequestsHaveNoEffect(Simulation simulation) {
             this.simulation = simulation;
@@ -168,7 +93,7 @@ final class Invariants {
 
         @Override
         public void onRefused(Client client, long requestId) {
-            CommittedHistory.RequestKey request = new CommittedHistory.RequestKey(client.sessionId(), requestId);
+            RequestKey request = new RequestKey(client.sessionId(), requestId);
             refusedRequests.add(request);
             if (simulation.histories().stream().anyMatch(each -> each.hasReply(request))) {
                 fail("%s was said not to have happened, and had", request);
@@ -179,31 +104,35 @@ final class Invariants {
         public void onApplied(int shard, Command command, List<Effect> effects) {
             for (Effect effect : effects) {
                 if (effect instanceof Effect.Replied reply
-                        && refusedRequests.contains(
-                                new CommittedHistory.RequestKey(reply.sessionId(), reply.requestId()))) {
+                        && refusedRequests.contains(new RequestKey(reply.sessionId(), reply.requestId()))) {
                     fail("%s was said not to have happened, and did", reply);
                 }
             }
         }
     }
 
-    /** A repeated write is applied once. Each write has a unique value. */
+    /** A repeated write is applied once. */
     static final class RequestsAreIdempotent implements Invariant {
-        private final Set<Object> appliedWrites = new HashSet<>();
+        private final Simulation simulation;
+        private final Set<RequestKey> appliedWrites = new HashSet<>();
+
+        RequestsAreIdempotent(Simulation simulation) {
+            this.simulation = simulation;
+        }
 
         @Override
         public void onApplied(int shard, Command command, List<Effect> effects) {
             boolean isApplied = effects.stream().anyMatch(effect -> effect instanceof Effect.StorageEventPublished);
             if (command instanceof Command.ClientRequest client
-                    && client.request() instanceof Request.WriteMetadata write
                     && isApplied
-                    && !appliedWrites.add(write.items())) {
-                fail("%s was done before", write);
+                    && !appliedWrites.add(RequestKey.of(client))
+                    && !simulation.histories().get(shard).mayHaveForgotten(RequestKey.of(client))) {
+                fail("%s was done before", client);
             }
         }
     }
 
-    /** No lock of an offline owner expires before its ttl has passed, or while the owner may still trust it. */
+    /** No lock of an offline owner expires before its ttl has passed. */
     static final class NoLockExpiresBeforeTtl implements Invariant {
         private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -214,10 +143,9 @@ final class Invariants {
         private record SessionInChannel(ChannelKey channel, String sessionId) {}
 
         private final Simulation simulation;
-        private final Map<Grant, String> holders = new HashMap<>();
         private final Map<Epoch, Long> offlineRequestedMillis = new HashMap<>();
         private final Map<SessionInShard, Long> offlineSinceMillis = new HashMap<>();
-        private final Map<CommittedHistory.RequestKey, Long> unsubscribeRequestedMillis = new HashMap<>();
+        private final Map<RequestKey, Long> unsubscribeRequestedMillis = new HashMap<>();
         private final Map<SessionInChannel, Long> unsubscribedSinceMillis = new HashMap<>();
 
         NoLockExpiresBeforeTtl(Simulation simulation) {
@@ -231,7 +159,7 @@ final class Invariants {
                         new Epoch(shard, offline.sessionId(), offline.epoch()), simulation.nowMillis());
             } else if (command instanceof Command.ClientRequest client
                     && client.request() instanceof Request.Unsubscribe) {
-                unsubscribeRequestedMillis.putIfAbsent(requestOf(client), simulation.nowMillis());
+                unsubscribeRequestedMillis.putIfAbsent(RequestKey.of(client), simulation.nowMillis());
             }
         }
 
@@ -244,12 +172,12 @@ final class Invariants {
             } else if (command instanceof Command.ClientRequest client && hasReply(effects)) {
                 onRequest(client);
             }
-            recordHolders(effects, holders);
             for (Effect effect : effects) {
                 if (effect instanceof Effect.Resumed resumed) {
                     offlineSinceMillis.remove(new SessionInShard(shard, resumed.sessionId()));
                 } else if (effect instanceof Effect.LockEventPublished published
                         && published.event().type() == LockEvent.Type.EXPIRED
+                        && published.event().cause() == LockEvent.Cause.OFFLINE
                         && hasOwner(published.event())) {
                     check(shard, published.event());
                 }
@@ -267,7 +195,7 @@ final class Invariants {
                     new SessionInChannel(request.channel(), client.caller().sessionId());
             if (request instanceof Request.Unsubscribe) {
                 unsubscribedSinceMillis.putIfAbsent(
-                        sessionInChannel, unsubscribeRequestedMillis.get(requestOf(client)));
+                        sessionInChannel, unsubscribeRequestedMillis.get(RequestKey.of(client)));
             } else if (request instanceof Request.Subscribe) {
                 unsubscribedSinceMillis.remove(sessionInChannel);
             }
@@ -277,14 +205,9 @@ final class Invariants {
             return effects.stream().anyMatch(effect -> effect instanceof Effect.Replied);
         }
 
-        private static CommittedHistory.RequestKey requestOf(Command.ClientRequest client) {
-            return new CommittedHistory.RequestKey(
-                    client.caller().sessionId(), client.caller().requestId());
-        }
-
         private void check(int shard, LockEvent event) {
-            Grant grant = grantOf(event);
-            String ownerSessionId = String.valueOf(holders.get(grant));
+            Grant grant = GrantLedger.grantOf(event);
+            String ownerSessionId = simulation.grants().get(grant).sessionId;
             Long awaySinceMillis = Stream.of(
                             offlineSinceMillis.get(new SessionInShard(shard, ownerSessionId)),
                             unsubscribedSinceMillis.get(new SessionInChannel(event.channel(), ownerSessionId)))
@@ -295,15 +218,13 @@ final class Invariants {
                     || simulation.nowMillis() - awaySinceMillis < event.ttlSeconds() * MILLIS_PER_SECOND) {
                 fail("at %d, %s, whose owner is offline since %s", simulation.nowMillis(), event, awaySinceMillis);
             }
-            for (Client client : simulation.clients()) {
-                if (client.heldLocks().trustedToken(grant.lock(), simulation.nowMillis()) == grant.token()) {
-                    fail("at %d, %s, in which %s trusts", simulation.nowMillis(), event, client.user());
-                }
-            }
         }
     }
 
-    /** A client that returns while its session is remembered gets its locks and queue places back. */
+    /**
+     * A client that returns while its session is remembered gets its locks and queue places back, unless a late login without {@code attempt}
+     * has outdated its resume token (PROTOCOL.md §2).
+     */
     static final class SessionsAreResumed implements Invariant {
         private final Simulation simulation;
 
@@ -313,6 +234,9 @@ final class Invariants {
 
         @Override
         public void onNewSession(Client client, String formerSessionId) {
+            if (client.logins().mayHaveOutdatedToken()) {
+                return;
+            }
             for (CommittedHistory history : simulation.histories()) {
                 for (Snapshot.ChannelState channel : history.snapshot().channels()) {
                     if (channel.locks().stream()
@@ -321,6 +245,16 @@ final class Invariants {
                         fail("%s is not resumed, though it owns %s", formerSessionId, channel.locks());
                     }
                 }
+            }
+        }
+    }
+
+    /** A client that counts its attempts keeps its connection when one of its earlier logins arrives. Nobody else has its resume token. */
+    static final class LateLoginsDisplaceNobody implements Invariant {
+        @Override
+        public void onDisplaced(Client client) {
+            if (client.logins().countsAttempts()) {
+                fail("%s is closed with 4409", client.name());
             }
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.ClusterMap;
@@ -83,9 +82,9 @@ final class SimulatedNode {
                 new SimulatedMembership(process, self, bus, Simulation.SHARDS, replicas, simulation::versionOf);
         TicketSigner tickets = TicketSigner.ofSecret("", "");
         GatewayVerticle first =
-                new GatewayVerticle(settings(process.name()), Authenticator.ANONYMOUS, tickets, bus, clocks, METERS);
+                new GatewayVerticle(settings(process.name()), ClientLogins.AUTHENTICATOR, tickets, bus, clocks, METERS);
         gateways.add(first);
-        for (int number = 1; number < simulation.gatewaysOf(process.name()); number++) {
+        for (int number = 1; number < simulation.gatewaysPerNode(); number++) {
             gateways.add(first.another(number));
         }
         ReplicatedLogFactory logFactory = new ReplicatedLogFactory(

@@ -2,7 +2,6 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.bus.ShardMap;
@@ -57,6 +56,9 @@ final class Simulation {
     static final List<ChannelKey> CHANNELS =
             List.of(new ChannelKey(ChannelType.MESSAGE, "c"), new ChannelKey(ChannelType.STREAM, "e"));
 
+    /** Fewer than clients, so that some users have several sessions. */
+    static final List<String> USERS = List.of("u0", "u1", "u2", "u3", "u4");
+
     private static final boolean TRACE = Boolean.getBoolean("rtm.trace");
     private static final int CLIENTS = 8;
     private static final int REPLICAS_MAX = 3;
@@ -104,10 +106,13 @@ final class Simulation {
     private final List<Client> clients = new ArrayList<>();
     private final Map<String, Long> counts = new TreeMap<>();
     private final OneVotePerTerm oneVotePerTerm = new OneVotePerTerm();
+    private final GrantLedger grants = new GrantLedger();
+    private final ProtocolFields fields = new ProtocolFields();
     private final List<Invariant> invariants = Invariants.all(this);
     private final Map<List<Object>, Long> onlineEpochs = new HashMap<>();
     private final Map<String, Long> supersededMillis = new HashMap<>();
     private boolean isWindingDown;
+    private long upgradedMillis = Long.MAX_VALUE;
     private long recoveredFromMillis = Long.MAX_VALUE;
 
     /** A simulation whose nodes keep everything in memory. */
@@ -150,7 +155,8 @@ final class Simulation {
         ConsensusFailures.reset();
         NODES.forEach(this::start);
         for (int i = 0; i < CLIENTS; i++) {
-            Client client = new Client(this, scheduler, random.split(), "u" + i);
+            ClientLogins logins = new ClientLogins(USERS.get(i % USERS.size()), random.split());
+            Client client = new Client(this, scheduler, random.split(), "c" + i, logins);
             clients.add(client);
             new ClientWorkload(this, client, scheduler, random.split()).scheduleNext();
         }
@@ -206,8 +212,9 @@ final class Simulation {
         return hasClientsOverHttp;
     }
 
-    boolean isUpgrade() {
-        return isUpgrade;
+    /** Whether all shards used the present release at that time. A new shard begins with the oldest one. */
+    boolean wasUpgradedAt(long millis) {
+        return millis > upgradedMillis;
     }
 
     /** The {@link FormatVersion} that the node knows. */
@@ -217,9 +224,8 @@ final class Simulation {
                 : FormatVersion.CURRENT;
     }
 
-    /** How many gateways the node has. The earlier release has one. */
-    int gatewaysOf(String node) {
-        return hasSeveralGateways && versionOf(node) == FormatVersion.CURRENT ? GATEWAYS_MAX : 1;
+    int gatewaysPerNode() {
+        return hasSeveralGateways ? GATEWAYS_MAX : 1;
     }
 
     int snapshotEveryEntries() {
@@ -345,6 +351,14 @@ final class Simulation {
         return clients;
     }
 
+    GrantLedger grants() {
+        return grants;
+    }
+
+    ProtocolFields fields() {
+        return fields;
+    }
+
     List<CommittedHistory> histories() {
         return histories;
     }
@@ -430,7 +444,6 @@ final class Simulation {
                 SimulatedProcess receiver = node.process();
                 Runnable arrival = () -> receiver.run(() -> {
                     if (isConnected(sender.process().name(), node) && isReadable(receiver.name(), message)) {
-                        checkSender(receiver.name(), type, message);
                         node.platform().receive(address, message);
                     }
                 });
@@ -459,16 +472,6 @@ final class Simulation {
             count("messages of a later release");
         }
         return isReadable;
-    }
-
-    /** A node of the earlier release would count the sessions of another node's second gateway as offline. */
-    private void checkSender(String receiver, Class<?> type, byte[] message) {
-        if (type == CommandBatch.class && versionOf(receiver) < FormatVersion.CURRENT) {
-            String gateway = ((CommandBatch) NodeMessages.decode(message).get(0)).gateway();
-            if (!gateway.startsWith(NodeBus.addressOf(""))) {
-                scheduler.fail(new InvariantViolation("NodesKnowWhoSends", receiver + " hears from " + gateway));
-            }
-        }
     }
 
     private void checkKnown(String node, Command command) {
@@ -557,9 +560,14 @@ final class Simulation {
             checkKnown(replica.substring(replica.indexOf('@') + 1), command);
             observeEpoch(shard, command);
             List<Effect> effects = histories.get(shard).onApplied(replica, index, moment, command);
+            if (histories.stream().allMatch(CommittedHistory::isUpgraded)) {
+                upgradedMillis = Math.min(upgradedMillis, nowMillis());
+            }
+            List<GrantLedger.Entry> ended = grants.record(effects, nowMillis());
             notifyInvariants(invariant -> invariant.onApplied(shard, command, effects));
-        } catch (InvariantViolation violation) {
-            scheduler.fail(violation);
+            ended.forEach(entry -> notifyInvariants(invariant -> invariant.onGrantEnded(command, entry)));
+        } catch (InvariantViolation | RuntimeException failure) {
+            scheduler.fail(failure);
         }
     }
 

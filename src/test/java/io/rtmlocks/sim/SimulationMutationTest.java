@@ -66,7 +66,7 @@ class SimulationMutationTest {
                         };""")),
 
         LIST_GRANTED_WHEN_ONE_LOCK_IS_FREE(
-                Set.of("OneOwner", "OneHolderPerLock", "FirstComeFirstServed"),
+                Set.of("OneOwner", "OnlyOwnersTrust", "FirstComeFirstServed"),
                 new Mutant.SourceChange(
                         "lock/Waiter.java",
                         "if (!context.rules.isAvailable(each, session, terms.isShared())) {",
@@ -84,7 +84,7 @@ class SimulationMutationTest {
                                     }""")),
 
         SHARED_REQUEST_JOINS_EXCLUSIVE_OWNER(
-                Set.of("OneOwner", "OneHolderPerLock"),
+                Set.of("OneOwner", "OnlyOwnersTrust"),
                 new Mutant.SourceChange(
                         "lock/Owners.java", "(isShared && first.terms.isShared() && (limits", "(isShared && (limits")),
 
@@ -123,12 +123,12 @@ class SimulationMutationTest {
                         "")),
 
         SESSIONS_OF_A_STOPPED_NODE_HAVE_THE_TTL_ALONE(
-                Set.of("NoLockExpiresBeforeTtl", "OneHolderPerLock"),
+                Set.of("NoLockExpiresBeforeTtl", "OnlyOwnersTrust"),
                 new Mutant.SourceChange(
                         "lock/Sessions.java", "if (millis > 0 && context", "if (millis < 0 && context")),
 
         QUORUM_WITHOUT_LEADER_CONFIRMATION(
-                Set.of("NoLockExpiresBeforeTtl", "OneHolderPerLock", "LossFirst"),
+                Set.of("NoLockExpiresBeforeTtl", "OnlyOwnersTrust", "LossFirst"),
                 new Mutant.SourceChange(
                         "gateway/ShardSender.java",
                         "return bus.liveNodes().hasQuorum()",
@@ -145,6 +145,40 @@ class SimulationMutationTest {
                 Set.of("LockLostBeforeNextGrant"),
                 new Mutant.SourceChange(
                         "shard/LockLostBarrier.java", "return !unacknowledged.isEmpty();", "return false;")),
+
+        END_OF_HOLD_NOT_STATED(
+                Set.of("OnlyOwnersTrust"),
+                new Mutant.SourceChange(
+                        "lock/Owner.java", "context.hasExplicitGrants() ? leftMillis(", "false ? leftMillis(")),
+
+        NOTICE_SHORTER_THAN_STATED(
+                Set.of("NoticesAreKept"),
+                new Mutant.SourceChange(
+                        "lock/TakeOver.java",
+                        "noticeEnd.dueMillis() - nowMillis",
+                        "2 * (noticeEnd.dueMillis() - nowMillis)")),
+
+        ACQUIRE_ID_IGNORED(
+                Set.of("LaterAcquiresAreSpared"),
+                new Mutant.SourceChange("lock/Request.java", "return meantId != 0 &&", "return meantId < 0 &&")),
+
+        HEARTBEAT_LISTS_ENDED_GRANT(
+                Set.of("HeartbeatsListGrants"),
+                new Mutant.SourceChange("gateway/SessionGrants.java", "shardsByGrant.remove(change.grant());", "")),
+
+        ATTEMPT_IGNORED(
+                Set.of("LateLoginsDisplaceNobody"),
+                new Mutant.SourceChange("gateway/Login.java", "frame.loginAttempt()", "0")),
+
+        PROXY_ENDS_SESSION(
+                Set.of("OnlyOwnersTrust"),
+                new Mutant.SourceChange("gateway/Presence.java", "closure != Closure.ANNOUNCED", "false")),
+
+        WAITS_OUTLIVE_THEIR_RIGHTS(
+                Set.of("WaitsNeedTheirRights"), new Mutant.SourceChange("lock/Waiter.java", "void forbid(", """
+                        void forbid(Command.WaitForbidden verdict, ApplyContext context) {}
+
+                        void unused(""")),
 
         LIMITS_DIFFER_PER_NODE(
                 Set.of("ReplicasAgree", "RepliesAreCommitted", "NoEventLost"),

@@ -9,6 +9,7 @@ import io.rtmlocks.FirstSeed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -32,13 +33,14 @@ class SimulationTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void randomFaults_allInvariantsHold() {
+    void randomFaults_allInvariantsHold() throws IOException {
         Long seed = Long.getLong("rtm.seed");
         if (seed != null) {
             run(seed);
             return;
         }
         Map<String, Long> counts = new TreeMap<>();
+        Set<String> unsentFields = ProtocolFields.ofProtocol();
         SplittableRandom random = new SplittableRandom(FirstSeed.of(SEARCH_SECONDS));
         long start = System.nanoTime();
         long runs = 0;
@@ -52,6 +54,7 @@ class SimulationTest {
                             .mapToLong(CommittedHistory::size)
                             .sum(),
                     Long::sum);
+            unsentFields.removeAll(simulation.fields().sent());
             millis += simulation.nowMillis();
             runs++;
         } while (SEARCH_NANOS == 0 ? runs < SEEDS_OF_EVERY_BUILD : System.nanoTime() - start < SEARCH_NANOS);
@@ -59,6 +62,9 @@ class SimulationTest {
         System.out.printf(
                 "simulation: %d seeds in %.1f s (%.1f a second), %.2f simulated hours, %s%n",
                 runs, seconds, runs / seconds, millis / 3.6e6, counts);
+        assertThat(unsentFields)
+                .as("fields of asyncapi.yaml that no client has sent")
+                .isEmpty();
     }
 
     private static Simulation run(long seed) {

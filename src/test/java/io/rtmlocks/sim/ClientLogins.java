@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.sim;
+
+import io.rtmlocks.auth.Authenticator;
+import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.auth.Rights;
+import io.vertx.core.json.JsonObject;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a client says in its logins: its user, its tokens, and the parts of the protocol that it uses. */
+final class ClientLogins {
+
+    /** A login token of the simulation is one line of rights, without a signature. */
+    static final Authenticator AUTHENTICATOR = (user, token) -> new Access(rightsOf(token), Access.NEVER);
+
+    private static final String ALL_RIGHTS = "*=*";
+    private static final String RIGHTS_TO_READ_AND_WRITE = "*=subscribe,get,storage.read,storage.write";
+    private static final int RELOAD_MILLIS_MAX = 60_000;
+
+    private final String user;
+    private final SplittableRandom random;
+
+    /** Whether it is like the clients of earlier releases, which neither send nor read what the protocol has gained since. */
+    private final boolean isEarlierRelease;
+
+    private final boolean countsAttempts;
+    private final boolean announcesLeave;
+    private final boolean hasChangingRights;
+    private String token = ALL_RIGHTS;
+    private @Nullable String resumeToken;
+    private int attempt;
+    private final Set<String> lateResumeTokens = new HashSet<>();
+    private @Nullable String formerResumeToken;
+
+    ClientLogins(String user, SplittableRandom random) {
+        this.user = user;
+        this.random = random;
+        this.isEarlierRelease = random.nextInt(4) == 0;
+        this.countsAttempts = !isEarlierRelease && random.nextInt(4) > 0;
+        this.announcesLeave = !isEarlierRelease && random.nextInt(4) > 0;
+        this.hasChangingRights = random.nextBoolean();
+    }
+
+    static Rights rightsOf(@Nullable String token) {
+        return token == null ? Rights.NONE : Rights.of(List.of(token));
+    }
+
+    String user() {
+        return user;
+    }
+
+    boolean isEarlierRelease() {
+        return isEarlierRelease;
+    }
+
+    boolean countsAttempts() {
+        return countsAttempts;
+    }
+
+    boolean announcesLeave() {
+        return announcesLeave;
+    }
+
+    boolean hasAllRights() {
+        return token.equals(ALL_RIGHTS);
+    }
+
+    String token() {
+        return token;
+    }
+
+    /**
+     * Gets another login token. One that lacks rights is followed by one with all.
+     *
+     * @return whether it gives other rights
+     */
+    boolean nextToken(boolean mayLackRights) {
+        String former = token;
+        token = hasAllRights() && hasChangingRights && mayLackRights
+                ? Stream.of(",set", ",acquire", ",release", ",revoke", ",remove")
+                        .filter(each -> random.nextInt(3) > 0)
+                        .collect(Collectors.joining("", RIGHTS_TO_READ_AND_WRITE, ""))
+                : ALL_RIGHTS;
+        return !token.equals(former);
+    }
+
+    /** @param newResumeToken null when the client gives its session up */
+    void setResumeToken(@Nullable String newResumeToken) {
+        formerResumeToken = resumeToken;
+        resumeToken = newResumeToken;
+        attempt = 0;
+    }
+
+    /** Whether a late login can have replaced the present resume token: it has the one before, and no {@code attempt}. */
+    boolean mayHaveOutdatedToken() {
+        return !countsAttempts && formerResumeToken != null && lateResumeTokens.contains(formerResumeToken);
+    }
+
+    JsonObject nextLateLogin(long id) {
+        if (resumeToken != null) {
+            lateResumeTokens.add(resumeToken);
+        }
+        return nextLogin(id);
+    }
+
+    JsonObject nextLogin(long id) {
+        JsonObject login = JsonObject.of("id", id, "op", "login", "userId", user, "token", token);
+        if (resumeToken != null) {
+            login.put("resumeToken", resumeToken);
+        }
+        if (resumeToken != null && countsAttempts) {
+            login.put("attempt", ++attempt);
+        }
+        if (random.nextBoolean()) {
+            login.put("reloadMs", random.nextInt(RELOAD_MILLIS_MAX));
+        }
+        if (announcesLeave) {
+            login.put("announcesLeave", true);
+        }
+        if (!isEarlierRelease && random.nextBoolean()) {
+            login.put("withHeld", true);
+        }
+        return login;
+    }
+}

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.sim;
+
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.Request;
+import io.rtmlocks.sim.CommittedHistory.RequestKey;
+import io.rtmlocks.sim.GrantLedger.Entry;
+import io.rtmlocks.sim.HeldLocks.Grant;
+import io.rtmlocks.sim.HeldLocks.LockRef;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Invariants of what clients believe about their grants, and of the requests that may end a grant. */
+final class GrantInvariants {
+
+    private GrantInvariants() {}
+
+    /**
+     * A client trusts a grant only while its session has it, and is told its true mode. The table never has conflicting owners, so no client
+     * trusts a grant beside one.
+     *
+     * <p>The exceptions are those of "Not promised" in PROTOCOL.md.
+     */
+    static final class OnlyOwnersTrust implements Invariant {
+        private final Simulation simulation;
+
+        /** Grants whose longest time to hold a {@code setLock} has changed. */
+        private final Set<Grant> limitedGrants = new HashSet<>();
+
+        OnlyOwnersTrust(Simulation simulation) {
+            this.simulation = simulation;
+        }
+
+        @Override
+        public void onApplied(int shard, Command command, List<Effect> effects) {
+            if (command instanceof Command.ClientRequest client
+                    && client.request() instanceof Request.SetLock set
+                    && set.updateExisting()
+                    && set.maxHoldSeconds() > 0) {
+                LockRef lock = new LockRef(set.channel(), set.lockName());
+                simulation.grants().present(lock).forEach(entry -> limitedGrants.add(entry.grant));
+            }
+        }
+
+        @Override
+        public void onGrantEnded(Command command, Entry entry) {
+            simulation.clients().forEach(client -> check(client, entry));
+        }
+
+        @Override
+        public void onFrameHandled(Client client) {
+            client.heldLocks()
+                    .grants()
+                    .forEach(grant -> check(client, simulation.grants().get(grant)));
+        }
+
+        @Override
+        public void onGranted(Client client, Grant grant, JsonObject statement) {
+            Entry entry = simulation.grants().get(grant);
+            String mode = entry.isShared ? "shared" : "exclusive";
+            if (!entry.sessionId.equals(client.sessionId())
+                    || !statement.getString("mode", mode).equals(mode)) {
+                fail("%s is told %s, and %s has it %s", client.describe(), statement, entry.sessionId, mode);
+            }
+        }
+
+        private void check(Client client, Entry entry) {
+            LockEvent end = entry.end;
+            if (end != null
+                    && client.heldLocks().isTrusted(entry.grant, simulation.nowMillis())
+                    && !isNotPromised(client, entry.grant, end)) {
+                fail("%s trusts %s, which ended at %d: %s", client.name(), entry.grant, entry.endedMillis, end);
+            }
+        }
+
+        /** {@link NoticesAreKept} checks the time that a take-over leaves. */
+        private boolean isNotPromised(Client client, Grant grant, LockEvent end) {
+            boolean isEndUnknown =
+                    limitedGrants.contains(grant) || !client.heldLocks().ends().isStated(grant);
+            return end.cause() == LockEvent.Cause.REVOKED
+                    || end.cause() == LockEvent.Cause.REMOVED
+                    || (end.cause() == LockEvent.Cause.MAX_HOLD && isEndUnknown);
+        }
+    }
+
+    /** The time alone ends no grant before the end in the last {@code LOCK_ENDING} or {@code LOCK_KEPT} to an owner that stays online. */
+    static final class NoticesAreKept implements Invariant {
+        private final Simulation simulation;
+        private final Map<String, Map<Grant, Long>> endsBySession = new HashMap<>();
+
+        NoticesAreKept(Simulation simulation) {
+            this.simulation = simulation;
+        }
+
+        @Override
+        public void onApplied(int shard, Command command, List<Effect> effects) {
+            if (command instanceof Command.SessionOffline offline) {
+                endsBySession.remove(offline.sessionId());
+            }
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.LockEnding ending) {
+                    Grant grant = new Grant(new LockRef(ending.channel(), ending.lockName()), ending.fencingToken());
+                    long nowMillis = simulation.historyOf(ending.channel()).shardMillis();
+                    endsBySession
+                            .computeIfAbsent(ending.sessionId(), none -> new HashMap<>())
+                            .put(grant, nowMillis + ending.endsInMillis());
+                }
+            }
+        }
+
+        @Override
+        public void onGrantEnded(Command command, Entry entry) {
+            Long endMillis =
+                    endsBySession.getOrDefault(entry.sessionId, Map.of()).get(entry.grant);
+            long nowMillis = simulation.historyOf(entry.grant.lock().channel()).shardMillis();
+            boolean isTakenOver = command instanceof Command.Tick
+                    && entry.end != null
+                    && entry.end.cause() == LockEvent.Cause.REVOKED;
+            if (isTakenOver && endMillis != null && nowMillis < endMillis - 1) {
+                fail("%s is taken over %d ms before the end of its notice", entry.grant, endMillis - nowMillis);
+            }
+        }
+    }
+
+    /** {@code held} of a heartbeat has every grant that the client knows and still has, and none that has ended for some time. */
+    static final class HeartbeatsListGrants implements Invariant {
+
+        /** For so long a gateway counts its sessions as online without a word from their shards. */
+        private static final long DELAY_MILLIS_MAX = 3_000;
+
+        private final Simulation simulation;
+
+        HeartbeatsListGrants(Simulation simulation) {
+            this.simulation = simulation;
+        }
+
+        @Override
+        public void onHeld(Client client, List<Grant> held, long acknowledgedMillis) {
+            for (Grant grant : client.heldLocks().grants()) {
+                if (!held.contains(grant) && simulation.grants().get(grant).end == null) {
+                    fail("%s has %s, and hears only of %s", client.name(), grant, held);
+                }
+            }
+            for (Grant grant : held) {
+                Entry entry = simulation.grants().get(grant);
+                boolean hasEnded = entry.end != null && entry.endedMillis < acknowledgedMillis - DELAY_MILLIS_MAX;
+                if (hasEnded || !entry.sessionId.equals(client.sessionId())) {
+                    fail("%s hears of %s, which ended at %d: %s", client.name(), grant, entry.endedMillis, entry.end);
+                }
+            }
+        }
+    }
+
+    /** A release or cancel with {@code acquireId} ends nothing that a later acquire has got, renewed or waits for. */
+    static final class LaterAcquiresAreSpared implements Invariant {
+        private final Simulation simulation;
+        private final Map<RequestKey, Long> namedIds = new HashMap<>();
+        private final Map<Grant, Long> acquireIds = new HashMap<>();
+
+        LaterAcquiresAreSpared(Simulation simulation) {
+            this.simulation = simulation;
+        }
+
+        @Override
+        public void onRequest(Client client, JsonObject frame) {
+            if (frame.containsKey("acquireId")
+                    && simulation.historyOf(Frames.channelOf(frame)).isUpgraded()) {
+                namedIds.put(new RequestKey(client.sessionId(), frame.getLong("id")), frame.getLong("acquireId"));
+            }
+        }
+
+        @Override
+        public void onApplied(int shard, Command command, List<Effect> effects) {
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.Replied replied) {
+                    onReplied(command, replied, simulation.histories().get(shard));
+                }
+            }
+        }
+
+        private void onReplied(Command command, Effect.Replied replied, CommittedHistory history) {
+            if (!history.isFromEarlierRelease(new RequestKey(replied.sessionId(), replied.requestId()))) {
+                GrantLedger.grantsIn(replied).forEach(grant -> acquireIds.merge(grant, replied.requestId(), Math::max));
+            }
+            Rejection rejection = replied.stampedReply().reply().rejection();
+            if (rejection != null
+                    && rejection.detail() != null
+                    && rejection.detail().cause() == Rejection.Cause.CANCELLED) {
+                check(command, Operation.CANCEL_ACQUIRE, replied.requestId());
+            }
+        }
+
+        @Override
+        public void onGrantEnded(Command command, Entry entry) {
+            if (entry.end != null && entry.end.cause() != LockEvent.Cause.REVOKED) {
+                check(command, Operation.RELEASE_LOCK, acquireIds.getOrDefault(entry.grant, 0L));
+            }
+        }
+
+        private void check(Command command, Operation operation, long endedId) {
+            if (command instanceof Command.ClientRequest client
+                    && client.request().operation() == operation
+                    && endedId > namedIds.getOrDefault(RequestKey.of(client), Long.MAX_VALUE)) {
+                fail("%s ends what the acquire %d has got", client, endedId);
+            }
+        }
+    }
+
+    /** From the reply to a login until the next token, a session gets no lock and takes none over without the right to do so. */
+    static final class WaitsNeedTheirRights implements Invariant {
+        private final Simulation simulation;
+        private final Map<String, Rights> rightsBySession = new HashMap<>();
+
+        WaitsNeedTheirRights(Simulation simulation) {
+            this.simulation = simulation;
+        }
+
+        @Override
+        public void onLoggedIn(Client client, long sentMillis) {
+            if (simulation.wasUpgradedAt(sentMillis)) {
+                rightsBySession.put(
+                        client.sessionId(),
+                        ClientLogins.rightsOf(client.logins().token()));
+            }
+        }
+
+        @Override
+        public void onRightsChanged(Client client) {
+            rightsBySession.remove(client.sessionId());
+        }
+
+        @Override
+        public void onApplied(int shard, Command command, List<Effect> effects) {
+            boolean isRevocation = command instanceof Command.ClientRequest client
+                    && client.request().operation() == Operation.REVOKE_LOCK;
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.LockEventPublished published
+                        && published.event().type() == LockEvent.Type.ACQUIRED) {
+                    LockEvent event = published.event();
+                    check(event, Operation.ACQUIRE_LOCK);
+                    if (event.cause() == LockEvent.Cause.REVOKED && !isRevocation) {
+                        check(event, Operation.REVOKE_LOCK);
+                    }
+                }
+            }
+        }
+
+        private void check(LockEvent acquired, Operation operation) {
+            String sessionId = simulation.grants().get(GrantLedger.grantOf(acquired)).sessionId;
+            Rights rights = rightsBySession.getOrDefault(sessionId, Rights.ALL);
+            if (!rights.allows(operation, acquired.channel().name(), acquired.lockName())) {
+                fail("%s has no right to %s: %s", sessionId, operation.op(), acquired);
+            }
+        }
+    }
+}
