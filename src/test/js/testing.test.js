@@ -292,6 +292,15 @@ test("login_withALowerAttempt_isRefusedAndDisturbsNothing", withClock(async (ser
   assert.equal((await connect(service, "alice", { resumeToken: second.login.resumeToken, attempt: 1 })).login.resumed, true);
 }));
 
+test("request_repeatedAfterALongOutage_getsItsFirstReply", withClock(async (service) => {
+  const alice = await connect(service, "alice");
+  await alice.ask("setLock", { id: 20 });
+  alice.socket.break();
+  await service.advance(120_000);
+  const again = await connect(service, "alice", { resumeToken: alice.login.resumeToken });
+  assert.equal((await again.ask("setLock", { id: 20 })).errorCode, 0);
+}));
+
 for (const [code, announcesLeave, keptMs] of [[1000, true, 10_000], [1001, true, 10_000], [4001, true, 2000], [1001, false, 2000]])
   test(`closeWith${code}_${announcesLeave ? "with" : "without"}AnnouncesLeave_keepsTheLockFor${keptMs}Ms`, withClock(async (service) => {
     const [alice, bob] = [await connect(service, "alice", { announcesLeave }), await connect(service, "bob")];

@@ -123,10 +123,9 @@ export class Session {
       connection.deliver(loss.frame);
       Object.assign(loss, { at: connection, beat: connection.beat });
     }
-    const missed = this.outbox.splice(0);
-    for (const frame of missed) connection.deliver(frame);
-    // The cache keeps a reply from its delivery on.
-    for (const request of this.requests.values()) if (missed.includes(request.reply)) request.repliedAt = this.service.now;
+    for (const frame of this.outbox.splice(0)) connection.deliver(frame);
+    // The client repeats its requests now, however long it was away, so the age of cached replies starts anew.
+    for (const request of this.requests.values()) request.repliedAt = this.service.now;
     for (const owner of this.grants()) {
       owner.warnIfEnding();
       if (owner.terms.withWaiters) owner.lock.notifier.changed();

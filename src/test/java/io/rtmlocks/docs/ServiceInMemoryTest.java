@@ -110,7 +110,9 @@ class ServiceInMemoryTest {
         } else {
             fields.add(path);
             JsonObject properties = schema.getJsonObject("properties", new JsonObject());
-            properties.fieldNames().forEach(name -> addFields(api, path + "." + name, properties.getJsonObject(name), fields));
+            properties
+                    .fieldNames()
+                    .forEach(name -> addFields(api, path + "." + name, properties.getJsonObject(name), fields));
         }
     }
 
