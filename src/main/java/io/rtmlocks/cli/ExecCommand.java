@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The command {@code exec}: acquires a lock, runs a command, and releases the lock. Terminates the command before another client can
- * own the lock.
+ * The command {@code exec}: acquires a lock, runs a command, and releases the lock. Terminates the command before the lock expires or its
+ * time is over, and as soon as it hears that somebody has taken the lock away.
  */
 @Command(
         name = "exec",

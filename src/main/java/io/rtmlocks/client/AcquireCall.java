@@ -255,7 +255,8 @@ final class AcquireCall {
         }
         Map<String, Object> fields = fieldsOfWait(sent);
         fields.putAll(terms.fields());
-        CompletableFuture<Boolean> reply = sent.wasSent() ? changes.send(fields) : CompletableFuture.completedFuture(false);
+        CompletableFuture<Boolean> reply =
+                sent.wasSent() ? changes.send(fields) : CompletableFuture.completedFuture(false);
         return reply.thenAccept(isDone -> onWaitChanged(sent, terms, isDone));
     }
 

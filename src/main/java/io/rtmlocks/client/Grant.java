@@ -85,7 +85,8 @@ public final class Grant implements AutoCloseable {
 
     /** Asks the service whether the lock still belongs to this client. If it does, {@link #validFor} then counts from this moment. */
     public void confirm() {
-        var unused = locks.scheduler().submit(() -> locks.confirm(turns.lock(), locks.requests().sendCount()));
+        var unused = locks.scheduler()
+                .submit(() -> locks.confirm(turns.lock(), locks.requests().sendCount()));
     }
 
     /**

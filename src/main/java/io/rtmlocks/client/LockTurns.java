@@ -299,7 +299,8 @@ final class LockTurns {
 
     /** Completes when the service has replied, also with a refusal. */
     CompletableFuture<?> sendRelease(Map<String, Object> fields) {
-        return requests.startWithoutTimeout("releaseLock", withAcquireId(fields)).handle((reply, failure) -> true);
+        return requests.startWithoutTimeout("releaseLock", withAcquireId(fields))
+                .handle((reply, failure) -> true);
     }
 
     private Map<String, Object> withAcquireId(Map<String, Object> fields) {

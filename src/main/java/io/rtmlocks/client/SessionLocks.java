@@ -136,7 +136,9 @@ final class SessionLocks {
 
     /** The lease of the grant that the frame names, if this client has it. */
     private Optional<Lease> leaseOf(Frame grant) {
-        return find(grant).flatMap(LockTurns::lease).filter(lease -> lease.fencingToken() == grant.number("fencingToken"));
+        return find(grant)
+                .flatMap(LockTurns::lease)
+                .filter(lease -> lease.fencingToken() == grant.number("fencingToken"));
     }
 
     /** @param repliedMillis a time before the reply to this heartbeat was sent */
@@ -165,7 +167,8 @@ final class SessionLocks {
 
     /** A heartbeat lists all grants of the session: the others have ended, and these need no other proof. */
     private void onHeld(List<Frame> held) {
-        Set<Lease> listed = held.stream().flatMap(grant -> leaseOf(grant).stream()).collect(Collectors.toSet());
+        Set<Lease> listed =
+                held.stream().flatMap(grant -> leaseOf(grant).stream()).collect(Collectors.toSet());
         listed.forEach(lease -> lease.confirm(provenMillis));
         for (LockTurns lock : List.copyOf(locks.values())) {
             lock.lease()
@@ -180,7 +183,9 @@ final class SessionLocks {
      */
     private void releaseExpired() {
         for (LockTurns lock : List.copyOf(locks.values())) {
-            if (lock.heldLease().filter(lease -> lease.hasExpiredFor(heartbeatMillis)).isPresent()) {
+            if (lock.heldLease()
+                    .filter(lease -> lease.hasExpiredFor(heartbeatMillis))
+                    .isPresent()) {
                 lock.release();
             }
         }

@@ -61,7 +61,10 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         return FrameWriter.success(
                 requestId,
                 clock.utcMillis(),
-                out -> out.channel(channel).text("lockName", lock.lockName()).text("ticket", ticket).optionalNumber("endsInMs", lock.endsInMillis()));
+                out -> out.channel(channel)
+                        .text("lockName", lock.lockName())
+                        .text("ticket", ticket)
+                        .optionalNumber("endsInMs", lock.endsInMillis()));
     }
 
     private static String base64(String text) {

@@ -324,6 +324,25 @@ class ExecCommandTest {
     }
 
     @Test
+    void longestTimeToHold_endsTheCommandBeforeTheLock_alsoWhenTheNetworkStalls() throws Exception {
+        TestClient bob = node.login("bob");
+        bob.callLock("setLock", "l", "ttl", 60, "maxHoldSeconds", 4);
+        try (FaultyProxy proxy = new FaultyProxy(node.port())) {
+            String script = "trap '' TERM; " + echoTo("pid", "$$") + "; while :; do sleep 0.1; done";
+            CompletableFuture<Integer> status = startThrough(proxy, "60s", script);
+            awaitFile("pid");
+            long pid = Long.parseLong(readFile("pid"));
+
+            proxy.stopForwarding();
+            awaitEnd(pid);
+
+            assertThat(err.toString()).contains("Lost c/l: its time is almost over");
+            proxy.close();
+            assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
+        }
+    }
+
+    @Test
     void unstartableCommand_releasesLock() throws IOException {
         Path file = Files.writeString(directory.resolve("no-program"), "text");
 

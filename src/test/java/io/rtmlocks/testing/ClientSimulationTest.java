@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs {@link ClientSimulation}. {@code -Drtm.client.seeds=N} searches so many fresh seeds, {@code -Drtm.seed=N} repeats one, and
@@ -19,6 +21,7 @@ class ClientSimulationTest {
     private static final int SEEDS_OF_EVERY_BUILD = 40;
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
     void clientsKeepTheirPromises() {
         Long only = Long.getLong("rtm.seed");
         long first = only == null ? FirstSeed.of(SEARCH) : only;
@@ -41,7 +44,7 @@ class ClientSimulationTest {
                     .as("calls that have succeeded, and causes of losses")
                     .containsKeys("acquire", "tryAcquire", "acquireAll", "renew", "release", "handOver", "close")
                     .containsKeys("promoteWait", "demoteWait", "ticket", "setLock", "revokeLock", "removeLock")
-                    .containsKeys("MAX_HOLD", "REVOKED", "REMOVED", "UNCERTAIN", "CLOSED", "excused");
+                    .containsKeys("MAX_HOLD", "REVOKED", "REMOVED", "UNCERTAIN", "SESSION_LOST", "CLOSED", "excused");
         }
     }
 }

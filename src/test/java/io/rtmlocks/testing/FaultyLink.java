@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * The network and the proxy between one client and the service in memory. Each direction of a connection keeps its order, as TCP does.
- * It also fails requests as a gateway does whose shard is away, so that their retries arrive after later requests.
+ * It also fails requests as a gateway does whose shard is away, so that their retries arrive after later requests, refuses
+ * {@code changeWait} as in an upgrade, and has the service forget a session.
  */
 final class FaultyLink implements Transport {
     private static final int BROKEN = 1006;
@@ -31,6 +32,8 @@ final class FaultyLink implements Transport {
     private long downUntilMillis;
     private long failingUntilMillis;
     private long nextLoginStallMillis;
+    private boolean forgetsSession;
+    private boolean disturbsAfterFrames;
 
     /** @param onDelivered gets each frame just before the client does */
     FaultyLink(
@@ -52,7 +55,7 @@ final class FaultyLink implements Transport {
     void disturb() {
         long millis = random.nextLong(1, 1L << random.nextInt(9, 16));
         long untilMillis = clock.nowMillis() + millis;
-        int kind = random.nextInt(8);
+        int kind = random.nextInt(9);
         trace.accept("fault " + kind + " for " + millis + " ms");
         switch (kind) {
             case 0 -> wires.forEach(wire -> wire.up.stallUntil(untilMillis));
@@ -68,7 +71,22 @@ final class FaultyLink implements Transport {
                 nextLoginStallMillis = millis;
                 endAll(BROKEN, 0);
             }
+            case 6 -> {
+                forgetsSession = true;
+                endAll(BROKEN, 0);
+            }
             default -> failingUntilMillis = untilMillis;
+        }
+    }
+
+    /** Faults at random times seldom hit the moment between a frame and the reaction to it. */
+    void disturbAfterFrames(boolean isOn) {
+        disturbsAfterFrames = isOn;
+    }
+
+    private void disturbSometimes(int frames) {
+        if (disturbsAfterFrames && random.nextInt(frames) == 0) {
+            disturb();
         }
     }
 
@@ -149,19 +167,26 @@ final class FaultyLink implements Transport {
                     clock.nowMillis() < failingUntilMillis && request.containsKey("channel") && random.nextBoolean();
             Long id = request.getLong("id");
             if (fails && !passedIds.contains(id) && random.nextBoolean()) {
-                onText(failure(id, -14009));
+                onText(failure(id, -14009, request.getString("op").equals("changeWait") ? "UPGRADING" : ""));
                 return;
+            }
+            if (forgetsSession && request.remove("resumeToken") != null) {
+                forgetsSession = false;
             }
             if (fails && !request.getBoolean("retry", false)) {
                 unknownOutcomes.add(id);
             }
             passedIds.add(id);
-            trace.accept("service gets " + text);
-            service.send(text);
+            String passed = request.encode();
+            trace.accept("service gets " + passed);
+            service.send(passed);
+            disturbSometimes(request.containsKey("maxHoldSeconds") ? 8 : 64);
         }
 
-        private static String failure(long id, int code) {
-            return JsonObject.of("id", id, "errorCode", code, "retryable", true).encode();
+        private static String failure(long id, int code, String cause) {
+            return JsonObject.of(
+                            "id", id, "errorCode", code, "retryable", true, "detail", JsonObject.of("cause", cause))
+                    .encode();
         }
 
         @Override
@@ -182,12 +207,13 @@ final class FaultyLink implements Transport {
         @Override
         public void onText(String sent) {
             Long id = new JsonObject(sent).getLong("id");
-            String text = unknownOutcomes.remove(id) ? failure(id, -14002) : sent;
+            String text = unknownOutcomes.remove(id) ? failure(id, -14002, "") : sent;
             down.add(() -> {
                 if (!isAbandoned) {
                     trace.accept("client gets " + text);
                     onDelivered.accept(new JsonObject(text));
                     client.onText(text);
+                    disturbSometimes(text.contains("endsInMs") ? 8 : 64);
                 }
             });
         }

@@ -49,7 +49,8 @@ final class RawConnection implements Transport.Listener {
     public void onText(String text) {
         JsonObject frame = new JsonObject(text);
         if ("heartbeat".equals(frame.getString("event"))) {
-            socket.send(JsonObject.of("op", "heartbeat", "n", frame.getLong("n")).encode());
+            socket.send(
+                    JsonObject.of("op", "heartbeat", "n", frame.getLong("n")).encode());
         }
         onFrame.accept(frame);
     }

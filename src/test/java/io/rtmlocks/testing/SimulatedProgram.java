@@ -46,6 +46,7 @@ final class SimulatedProgram {
         int delayMillisMax = world.isCalm ? random.nextInt(50) : 1 << random.nextInt(10);
         this.link = new FaultyLink(
                 world.clock, world.gateway, random.split(), delayMillisMax, world.oracle::onDelivered, this::trace);
+        link.disturbAfterFrames(!world.isCalm && random.nextBoolean());
         this.client = SeededClients.open(
                 LocksClient.builder("ws://in-memory/rtm", userId).onLinkChange(this::onLinkChange),
                 new InlineLoop(world.clock.loopOfClient()),
@@ -97,7 +98,9 @@ final class SimulatedProgram {
                                 Map.entry("ifExists", "update"),
                                 Map.entry("maxHolders", GrantOracle.SHARED_MAX),
                                 Map.entry("ttl", seconds().toSeconds()),
-                                Map.entry("maxHoldSeconds", oneIn(3) ? 0 : seconds().toSeconds())));
+                                Map.entry(
+                                        "maxHoldSeconds",
+                                        oneIn(3) ? 0 : seconds().toSeconds())));
             case 4 -> {
                 isClosed = true;
                 track("close", client.closeAsync());
@@ -193,6 +196,7 @@ final class SimulatedProgram {
     /** Releases what it has, and whatever it still gets. */
     void finish() {
         isFinishing = true;
+        link.disturbAfterFrames(false);
         List.copyOf(grants).forEach(this::release);
     }
 

@@ -4,12 +4,14 @@ package io.rtmlocks.client.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,19 @@ class RtmLockTest {
             assertThat(lock.isInUse()).isFalse();
             assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
             assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+        }
+    }
+
+    @Test
+    void longestTimeToHold_endsTheLock_alsoWithoutANetwork() {
+        try (MemoryNode node = new MemoryNode()) {
+            AcquireOptions options = AcquireOptions.CREATE.maxHold(Duration.ofSeconds(3));
+            RtmLock lock = new RtmLock(node.connect("alice"), "c", "l", options);
+            lock.lock();
+            node.disconnect("alice");
+            node.advance(Duration.ofMillis(2_999));
+            assertThat(lock.grant()).isEmpty();
+            assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
         }
     }
 
