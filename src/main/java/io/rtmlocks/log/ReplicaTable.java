@@ -53,6 +53,10 @@ public final class ReplicaTable {
     private static final long CONFIRMATION_WAIT_MILLIS = 1_000;
     private static final long MISSING_VOTER_WAIT_MILLIS = 2_000;
     private static final long DELAY_MILLIS_MIN = 500;
+
+    /** Well below the time for which a gateway waits for a reply. */
+    private static final long DELAY_MILLIS_MAX = 2_000;
+
     private static final int DELAY_PER_REBUILD_TIME = 10;
     private static final long NONE = Long.MIN_VALUE;
 
@@ -184,7 +188,7 @@ public final class ReplicaTable {
             return false;
         }
         long rebuildMillis = monotonicMillis.getAsLong() - failedAtMillis;
-        delayMillis = Math.max(DELAY_MILLIS_MIN, DELAY_PER_REBUILD_TIME * rebuildMillis);
+        delayMillis = Math.min(DELAY_MILLIS_MAX, Math.max(DELAY_MILLIS_MIN, DELAY_PER_REBUILD_TIME * rebuildMillis));
         failedAtMillis = NONE;
         return true;
     }
