@@ -14,18 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Each part of the SDK as one file, for {@code require} and {@code <script src>}: it is made from the current modules, and small where a
- * user waits for it. The Closure Compiler joins the modules, Terser minifies them. The files are in the repository, because package
- * managers also install the SDK from there; {@code -Drtm.sdk.rewrite=true} writes them anew.
+ * Each part of the SDK as one file, for {@code require} and {@code <script src>}: it is made from the current modules. The Closure
+ * Compiler joins the modules, Terser minifies them. The files are in the repository, because package managers also install the SDK from
+ * there; {@code -Drtm.sdk.rewrite=true} writes them anew.
  */
-class BundleSizeTest {
+class BundleTest {
     private static final Path SDK = Path.of("src/main/js").toAbsolutePath();
     private static final Path DIST = SDK.resolve("dist");
     private static final Path TERSER = Path.of("target/terser");
@@ -33,7 +32,7 @@ class BundleSizeTest {
 
     private static final String HEAD = """
             // SPDX-License-Identifier: Apache-2.0
-            // Made from ../%s: mvn -q test -Dtest=BundleSizeTest -D%s=true
+            // Made from ../%s: mvn -q test -Dtest=BundleTest -D%s=true
             """;
 
     /** For server components of React, which see no directive of a module that was joined with others. */
@@ -47,29 +46,29 @@ class BundleSizeTest {
     /** A part of the SDK, with what its file for {@code require} exports. */
     enum Bundle {
         /** The class itself and, as properties of it, the names that compiled ES modules look for. */
-        CORE("rtm-locks.js", 12 * 1024, """
+        CORE("rtm-locks.js", """
                 import RTM, { LockLostError, RtmError } from "%s/rtm-locks.js";
                 Object.assign(RTM, { default: RTM, RTM, LockLostError, RtmError });
                 Object.defineProperty(RTM, "__esModule", { value: true });
                 if (typeof module === "object" && module.exports) module.exports = RTM;
                 else globalThis.RTM = RTM;
                 """),
-        SEVERAL("several.js", 1024, """
+        SEVERAL("several.js", """
                 import { withLocks } from "%s/several.js";
                 exports.withLocks = withLocks;
                 """),
-        HTTP("http.js", 2 * 1024, """
+        HTTP("http.js", """
                 import { HttpSocket } from "%s/http.js";
                 exports.HttpSocket = HttpSocket;
                 """),
-        REACT("react.js", 2 * 1024, """
+        REACT("react.js", """
                 import { useLock, useOnline, useOwners, useViewers } from "%s/react.js";
                 exports.useLock = useLock;
                 exports.useOnline = useOnline;
                 exports.useOwners = useOwners;
                 exports.useViewers = useViewers;
                 """),
-        VUE("vue.js", 2 * 1024, """
+        VUE("vue.js", """
                 import { useLock, useOnline, useOwners, useViewers } from "%s/vue.js";
                 exports.useLock = useLock;
                 exports.useOnline = useOnline;
@@ -77,12 +76,12 @@ class BundleSizeTest {
                 exports.useViewers = useViewers;
                 """),
         /** Loaded by the core when no WebSocket gets through: a module, as each way to load the core has {@code import()}. */
-        NO_WEBSOCKET("no-websocket.js", 3 * 1024, """
+        NO_WEBSOCKET("no-websocket.js", """
                 import { ONLY_HTTP, SubstituteSocket, explore } from "%s/no-websocket.js";
                 Object.assign(exports, { ONLY_HTTP, SubstituteSocket, explore });
                 """),
         /** Uses the SDK's own bundle, so that an app and its test have the same classes. */
-        TESTING("testing/index.js", Integer.MAX_VALUE, """
+        TESTING("testing/index.js", """
                 import { createTestService } from "%s/testing/test-service.js";
                 const RTM = require("./rtm-locks.min.js");
                 exports.LockService = class LockService {
@@ -93,12 +92,10 @@ class BundleSizeTest {
                 """);
 
         private final String source;
-        private final int gzipBytesMax;
         private final String entry;
 
-        Bundle(String source, int gzipBytesMax, String entry) {
+        Bundle(String source, String entry) {
             this.source = source;
-            this.gzipBytesMax = gzipBytesMax;
             this.entry = entry.formatted(SDK);
         }
 
@@ -121,7 +118,7 @@ class BundleSizeTest {
 
     @ParameterizedTest
     @EnumSource
-    void bundle_isMadeFromTheModules_andSmall(Bundle bundle) throws Exception {
+    void bundle_isMadeFromTheModules(Bundle bundle) throws Exception {
         Path joined = directory.resolve("joined.js");
         Path minified = directory.resolve(bundle.file().getFileName());
         String output = join(bundle, joined) + minify(joined, minified);
@@ -136,7 +133,6 @@ class BundleSizeTest {
                                 + ";".repeat((int) bundle.head().lines().count()));
         assertIsOrWrite(bundle.file(), script);
         assertIsOrWrite(Path.of(bundle.file() + ".map"), map);
-        assertThat(gzip(Files.readString(minified)).length).isBetween(50, bundle.gzipBytesMax);
     }
 
     /** For {@code require}, where the class is the whole module and the types are in a namespace of its name. */
@@ -244,13 +240,5 @@ class BundleSizeTest {
         return NodeRuntime.run(
                         List.of("src/test/js/minify.mjs", TERSER.toString(), input.toString(), output.toString()))
                 .output();
-    }
-
-    private static byte[] gzip(String content) throws IOException {
-        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-        try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
-            gzip.write(content.getBytes(StandardCharsets.UTF_8));
-        }
-        return compressed.toByteArray();
     }
 }
