@@ -7,6 +7,9 @@
  * open dialog (`alert`, `print`) like a network that is gone; `latestJump` lets the reader find out which it was.
  */
 
+/** The part of a time of the service that the client relies on: clocks differ in speed, timers are late. */
+export const VALID_PART = 0.98;
+
 /** Browsers round both clocks, some to 100 ms. A smaller difference is no jump. */
 const JUMP_MS_MIN = 200;
 

@@ -14,24 +14,29 @@
  * | any                     | a refusal that another try does not change: close 4400, 4403, 4409, or 4401 without `getToken` | FAILED |
  * | any                     | `close`                                                  | IDLE or FAILED                    |
  *
- * A close with 1000 or 1001 releases the session's locks, so a connection that is to come back closes with `COMES_BACK`.
+ * A proxy can close with 1000 or 1001, so only `PAGE_LEFT` tells the service that the client has left. A connection that is to come back
+ * closes with `COMES_BACK`.
  */
 import { latestJump, now, since, startTimer } from "./clock.js";
 import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "./errors.js";
 import { ignore } from "./promises.js";
+import { toHttp } from "./urls.js";
 
 /** Close codes (PROTOCOL.md §2). */
 const NORMAL = 1000;
 const GOING_AWAY = 1001;
 const OVERLOADED = 1013;
 const COMES_BACK = 4000;
-/** As 1001, which a browser keeps for itself: the locks are released after `leaveGraceMs`, unless the session is resumed before. */
+/** The locks are released after `leaveGraceMs`, unless the session is resumed before. */
 export const PAGE_LEFT = 4001;
 const BAD_FRAMES = 4400;
 const TOKEN_EXPIRED = 4401;
 const ORIGIN_REFUSED = 4403;
 export const TAKEN_OVER = 4409;
 const RATE_IGNORED = 4429;
+
+/** The `readyState` of a socket. */
+const OPEN = 1;
 
 const FINAL = [BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER];
 
@@ -40,6 +45,9 @@ const RETRY_MS = 500;
 const RETRY_MS_MAX = 10_000;
 /** The same while locks or callers wait for this client: the service keeps its locks no longer than their ttl. */
 const URGENT_RETRY_MS_MAX = 2000;
+/** After so long without a connection, no pause is shorter than `OUTAGE_RETRY_MS_MIN`. */
+const OUTAGE_MS = 5000;
+const OUTAGE_RETRY_MS_MIN = 1000;
 /** After so long without a reply to the first login, the client checks whether a WebSocket gets through at all. */
 const SILENT_MS = 1500;
 /** The next page may try a WebSocket for so long before it falls back to HTTP: Firefox delays a retry of one that failed. */
@@ -58,7 +66,8 @@ let SubstituteSocket;
  * @typedef {import("./rtm-locks.js").LinkState} State
  *
  * @typedef {object} Hooks
- * @property {() => Promise<object>} loginFrame the first frame of each socket
+ * @property {() => Promise<void>} prepareLogin
+ * @property {() => { reloadMs?: number }} loginFrame the first frame of each socket
  * @property {(reply: any, sentAt: number) => void} onLogin
  * @property {() => boolean} canRenewToken whether the next login has another token than the refused one
  * @property {() => boolean} isTokenFresh whether the refused one was asked for just now: another one would hardly be better at once
@@ -86,6 +95,8 @@ export function createConnection(options) {
   let attemptMs = connectTimeoutMs / urls.length;
   let attempts = 0;
   let failures = 0;
+  /** Where the latest login was answered. */
+  let latestUrl = "";
   /** Why no WebSocket gets through, as far as it is known. */
   let knownCause = "";
   let lastRefusal = "";
@@ -140,7 +151,8 @@ export function createConnection(options) {
     if (code === OVERLOADED || code === RATE_IGNORED) failures += FAILURES_OF_OVERLOAD;
     const isUrgent = code !== RATE_IGNORED && hooks.isUrgent();
     // Full jitter: the clients of a lost node do not come back together.
-    return Math.random() * Math.min(isUrgent ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX, RETRY_MS * 2 ** failures++);
+    const ms = Math.random() * Math.min(isUrgent ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX, RETRY_MS * 2 ** failures++);
+    return since(disconnectedAt) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;
   };
 
   const connect = () => {
@@ -175,20 +187,23 @@ export function createConnection(options) {
     if (!socket && timer) connect();
   };
 
+  const loginText = () => {
+    const frame = hooks.loginFrame();
+    if (SubstituteSocket && frame.reloadMs) frame.reloadMs += SEARCH_MS_MAX;
+    return JSON.stringify(frame);
+  };
+
   const listen = (/** @type {any} */ mine, /** @type {number} */ sentAt, /** @type {string} */ url) => {
     let isOpen = false;
     mine.canWait = () => !hooks.isUrgent();
     const ifCurrent = (/** @type {(event: any) => void} */ run) => (/** @type {any} */ event) => {
       if (mine === socket) run(event);
     };
-    const sendLogin = ifCurrent((frame) => {
-      if (SubstituteSocket && frame.reloadMs) frame.reloadMs += SEARCH_MS_MAX;
-      transmit(JSON.stringify(frame));
-    });
+    const sendLogin = ifCurrent(() => transmit(loginText()));
     const onTokenError = ifCurrent((error) => lose(COMES_BACK, `no token: ${error}`));
     mine.onopen = () => {
       isOpen = true;
-      hooks.loginFrame().then(sendLogin, onTokenError);
+      hooks.prepareLogin().then(sendLogin, onTokenError);
     };
     const onClose = ifCurrent(({ code, reason }) => {
       if (!isOpen) {
@@ -222,6 +237,7 @@ export function createConnection(options) {
   const onLoginReply = (/** @type {any} */ reply, /** @type {number} */ sentAt) => {
     if (reply.errorCode) return onLoginRefused(new RtmError(reply));
     offlineAfterMs = reply.offlineAfterMs;
+    latestUrl = urls[attempts % urls.length];
     listenForSilence();
     isLoggedIn = true;
     failures = 0;
@@ -263,7 +279,21 @@ export function createConnection(options) {
     drop: (reason = "dropped") => socket && lose(COMES_BACK, reason),
 
     /** Closes the connection, and opens none before `open`. */
-    pause: (/** @type {string} */ reason, code = COMES_BACK) => stop("DISCONNECTED", reason, undefined, code),
+    pause: (/** @type {string} */ reason) => stop("DISCONNECTED", reason, undefined),
+
+    /**
+     * The page goes. Firefox has closed its WebSocket with 1001 by then, and nothing but a beacon outlives a page: so without a
+     * connection, one request over HTTP resumes the session and closes with `PAGE_LEFT`.
+     * @param {boolean} mayResume whether the service refuses that login if the next page is quicker
+     */
+    leave(mayResume) {
+      // A page that has paused its connection may have passed its session on.
+      const isUnheard = isLoggedIn ? socket.readyState !== OPEN : !!timer;
+      stop("DISCONNECTED", "the page is hidden", undefined, PAGE_LEFT);
+      if (!isUnheard || !mayResume) return;
+      const { navigator } = /** @type {any} */ (globalThis);
+      navigator?.sendBeacon?.(toHttp(latestUrl), `${JSON.stringify({ received: 0, close: PAGE_LEFT })}\n${loginText()}`);
+    },
 
     /** Ends in a state that only `open` leaves. @param {{ state: State, reason: string, cause?: unknown, code?: number }} end */
     close: ({ state: next, reason, cause, code = next === "IDLE" ? NORMAL : COMES_BACK }) => stop(next, reason, cause, code),

@@ -51,6 +51,9 @@ export class LockLostError extends RtmError {
 export const refusal = (operation, errorCode, reason, cause) =>
   new RtmError({ errorCode, operation, reason, detail: cause ? { cause } : undefined });
 
+/** Whether `changeWait` found no wait: it has ended, or its acquire has not arrived. */
+export const isNotWaiting = (/** @type {any} */ error) => error?.detail?.cause === "NOT_WAITING" || error?.errorCode === NO_SUCH_LOCK;
+
 export const requireFunction = (/** @type {unknown} */ value) => {
   if (typeof value !== "function") throw new TypeError(`not a function: ${value}`);
 };

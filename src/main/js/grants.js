@@ -4,12 +4,12 @@
  *
  * A grant is valid from its base for its ttl: nobody else can have the lock before. The base is the moment when the client sent
  * something that the service has proved to have received (PROTOCOL.md §2): an acquire or a login that was answered, an acknowledged
- * heartbeat, a question to the shard.
+ * heartbeat, a question to the shard. It is never valid beyond its latest end (grant-ends.js).
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
  * | (none) | an acquire is answered, and its base leaves enough validity | VALID |
- * | (none) | an acquire is answered, its base is nearly as old as the ttl | UNPROVEN: the shard is asked first |
+ * | (none) | an acquire is answered, its base is nearly as old as the ttl, or its end is vague | UNPROVEN: the shard is asked first |
  * | UNPROVEN | the shard has answered | VALID |
  * | VALID | the session is resumed, and the lock's shard did not say that it has the lock | DOUBTED: heartbeats prove nothing |
  * | DOUBTED | the shard says that it has it | VALID |
@@ -20,18 +20,18 @@
  * | LEAVING | nobody of that name waits | as before |
  * | VALID | the node stops, and promises to keep the locks for `returnMs` | VALID for as long, if that is longer |
  * | any | the validity is over | ended: `UNCERTAIN` |
+ * | any | its latest end has come | ended: `MAX_HOLD`, or `REVOKED` after the notice of a take-over |
  * | any | lost, released, replaced, logged out, page hidden | ended: that cause |
  *
  * Reading `aborted` of a signal checks the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
  */
-import { latestJump, now, since, startTimer } from "./clock.js";
+import { VALID_PART, latestJump, now, since, startTimer } from "./clock.js";
 import { LockLostError } from "./errors.js";
+import { createGrantEnds } from "./grant-ends.js";
 import { channelKeyOf, keyOf, lockRefOf } from "./lock-ref.js";
 import { ignore } from "./promises.js";
 
-/** Clocks differ in speed, timers are late. */
-export const VALID_PART = 0.98;
-const VALID_MS_PER_TTL_SECOND = 1000 * VALID_PART;
+const VALID_MS_PER_SECOND = 1000 * VALID_PART;
 /** A grant is handed out, and needs no question to the shard, when this much of its validity is left. */
 const ENOUGH_OF_TTL = 0.75;
 const ENOUGH_HEARTBEATS = 1.5;
@@ -54,15 +54,21 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @property {number} validMs
  * @property {number} base
  * @property {number} awayUntil the service sent this client away, and keeps the lock until then; 0: it did not
+ * @property {boolean} isStated the service states its end; an earlier release does not
  * @property {boolean} isUnproven
  * @property {boolean} isDoubted
  * @property {AbortController} controller
  * @property {Set<(event: any) => void>} listeners told who waits for the lock
  *
  * @typedef {(lock: any, earliest?: number) => Promise<unknown>} AskShard
- * @param {{ heartbeatMs: () => number, askShard: AskShard, isLeaving: (lock: any) => boolean }} options
+ * @param {object} options
+ * @param {() => number} options.heartbeatMs
+ * @param {AskShard} options.askShard
+ * @param {(lock: any) => boolean} options.isLeaving
+ * @param {(lock: any) => import("./requests.js").Request[]} options.acquiresOf those without a reply
  */
-export function createGrants({ heartbeatMs, askShard, isLeaving }) {
+export function createGrants({ heartbeatMs, askShard, isLeaving, acquiresOf }) {
+  const ends = createGrantEnds();
   /** @type {Map<string, Grant>} */
   const held = new Map();
   /** The highest fencing token known to have ended, by lock: the loss may arrive before the grant. */
@@ -85,30 +91,52 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
     controller.abort(new LockLostError({ cause, ...more }));
   };
 
-  const validForMs = (/** @type {Grant} */ grant) => {
-    if (get(grant.lock) !== grant) return 0;
-    const ms = Math.max(grant.base + grant.validMs, grant.awayUntil) - now();
-    if (ms <= 0 && !grant.isUnproven && !isSuspect(ms)) end(grant, "UNCERTAIN");
-    return isLeaving(grant.lock) ? 0 : Math.max(0, ms);
+  /** An acquire of the owner may shorten the hold, from the moment at which it is sent. */
+  const latestEndOf = (/** @type {Grant} */ { lock, isStated }) => {
+    if (!isStated) return Infinity;
+    const caps = acquiresOf(lock).map(({ sentAt = Infinity, fields: { maxHoldSeconds } }) =>
+      maxHoldSeconds > 0 ? sentAt + maxHoldSeconds * VALID_MS_PER_SECOND : Infinity);
+    return Math.min(ends.endsAt(lock), ...caps);
   };
 
-  /** Whether nothing but a jump of the clock or a dialog has ended the validity, just now. */
-  const isSuspect = (/** @type {number} */ ms) => ms + latestJump().ms > 0 && since(latestJump().at) < ANSWER_MS;
+  /** Ends the grant if its time is over. @returns {{ validMs: number, checkInMs: number }} */
+  const review = (/** @type {Grant} */ grant) => {
+    if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
+    const provenUntil = Math.max(grant.base + grant.validMs, grant.awayUntil);
+    const endsAt = latestEndOf(grant);
+    const ms = Math.min(provenUntil, endsAt) - now();
+    if (ms > 0) return { validMs: ms, checkInMs: ms };
+    // When nothing but a jump of the clock or a dialog has ended the validity, the shard may still answer.
+    const { at, ms: jumpMs } = latestJump();
+    const suspectMs = Math.min(provenUntil + jumpMs, endsAt <= at ? endsAt + jumpMs : endsAt, at + ANSWER_MS) - now();
+    if (suspectMs > 0) return { validMs: 0, checkInMs: suspectMs };
+    const revocation = ends.revocationOf(grant.lock);
+    if (provenUntil < endsAt) end(grant, "UNCERTAIN");
+    else end(grant, revocation ? "REVOKED" : "MAX_HOLD", revocation);
+    return { validMs: 0, checkInMs: Infinity };
+  };
+
+  const validForMs = (/** @type {Grant} */ grant) => {
+    if (get(grant.lock) !== grant) return 0;
+    const { validMs } = review(grant);
+    return isLeaving(grant.lock) ? 0 : validMs;
+  };
 
   /** Ends the grants that are not valid any more. Runs before anything else that the SDK does. */
   const check = () => {
+    let checkInMs = Infinity;
+    for (const grant of held.values()) checkInMs = Math.min(checkInMs, review(grant).checkInMs);
     clearTimeout(timer);
-    const left = [...held.values()].filter(({ isUnproven }) => !isUnproven).map(validForMs);
-    if (!held.size || !left.length) return;
-    timer = startTimer(check, Math.min(CHECK_MS, ...left.map((ms) => ms || CHECK_MS)));
+    if (checkInMs === Infinity) return;
+    timer = startTimer(check, Math.min(CHECK_MS, checkInMs));
     if (latestJump().at <= checkedJumpAt) return;
     checkedJumpAt = latestJump().at;
     const awakeAt = now();
     for (const lock of locksOf(() => true)) askShard(lock, awakeAt).catch(ignore);
   };
 
-  /** The service says, asked at `base`, that these locks are ours. */
-  const confirm = (/** @type {any[]} */ locks, /** @type {number} */ base) => {
+  /** The service has these locks for us at `base` or later. */
+  const extend = (/** @type {any[]} */ locks, /** @type {number} */ base) => {
     for (const lock of locks) {
       const grant = get(lock);
       const isOnline = lock.ownerOnline ?? !unsubscribed.has(channelKeyOf(lock));
@@ -118,25 +146,68 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
     }
   };
 
-  /** The grant of this lock, new or the one that the owner has already. */
-  const grantOf = (/** @type {any} */ lock, /** @type {number} */ ttl, /** @type {number} */ sentAt) => {
+  /** The service says, asked at `base`, that these locks are ours, and when they end. */
+  const confirm = (/** @type {any[]} */ locks, /** @type {number} */ base) => {
+    for (const lock of locks) if (get(lock)?.lock.fencingToken === lock.fencingToken) ends.learn(lock, base);
+    extend(locks, base);
+    check();
+  };
+
+  /** A grant may outlive an upgrade of the service. */
+  const noteStated = (/** @type {any[]} */ locks) => {
+    for (const lock of locks) {
+      const grant = get(lock);
+      if (grant && lock.mode) grant.isStated = true;
+    }
+  };
+
+  const askForEnd = (/** @type {any} */ lock) => askShard(lock, ends.learnedAt(lock)).catch(ignore);
+
+  /** The grant in a reply, new or the one that the owner has already. */
+  const grantOf = (/** @type {any} */ reply, /** @type {number} */ sentAt) => {
+    const lock = lockRefOf(reply);
     const known = get(lock);
     if (known && known.lock.fencingToken === lock.fencingToken) return known;
     if (known) end(known, "REPLACED");
     const base = unsubscribed.has(channelKeyOf(lock)) ? -Infinity : Math.max(sentAt, latestProof);
-    const validMs = ttl * VALID_MS_PER_TTL_SECOND;
+    const validMs = reply.ttl * VALID_MS_PER_SECOND;
     const enoughMs = Math.min(ENOUGH_HEARTBEATS * heartbeatMs(), ENOUGH_OF_TTL * validMs);
-    const isUnproven = validMs - since(base) < enoughMs;
-    return { lock, validMs, base, awayUntil: 0, isUnproven, isDoubted: false, controller: new AbortController(), listeners: new Set() };
+    const isStated = !!reply.mode;
+    const isUnproven = validMs - since(base) < enoughMs || (isStated && ends.isVague(reply));
+    const controller = new AbortController();
+    return { lock, validMs, base, awayUntil: 0, isStated, isUnproven, isDoubted: false, controller, listeners: new Set() };
   };
+
+  const hasEnded = (/** @type {any} */ lock) => lock.fencingToken <= endedTokens.get(keyOf(lock));
 
   return {
     endedTokens,
+    hasEnded,
     unsubscribed,
     get,
     isHolding: () => held.size > 0,
+    isAnyStated: () => [...held.values()].some(({ isStated }) => isStated),
     check,
     confirm,
+
+    /**
+     * An acquire is answered, whether or not anybody still waits for it: it may have changed the end of a grant.
+     * @param {any[]} locks each with the fields of the reply
+     * @param {number} sentAt 0 for the wait of an earlier page, of which only this is known: it ended after this page began
+     */
+    onAcquired(locks, sentAt) {
+      noteStated(locks);
+      for (const lock of locks) ends.learn(lock, sentAt && sentAt + VALID_PART * lock.waitedMs, sentAt);
+      for (const lock of locks) if (get(lock)?.isStated && ends.isVague(lock)) askForEnd(lock);
+      check();
+    },
+
+    /** `LOCK_ENDING` or `LOCK_KEPT`. Only the shard's answer to a question can move an end later. */
+    onEndEvent(/** @type {any} */ event, /** @type {number} */ roundTripMs) {
+      ends.onEvent(event, roundTripMs);
+      if (get(event)?.isStated && ends.isVague(event)) askForEnd(lockRefOf(event));
+      check();
+    },
 
     /**
      * Makes the reply to an acquire a grant, as the app sees it; later, when the shard must be asked first. Throws when its token is
@@ -147,15 +218,15 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
      */
     add(reply, sentAt, onWanted) {
       const lock = lockRefOf(reply);
-      if (lock.fencingToken <= endedTokens.get(keyOf(lock))) throw new LockLostError({ cause: "LOST" });
-      const grant = grantOf(lock, reply.ttl, sentAt);
+      if (hasEnded(lock)) throw new LockLostError({ cause: "LOST" });
+      const grant = grantOf(reply, sentAt);
       held.set(keyOf(lock), grant);
       if (onWanted) {
         grant.listeners.add(onWanted);
         const event = wanted.get(keyOf(lock));
         if (event?.fencingToken === lock.fencingToken) onWanted(event);
       }
-      confirm([lock], Math.max(sentAt, latestProof));
+      extend([lock], Math.max(sentAt, latestProof));
       check();
       const forApp = { ...reply, signal: askingSignal(grant.controller, () => !validForMs(grant)), validForMs: () => validForMs(grant) };
       if (!grant.isUnproven) return forApp;
@@ -164,7 +235,7 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
         check();
         return forApp;
       };
-      return askShard(lock, sentAt).then(onProof, onProof);
+      return askShard(lock, Math.max(sentAt, ends.learnedAt(lock))).then(onProof, onProof);
     },
 
     onWanted(/** @type {any} */ event) {
@@ -175,7 +246,8 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
     /** The service has received something that was sent at this moment, and counts the session as online. */
     onProof(/** @type {number} */ sentAt) {
       latestProof = sentAt;
-      confirm(locksOf((grant) => !grant.isDoubted), sentAt);
+      extend(locksOf((grant) => !grant.isDoubted), sentAt);
+      ends.retain((lock) => !!get(lock) || acquiresOf(lock).length > 0);
     },
 
     /** The node stops. The service keeps the locks that the latest proof covers until then. */
@@ -194,6 +266,7 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
       if (isNewPage) for (const lock of locks) unsubscribed.set(channelKeyOf(lock), unsubscribed.get(channelKeyOf(lock)) ?? 0);
       latestProof = sentAt;
       for (const grant of held.values()) grant.isDoubted = true;
+      noteStated(locks);
       confirm(locks, sentAt);
     },
 
@@ -201,6 +274,12 @@ export function createGrants({ heartbeatMs, askShard, isLeaving }) {
     missingIn: (/** @type {any} */ channel, /** @type {any[]} */ locks) =>
       locksOf(({ lock, isDoubted }) => isDoubted && channelKeyOf(lock) === keyOf(channel)
         && !locks.some(({ fencingToken }) => fencingToken === lock.fencingToken)),
+
+    /** Locks that are not among all those of the session. */
+    missingAmong(/** @type {any[]} */ locks) {
+      const tokens = new Map(locks.map((lock) => [keyOf(lock), lock.fencingToken]));
+      return locksOf(({ lock }) => tokens.get(keyOf(lock)) !== lock.fencingToken);
+    },
 
     /** Locks of which the next heartbeat proves nothing, or proves it too late. */
     needingProof: () => locksOf((grant) => grant.isDoubted || validForMs(grant) < ENOUGH_HEARTBEATS * heartbeatMs()),

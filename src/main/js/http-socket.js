@@ -11,15 +11,16 @@
  * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
  * | a request fails twice, or the service does not have the connection | closes with 1006 |
  * | a dialog stops the code of the page | a worker posts pongs, as a browser answers pings; the service decides for how long they count |
- * | `close`, or the page goes | tells the service the code, with the frames that wait |
+ * | `close` | tells the service the code, with the frames that wait |
  */
 import { now, since, startTimer } from "./clock.js";
 import { ignore } from "./promises.js";
+import { toHttp } from "./urls.js";
 
 const CLOSED = 3;
-const GOING_AWAY = 1001;
 const BROKEN = 1006;
 const TOO_LARGE = 1009;
+const PAGE_LEFT = 4001;
 const REQUEST_TOO_LARGE = 413;
 const NO_NODE = "the response is not from a node";
 
@@ -47,8 +48,6 @@ onmessage = ({ data: [url, body, ms] }) => {
 let workerUrl;
 /** A proxy has held a response back: remembered for the life of the page. */
 let isBuffered = false;
-
-export const toHttp = (/** @type {string} */ url) => url.replace(/^ws/, "http");
 
 /**
  * @param {{ url: string, body: string, heartbeatMs: number }} pong
@@ -88,7 +87,7 @@ const countOfNext = (frames) => {
 
 /** @param {string} url as for a `WebSocket` @returns {any} */
 export const createHttpSocket = (url) => {
-  const { addEventListener, removeEventListener } = /** @type {any} */ (globalThis);
+  const { addEventListener } = /** @type {any} */ (globalThis);
   /** The secret name that the service gives this connection. @type {string | undefined} */
   let connectionId;
   /** Frames that the service may lack, and how many it has. @type {string[]} */
@@ -116,23 +115,15 @@ export const createHttpSocket = (url) => {
     return response;
   };
 
-  const onPageHide = (/** @type {any} */ { persisted }) => {
-    if (persisted) return;
-    // Its client would resume the session in the last moment of the page, and nobody would close that connection.
-    socket.onclose = null;
-    socket.close(GOING_AWAY);
-  };
-
   /** WebKit fails the requests of a page as soon as the next one begins to load. The service still has the connection then. */
   const onLeftAfterAll = () => {
-    closeCode = GOING_AWAY;
+    closeCode = PAGE_LEFT;
     tellCloseCode();
   };
 
   const end = (/** @type {number} */ code, /** @type {string} */ reason) => {
     if (socket.readyState === CLOSED) return;
     socket.readyState = CLOSED;
-    removeEventListener?.("pagehide", onPageHide);
     if (code === BROKEN && connectionId) addEventListener?.("pagehide", onLeftAfterAll, { signal: AbortSignal.timeout?.(LEAVING_MS_MAX) });
     receiving.abort();
     clearTimeout(lateTimer);
@@ -284,7 +275,6 @@ export const createHttpSocket = (url) => {
     },
   };
 
-  addEventListener?.("pagehide", onPageHide);
   queueMicrotask(() => {
     if (socket.readyState) return;
     socket.readyState = 1;

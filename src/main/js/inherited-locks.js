@@ -4,27 +4,31 @@
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
- * | UNCLAIMED | the app acquires the lock | claimed: the same grant, the same place in the queue |
- * | claimed | the service refuses, because the session has the lock in the other mode | UNCLAIMED |
+ * | UNCLAIMED | the app gets the grant of a lock that is held | claimed |
+ * | UNCLAIMED | the app asks for the locks of a wait, in its mode | claimed: the same place, a take-over only if this page asks for one |
+ * | UNCLAIMED | the app asks for a lock of a wait in another way | given back: out of the queue |
  * | UNCLAIMED | after a reload, the app reads `held` or `waiting` of the login reply | claimed: the app is responsible for all of them |
  * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | given back: released, or out of the queue |
  *
  * So a lock does not travel along unseen when a link leads from one page of a site to the next.
  */
 import { startTimer } from "./clock.js";
-import { keyOf } from "./lock-ref.js";
+import { isNotWaiting } from "./errors.js";
+import { keyOf, lockRefOf, locksIn, modeOf } from "./lock-ref.js";
 
 /** The ttl that a lock has by default: so long it would wait for a page that is offline. */
 const RELOAD_CLAIM_MS = 10_000;
 /** As the service waits for a tab that was closed. */
 const VISIT_CLAIM_MS = 2000;
 
-/** @param {{ giveBack: (lock: any) => void }} options `giveBack`: releases the lock, or ends the wait of its `requestId` */
-export function createInheritedLocks({ giveBack }) {
-  /** By lock: its reference with the fencing token, or with the id of the request that waits. @type {Map<string, any>} */
+/**
+ * @param {object} options
+ * @param {ReturnType<typeof import("./requests.js").createRequests>} options.requests
+ * @param {(lock: any, keep: boolean) => void} options.giveBack releases the lock, unless the app has it or gets it
+ */
+export function createInheritedLocks({ requests, giveBack }) {
+  /** By lock: its entry of `held` or `waiting`. @type {Map<string, any>} */
   const unclaimed = new Map();
-  /** The same for held locks that the app has asked for and not got yet. @type {Map<string, any>} */
-  const claimed = new Map();
   /** Requests of the page before whose wait was given up: a grant that crosses that is given back. @type {Set<number>} */
   const cancelled = new Set();
   /** @type {any} */
@@ -33,19 +37,20 @@ export function createInheritedLocks({ giveBack }) {
   const clear = () => {
     clearTimeout(timer);
     unclaimed.clear();
-    claimed.clear();
   };
 
   /** Takes out the locks for which a request waits, and returns their keys in its order. */
-  const forget = (/** @type {number} */ id) => {
+  const takeWait = (/** @type {number} */ id) => {
     const keys = [...unclaimed.keys()].filter((key) => id && unclaimed.get(key).requestId === id);
     keys.forEach((key) => unclaimed.delete(key));
     return keys;
   };
 
+  /** A lock that outlives its page stays with the user. */
   const giveUp = (/** @type {any} */ lock) => {
+    if (!lock.requestId) return giveBack(lock, lock.keptMs > 0);
     cancelled.add(lock.requestId);
-    giveBack(lock);
+    requests.cancel(lock, lock.requestId);
   };
 
   const giveAllBack = () => {
@@ -53,11 +58,13 @@ export function createInheritedLocks({ giveBack }) {
     clear();
   };
 
-  const onClaimReply = (/** @type {any} */ reply) => {
-    const key = keyOf(reply);
-    if (reply.detail?.cause === "OTHER_MODE" && claimed.has(key)) unclaimed.set(key, claimed.get(key));
-    else if ("waitedMs" in reply && claimed.delete(key)) unclaimed.delete(key);
-  };
+  /** Makes the wait the take-over that this page asks for, or a plain one. The acquire fails with a refusal of that. */
+  const changeWait = (/** @type {any} */ wait, /** @type {object | undefined} */ takeOver) =>
+    requests.start("changeWait", { ...lockRefOf(wait), acquireId: wait.requestId, takeOver }, { isPatient: true, deadlineMs: Infinity })
+      .promise.catch((error) => {
+        const acquire = requests.get(wait.requestId);
+        if (acquire && !isNotWaiting(error)) requests.abandon(acquire, error);
+      });
 
   return {
     clear,
@@ -78,36 +85,36 @@ export function createInheritedLocks({ giveBack }) {
     },
 
     /**
-     * The app acquires these locks, one or several. Returns the id of the request that waits for the same ones already, to go on from its
-     * place.
+     * The app acquires these locks, one or several.
      * @param {any} fields of the request
+     * @returns {{ id: number, sends: number, sentAt: number } | undefined} the request that waits for the same already, to go on from its
+     * place. It was sent before this page began
      */
-    claim({ lockNames, lockName = lockNames[0], retry, ...channel }) {
-      const locks = (lockNames ?? [lockName]).map((/** @type {string} */ name) => ({ ...channel, lockName: name }));
-      const claimOne = (/** @type {any} */ lock) => {
-        const { requestId, fencingToken } = unclaimed.get(keyOf(lock)) ?? {};
-        if (fencingToken) claimed.set(keyOf(lock), unclaimed.get(keyOf(lock)));
-        const requested = forget(requestId);
-        unclaimed.delete(keyOf(lock));
-        if (retry && `${requested}` === `${locks.map(keyOf)}`) return requestId;
-        if (requestId) giveUp({ ...lock, requestId });
-      };
-      const [id] = locks.map(claimOne);
-      return id;
+    claim(fields) {
+      const keys = locksIn(fields).map(keyOf);
+      for (const key of keys) {
+        const wait = unclaimed.get(key);
+        if (!wait?.requestId) continue;
+        // An earlier release states neither the mode nor a take-over.
+        const { requestId: id, mode, takeOver } = wait;
+        const isSame = `${takeWait(id)}` === `${keys}` && fields.retry && (!mode || mode === modeOf(fields));
+        if (isSame && mode && (takeOver || fields.takeOver)) changeWait(wait, fields.takeOver);
+        if (isSame) return { id, sends: 1, sentAt: 0 };
+        giveUp(wait);
+      }
+      return undefined;
     },
 
-    /** The lock was released: its place in the queue is gone, too. */
-    onReleased: (/** @type {any} */ lock) => unclaimed.delete(keyOf(lock)),
+    /** The app has the lock, or has released it. */
+    forget: (/** @type {any} */ lock) => unclaimed.delete(keyOf(lock)),
 
     /** Any reply. One to a request of the page before ends its wait. */
     onReply(/** @type {any} */ { id, errorCode, ...reply }) {
       const isCancelled = cancelled.delete(id);
-      const isInherited = (isCancelled || forget(id).length) && !errorCode;
-      if (!isInherited && !claimed.size) return;
+      if (!(isCancelled || takeWait(id).length) || errorCode) return;
       for (const each of reply.locks ?? [reply]) {
         const lock = { ...reply, ...each };
-        if (!isInherited) onClaimReply(lock);
-        else if (isCancelled) giveBack(lock);
+        if (isCancelled) giveUp(lock);
         else unclaimed.set(keyOf(lock), lock);
       }
     },

@@ -7,7 +7,7 @@
  * | WAITING | granted | OWNED | gets the grant |
  * | WAITING | the lock is removed, the node is away, a token is refused | WAITING | |
  * | WAITING | fresh tokens are refused again and again | WAITING | gets null and the refusal, once until the next login |
- * | WAITING | `takeOver` | WAITING at the head of the queue; where it was, if that is refused | gets null and the refusal |
+ * | WAITING | `takeOver` (take-over.js) | WAITING at the head of the queue; where it was, if that is refused | gets null and the refusal |
  * | OWNED | no longer certain, or the page was in the browser's cache | WAITING, before everybody else | gets null and the reason |
  * | OWNED | revoked, removed, at the end of its longest time | WAITING, from `PAUSE_MS` later on | the same |
  * | WAITING | refused for good: no right, a wrong name, a wrong origin | ended | the same |
@@ -17,9 +17,10 @@
  * One with `keepSeconds` is not released at the end, but left to the user.
  */
 import { inItsZone, startTimer } from "./clock.js";
-import { keyOf, lockRefOf } from "./lock-ref.js";
+import { keyOf } from "./lock-ref.js";
 import { PAUSE_MS, pause, persist, untilEnded } from "./persist.js";
-import { ignore } from "./promises.js";
+import { deferred } from "./promises.js";
+import { createTakeOver } from "./take-over.js";
 
 /** The service may still have the lock for this client. */
 const KEPT_AFTER = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
@@ -27,8 +28,12 @@ const KEPT_AFTER = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
 const BY_APP = {};
 
 /** Resolves when one of the signals aborts. @param {AbortSignal[]} signals */
-const anyAborted = (signals) =>
-  new Promise((resolve) => signals.forEach((signal) => (signal.aborted ? resolve(0) : signal.addEventListener("abort", resolve))));
+const anyAborted = async (signals) => {
+  const { promise, resolve } = deferred();
+  for (const signal of signals) signal.aborted ? resolve() : signal.addEventListener("abort", resolve);
+  await promise;
+  for (const signal of signals) signal.removeEventListener("abort", resolve);
+};
 
 const addressNow = () => globalThis.location?.href.split("#")[0];
 
@@ -46,52 +51,46 @@ export function createKeepLock({ session, lockApi }) {
   /** The locks that the page keeps. @type {Set<{ key: string, page: ReturnType<typeof watchPage>, end: () => void }>} */
   const kept = new Set();
 
-  /** Ends the wait for a lock that is to be taken over, and takes it over. The app gets a refusal, and the wait begins anew. */
-  const acquire = async (/** @type {any} */ wish, /** @type {any} */ call, /** @type {(grant: null, reason: any) => void} */ onChange) => {
-    for (;;) {
-      const { takeOver } = wish;
-      try {
-        return await acquireInTurn(wish, call);
-      } catch (/** @type {any} */ error) {
-        if (takeOver && !error?.retryable && !wish.signal.aborted) onChange(null, error);
-        else if (takeOver || !wish.takeOver) throw error;
-      } finally {
-        if (takeOver) wish.takeOver = undefined;
-      }
-    }
-  };
-
-  /** @param {any} wish @param {(grant: any, reason?: any) => void} onChange @param {() => boolean} isOver */
-  const keep = async (wish, onChange, isOver) => {
+  /**
+   * @param {any} wish
+   * @param {ReturnType<typeof createTakeOver>} takeOver
+   * @param {(grant: any, reason?: any) => void} onChange
+   * @param {() => boolean} isOver
+   */
+  const keep = async (wish, takeOver, onChange, isOver) => {
     const { signal } = wish;
     const call = localQueue.enter(wish);
     /** @type {unknown} */
     let reported;
+    /** The latest grant, while the service may have it although the client does not trust it. @type {any} */
+    let distrusted;
     const onTokensRefused = (/** @type {unknown} */ error) => {
       if (error !== reported && !isOver() && !session.grants.get(wish)) onChange(null, (reported = error));
     };
     session.connection.tokenListeners.add(onTokensRefused);
     try {
       while (!isOver()) {
-        const grant = await persist(session, () => acquire(wish, call, onChange), isOver);
+        const grant = await persist(session, () => takeOver.around(() => acquireInTurn(wish, call)), isOver);
         // Synchronous, so that the app's next request follows the release.
         const release = () => releaseUnshared({ ...grant, keep: grant.keptMs > 0 }, call);
         signal.addEventListener("abort", release);
         if (signal.aborted) release();
-        onChange(grant);
+        // The end of a grant may have come before its reply.
+        const isShown = !grant.signal.aborted;
+        if (isShown) onChange(grant);
         await anyAborted([signal, grant.signal]);
         signal.removeEventListener("abort", release);
         const { reason } = grant.signal;
-        onChange(null, signal.reason === BY_APP && reason?.detail.cause === "RELEASED" ? undefined : reason);
+        distrusted = reason?.detail.cause !== "RELEASED" && grant;
+        if (isShown) onChange(null, signal.reason === BY_APP && !distrusted ? undefined : reason);
         if (!isOver() && !KEPT_AFTER.includes(reason.detail.cause)) await pause();
       }
     } finally {
       session.connection.tokenListeners.delete(onTokensRefused);
+      if (distrusted && !session.grants.hasEnded(distrusted)) session.releases.giveBack(distrusted, distrusted.keptMs > 0);
       localQueue.leave(call);
     }
   };
-
-  const cancelWait = async (/** @type {any} */ lock) => session.start("cancelAcquire", lockRefOf(lock)).promise;
 
   /** Polls while a lock is kept, because no event says that a script has replaced the page. */
   const endLeft = () => {
@@ -114,14 +113,10 @@ export function createKeepLock({ session, lockApi }) {
     if (!kept.size) startTimer(endLeft, PAUSE_MS);
     kept.add(keeper);
     const wish = { retry: true, create: true, ...lock, signal };
-    keep(wish, tell, isOver)
+    const takeOver = createTakeOver({ session, wish, isOver, onRefusal: (error) => tell(null, error) });
+    keep(wish, takeOver, tell, isOver)
       .catch((error) => isOver() || tell(null, error))
       .finally(() => kept.delete(keeper));
-    const takeOver = (how = /** @type {any} */ ({})) => {
-      if (isOver() || session.grants.get(wish)) return;
-      wish.takeOver = how;
-      cancelWait(wish).catch(ignore);
-    };
-    return Object.assign(() => end(BY_APP), { takeOver });
+    return Object.assign(() => end(BY_APP), { takeOver: takeOver.request });
   };
 }

@@ -11,7 +11,7 @@
  * | FROZEN | `resume` | ACTIVE | taken back, or a new one | opens | held, if the ttl is not over |
  * | ACTIVE, FROZEN | `pagehide` into the cache | HIDDEN | passed on | closes with 4001 | lost; free after `leaveGraceMs`, unless resumed |
  * | HIDDEN | `pageshow` | ACTIVE | taken up, if nobody has it; else a new one | opens | `lockLost` for each; then as after `login` |
- * | ACTIVE, FROZEN | `pagehide` for good | HIDDEN | passed on | the browser closes with 1001 | as above |
+ * | ACTIVE, FROZEN | `pagehide` for good | HIDDEN | passed on | closes with 4001, after the app's own listeners | as above |
  * | ACTIVE | hot reload | OUT | passed on to the new client | closes with 4001 | the new client has the same grants |
  * | ACTIVE | close code 4409 | OUT | removed | closed, does not come back | signals abort |
  *
@@ -19,7 +19,6 @@
  * opened by `window.open` begins a session of its own; stored-session.js says how it knows.
  */
 import { startTimer } from "./clock.js";
-import { PAGE_LEFT } from "./connection.js";
 
 const { addEventListener, removeEventListener } = globalThis;
 
@@ -60,7 +59,7 @@ export const reloadMs = (isFirst) => {
  * @param {import("./stored-session.js").StoredSession} options.storedSession
  * @param {ReturnType<typeof import("./connection.js").createConnection>} options.connection
  * @param {() => void} options.checkGrants
- * @param {() => void} options.onHidden
+ * @param {() => void} options.onHidden closes the connection, and ends the grants
  * @param {() => void} options.onBack
  */
 export function createLifecycle({ storedSession, connection, checkGrants, onHidden, onBack }) {
@@ -92,21 +91,19 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidd
   const onPageHide = ({ persisted = false }) => {
     state = "HIDDEN";
     storedSession.passOn();
-    if (!persisted) return;
-    // First the connection: the next page may want the locks that this one would release.
-    if (!connection.isOff()) connection.pause("the page is hidden", PAGE_LEFT);
-    onHidden();
+    if (persisted) onHidden();
   };
 
-  const listeners = Object.entries({
-    online: onWake,
-    pageshow: onWake,
-    resume: onWake,
-    visibilitychange: onWake,
-    freeze: onFreeze,
-    pagehide: onPageHide,
-    ...(isInFrame() && { beforeunload: onBeforeUnload }),
-  });
+  /** The app may still save, release or log out in its own listeners. One that is added in the capture phase runs after them. */
+  const leaveLast = ({ persisted = false }) => persisted || addEventListener("pagehide", onHidden, { once: true });
+
+  const listeners = [
+    ...["online", "pageshow", "resume", "visibilitychange"].map((type) => [type, onWake]),
+    ["freeze", onFreeze],
+    ["pagehide", leaveLast],
+    ["pagehide", onPageHide],
+    ...(isInFrame() ? [["beforeunload", onBeforeUnload]] : []),
+  ];
 
   /** Node has no such events. */
   const watchPage = (change = /** @type {any} */ (undefined)) =>

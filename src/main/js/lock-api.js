@@ -7,8 +7,10 @@ import { TIMER_MS_MAX, inItsZone } from "./clock.js";
 import { BUSY, LockLostError, NO_SUCH_LOCK, refusal, requireFunction } from "./errors.js";
 import { askingSignal } from "./grants.js";
 import { createLocalQueue } from "./local-queue.js";
-import { keyOf, lockRefOf, locksIn } from "./lock-ref.js";
+import { lockRefOf, locksIn, modeOf } from "./lock-ref.js";
 import { ignore, settleBy } from "./promises.js";
+
+/** @typedef {import("./requests.js").Request} Request */
 
 /** The page before has left some of the locks to this one, but not all. */
 const PARTLY_OWNED = "PARTLY_OWNED";
@@ -24,7 +26,8 @@ const jointGrant = (reply, locks) => {
 
 /** @param {import("./session.js").Session} session */
 export function createLockApi(session) {
-  const { grants, requests, inherited, isReleasing, getTicket } = session;
+  const { grants, requests, inherited, releases, getTicket } = session;
+  const { release, giveBack } = releases;
   const localQueue = createLocalQueue();
 
   // Acquire
@@ -39,13 +42,12 @@ export function createLockApi(session) {
     if (onWaiting) fields.withPosition = true;
     if (onWanted) fields.withWaiters = true;
     signal?.throwIfAborted();
-    const id = inherited.claim(fields);
     const request = session.start("acquireLock", fields, {
-      ...(id && { id, sentAt: 0 }),
+      ...inherited.claim(fields),
       waitMs: fields.retry ? timeoutMs : 0,
       onWaiting: inItsZone(onWaiting),
       onWanted: inItsZone(onWanted),
-      onReply: lockNames ? onAllAcquired : onAcquired,
+      onReply: (/** @type {any} */ reply, /** @type {Request} */ request) => onAcquired(reply, request, !!lockNames),
     });
     if (message) session.start("askForLock", { ...lockRefOf(fields), message }).promise.catch(ignore);
     const onAbort = () => {
@@ -57,35 +59,43 @@ export function createLockApi(session) {
     return request.promise.finally(() => signal?.removeEventListener("abort", onAbort));
   };
 
-  const onAcquired = (/** @type {any} */ reply, /** @type {import("./requests.js").Request} */ request) => {
-    const { isAbandoned, sentAt = 0, releasedToken = 0, onWanted } = request;
-    const { fencingToken } = reply;
+  /** @param {any} reply @param {Request} request @param {boolean} isList */
+  const onAcquired = ({ locks, ...reply }, request, isList) => {
+    const replies = (locks ?? [reply]).map((/** @type {any} */ lock) => ({ ...reply, ...lock }));
+    grants.onAcquired(replies, request.sentAt ?? 0);
+    return isList ? acceptAll(reply, replies, request) : accept(replies[0], request);
+  };
+
+  /** Makes one lock of a reply a grant, or gives it back. @param {any} reply @param {Request} request */
+  const accept = (reply, request) => {
+    const { isAbandoned, sentAt = 0, onWanted, fields } = request;
+    inherited.forget(reply);
     if (isAbandoned) return giveBack(reply);
-    const isReleased = isReleasing(reply, false);
-    if (isReleased || releasedToken >= fencingToken) grants.endedTokens.set(keyOf(reply), fencingToken);
-    if (isReleased || releasedToken === Infinity) giveBack(reply);
+    if (reply.mode && reply.mode !== modeOf(fields)) {
+      giveBack(reply);
+      throw refusal("acquireLock", BUSY, `the page before waited in the mode "${reply.mode}": ask again`, "OTHER_MODE");
+    }
+    if (releases.crosses(reply, request)) {
+      giveBack(reply);
+      throw new LockLostError({ cause: "LOST" });
+    }
     const ticket = () => getTicket(lockRefOf(reply));
     const handOver = (to = "") => release({ ...reply, to });
     return grants.add({ ...reply, ticket, handOver }, sentAt, onWanted);
   };
 
-  /** When one of the locks has ended already, the others are given back. */
-  const onAllAcquired = async ({ locks = /** @type {any} */ (undefined), ...reply }, /** @type {any} */ request) => {
-    const replies = (locks ?? [reply]).map((/** @type {any} */ lock) => ({ ...reply, ...lock }));
+  /**
+   * When one of the locks has ended already, the others are given back.
+   * @param {any} reply @param {any[]} replies @param {Request} request
+   */
+  const acceptAll = async (reply, replies, request) => {
     try {
-      const granted = await Promise.all(replies.map(async (/** @type {any} */ each) => onAcquired(each, request)));
+      const granted = await Promise.all(replies.map(async (each) => accept(each, request)));
       return request.isAbandoned ? undefined : jointGrant(reply, granted);
     } catch (error) {
       release({ locks: replies.filter(grants.get) }).catch(ignore);
       throw error;
     }
-  };
-
-  /** Nobody waits any more for this grant: releases it, unless another call of this client has the lock or gets it. */
-  const giveBack = (/** @type {any} */ reply) => {
-    if (grants.get(reply)) return;
-    const other = requests.firstSent("acquireLock", reply);
-    (other ? other.promise.catch(() => giveBack(reply)) : release(reply)).catch(ignore);
   };
 
   const acquireLock = async (/** @type {any} */ wish) => {
@@ -110,28 +120,6 @@ export function createLockApi(session) {
     const wasWaiting = localQueue.cancel(fields, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));
     const reply = await session.start("cancelAcquire", fields).promise;
     return wasWaiting ? { ...reply, cancelled: true } : reply;
-  };
-
-  // Release
-
-  /** Several locks one by one: the service refuses the list when one of them has ended. @returns {Promise<any>} */
-  const release = async (/** @type {any} */ fields) => {
-    const { to, keep, lockNames, locks = lockNames && locksIn(fields) } = fields;
-    if (locks) return (await Promise.all(locks.map(release)))[0];
-    // The `next` of an event when nobody waits online.
-    if (to === "") throw refusal("releaseLock", BUSY, "nobody waits", "NOT_WAITING");
-    const lock = lockRefOf(fields);
-    lock.fencingToken ??= grants.get(lock)?.lock.fencingToken;
-    const { fencingToken = Infinity } = lock;
-    if (!to) grants.lose(lock, "RELEASED");
-    const onReply = (/** @type {any} */ reply) => {
-      grants.lose({ ...lock, fencingToken }, "RELEASED", { to });
-      inherited.onReleased(lock);
-      for (const request of requests.matching("acquireLock", lock))
-        if (request.id < reply.id || request.sends > 1 || request.backoff) request.releasedToken = fencingToken;
-      return reply;
-    };
-    return session.start("releaseLock", { ...lock, to, keep }, { onReply }).promise;
   };
 
   /** Calls in the local queue send the message as soon as they wait at the service. */

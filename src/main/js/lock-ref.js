@@ -16,6 +16,9 @@ export const locksIn = ({ lockName, lockNames = [lockName], ...channel }) => {
   return [...new Set(lockNames)].map((name) => lockRefOf({ ...channel, lockName: name }));
 };
 
+/** @param {{ mode?: string }} from */
+export const modeOf = ({ mode = "exclusive" }) => mode;
+
 /** @param {any} from */
 export const channelRefOf = ({ channel, channelType }) => ({ channel, channelType });
 
@@ -25,3 +28,9 @@ export const keyOf = ({ channel, channelType, lockNames, lockName = lockNames?.[
 
 /** @param {any} ref */
 export const channelKeyOf = (ref) => keyOf(channelRefOf(ref));
+
+/** @param {any} ref @returns {string[]} */
+const namesIn = ({ lockName, lockNames }) => (Array.isArray(lockNames) ? lockNames : [lockName]);
+
+/** Whether two references have a lock in common; without locks, whether they name the same channel. @param {any} a @param {any} b */
+export const overlap = (a, b) => namesIn(a).some((name) => namesIn(b).includes(name)) && channelKeyOf(a) === channelKeyOf(b);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Why no WebSocket gets through: a browser does not say. Loaded when a connection fails, together with the fallback to HTTP. */
 import { now, since, startTimer } from "./clock.js";
-import { createHttpSocket, toHttp } from "./http-socket.js";
+import { createHttpSocket } from "./http-socket.js";
 import { ignore } from "./promises.js";
+import { toHttp } from "./urls.js";
 
 /** What Chromium calls the access to addresses of the user's own network. */
 const LOCAL_NETWORK = ["local-network-access", "local-network", "loopback-network"];

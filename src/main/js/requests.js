@@ -16,7 +16,7 @@
  */
 import { now, since, startTimer } from "./clock.js";
 import { OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, refusal } from "./errors.js";
-import { keyOf, lockRefOf } from "./lock-ref.js";
+import { lockRefOf, overlap } from "./lock-ref.js";
 import { deferred, ignore } from "./promises.js";
 
 const IS_HARMLESS = /^(ask|get|sub|unsub|ping|renew)/;
@@ -25,6 +25,8 @@ const MUST_ARRIVE = /^(release|cancel)/;
 /** Waits for its turn when the service throttles. */
 const IS_THROTTLED = /Lock$/;
 const THROTTLE_MS = 100;
+/** A reply that takes longer has met a stall, and says nothing about the next frame. */
+const ROUND_TRIP_MS_MAX = 1000;
 
 /** A second or so, with jitter. */
 export const backoffMs = () => 500 + 1000 * Math.random();
@@ -42,7 +44,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {boolean} [isAbandoned] its promise has rejected; the service's reply is still to come
  * @property {boolean} mustArrive
  * @property {boolean} [isPatient] is retried whenever no shard has decided
- * @property {number} [releasedToken] a release that was answered meanwhile gave back every grant up to this fencing token
+ * @property {boolean} [wasPostponed] it was sent again after a backoff, so later requests may have overtaken it
  * @property {any} [deadline]
  * @property {any} [backoff]
  * @property {Promise<any>} promise
@@ -51,6 +53,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {(position: any) => void} [onWaiting]
  * @property {(event: any) => void} [onWanted]
  * @property {(reply: any, request: Request) => any} [onReply] runs before any later frame; the promise resolves to its value
+ * @property {(request: Request) => void} [onRefusal] runs before any later frame
  *
  * @param {{ timeoutMs: number, nextId: () => number, send: (text: string) => boolean }} options
  */
@@ -58,11 +61,12 @@ export function createRequests({ timeoutMs, nextId, send }) {
   /** @type {Map<number, Request>} */
   const pending = new Map();
   let isWarned = false;
+  let roundTripMs = 0;
 
   const all = () => [...pending.values()];
-  /** Those of one kind for one lock or channel. */
+  /** Those of one kind for one channel, or for a lock, alone or in a list. */
   const matching = (/** @type {string} */ op, /** @type {any} */ ref) =>
-    all().filter((request) => request.op === op && keyOf(request.fields) === keyOf(ref));
+    all().filter((request) => request.op === op && overlap(request.fields, ref));
   /** The first of one kind for one lock or channel that is on its way and whose caller waits. */
   const firstSent = (/** @type {string} */ op, /** @type {any} */ ref) =>
     matching(op, ref).find((request) => request.sends && !request.isAbandoned);
@@ -79,8 +83,10 @@ export function createRequests({ timeoutMs, nextId, send }) {
 
   /** @param {string} op @param {any} fields @param {any} [options] some properties of a `Request` */
   const start = (op, fields, { id = nextId(), waitMs = 0, deadlineMs = waitMs + timeoutMs, ...more } = {}) => {
-    const text = textOf(id, op, fields);
     const mustArrive = MUST_ARRIVE.test(op);
+    // However late it arrives, it concerns only what was asked for until now.
+    if (mustArrive) fields = { acquireId: id, ...fields };
+    const text = textOf(id, op, fields);
     /** @type {Request} */
     const request = { id, op, fields, text, waitMs, startedAt: now(), sends: 0, mustArrive, ...deferred(), ...more };
     pending.set(id, request);
@@ -113,6 +119,7 @@ export function createRequests({ timeoutMs, nextId, send }) {
     // The request had no effect, so this attempt does not count.
     if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
     const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * all().filter(({ backoff }) => backoff).length : 0;
+    request.wasPostponed = true;
     request.backoff = startTimer(transmit, sends * backoffMs() + queueMs, request);
   };
 
@@ -128,6 +135,9 @@ export function createRequests({ timeoutMs, nextId, send }) {
     if (reply.errorCode === RATE_LIMITED) warnOnce(error);
     if (repeats(request, reply.errorCode)) return backOff(request, reply.errorCode);
     forget(request);
+    if (!error && request.sends === 1 && request.sentAt)
+      roundTripMs = Math.max(0, Math.min(ROUND_TRIP_MS_MAX, since(request.sentAt) - (reply.waitedMs ?? 0)));
+    if (error) request.onRefusal?.(request);
     try {
       if (error) throw error;
       const value = request.onReply ? request.onReply(reply, request) : reply;
@@ -151,12 +161,16 @@ export function createRequests({ timeoutMs, nextId, send }) {
     const mayBeGranted = !isSessionOver && sends && op === "acquireLock";
     if (!mayBeGranted && (isSessionOver || !mustArrive)) forget(request);
     if (isAbandoned) return;
-    const first = firstSent(op, fields);
-    if (mayBeGranted && (first === request || !first?.fields.retry)) start("cancelAcquire", lockRefOf(fields)).promise.catch(ignore);
+    const waitsBefore = matching(op, fields).some((each) => each.id < request.id && each.sends && !each.isAbandoned && each.fields.retry);
+    if (mayBeGranted && !waitsBefore) cancel(fields, request.id);
     request.isAbandoned = true;
     const errorCode = mustArrive || sends ? OUTCOME_UNKNOWN[0] : UNAVAILABLE;
     request.reject(typeof reason === "string" ? refusal(op, errorCode, reason) : reason);
   };
+
+  /** Ends the wait of this acquire, and no later one. */
+  const cancel = (/** @type {any} */ lock, /** @type {number} */ acquireId) =>
+    void start("cancelAcquire", { ...lockRefOf(lock), acquireId }).promise.catch(ignore);
 
   /** With the new id, a reply can only belong to the next attempt. */
   const renumber = (/** @type {Request} */ request, /** @type {number} */ id) => {
@@ -176,6 +190,9 @@ export function createRequests({ timeoutMs, nextId, send }) {
     transmit,
     onReply,
     abandon,
+    cancel,
+    /** Of a recent request. */
+    roundTripMs: () => roundTripMs,
 
     /**
      * A request that may have had its effect in the former session is not repeated in the next one.

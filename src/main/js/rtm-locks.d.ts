@@ -87,21 +87,24 @@ export interface LoginReply extends Reply {
    * neither reads here nor asks for is given back after 10 seconds. On another page of the site, ask within 2 seconds for what that
    * page needs: the rest is given back, as if the first page's tab were closed.
    */
-  held?: (LockRef & { fencingToken: number })[];
+  held?: (LockRef & { fencingToken: number; mode?: LockMode; endsInMs?: number })[];
   /**
-   * Queues the session stands in; with `resumed` only. Calling `acquireLock` with `retry` for one goes on from its place. For several
-   * locks of one `requestId`, name them in this order in `lockNames`.
+   * Queues the session stands in; with `resumed` only. Calling `acquireLock` with `retry` in the same `mode` goes on from its place, and
+   * is a take-over only if that call asks for one. For several locks of one `requestId`, name them in this order in `lockNames`.
    */
-  waiting?: (LockRef & { requestId: number; position: number })[];
+  waiting?: (LockRef & { requestId: number; position: number; mode?: LockMode; endsInMs?: number; takeOver?: true })[];
 }
 
 /**
  * A held lock, for the code that holds it. `releaseLock` takes it as it is.
  *
- * The lock cannot be anybody else's while `signal` is not aborted and `validForMs()` is above 0: the client counts, on its
- * own clocks, from a frame that the service has acknowledged. A page that was frozen finds the signal aborted as soon as
- * it reads it. Not promised: that a page frozen between that check and a write does not write late. So pass the `fencingToken`
- * with each write, and let the store check it, as this service's storage does.
+ * The lock cannot expire and go to somebody else while `signal` is not aborted and `validForMs()` is above 0: the client counts the ttl,
+ * the longest time to hold and the notice of a take-over on its own clocks. A page that was frozen finds the signal aborted as soon as it
+ * reads it.
+ *
+ * Not promised (`src/docs/PROTOCOL.md#not-promised`): when others end the grant, as by `revokeLock`, the next owner may start before this
+ * client hears of it; and a page that is frozen between its check and a write may write late. So pass the `fencingToken` with each write,
+ * and let the store check it, as this service's storage does.
  *
  * After an abort with `UNCERTAIN`, the service may still have the lock for this client when the session comes back, and keeps it as
  * long as the client is online. `withLock` and `locks().request` release it then. After `acquireLock`, either call `releaseLock`, or call
@@ -109,14 +112,14 @@ export interface LoginReply extends Reply {
  */
 export interface GrantSignal {
   /**
-   * Aborts before the lock can be anybody else's: it was lost (`reason.detail.cause` says how: `REVOKED`, `REMOVED`, …), released, or is no
-   * longer certain (`UNCERTAIN`: the service was silent for about the lock's ttl).
+   * Aborts when the lock is released, is no longer certain (`UNCERTAIN`: the service was silent for about the lock's ttl), is about to end
+   * (`MAX_HOLD`, or `REVOKED` after a notice), or when the client hears that it was lost. `reason.detail.cause` says which.
    *
    * After the machine slept, its clock was set or a dialog stopped the page, the client first asks the service. Until it knows, for two
    * seconds at most, `aborted` is true and `validForMs()` is 0; then the signal aborts, or the grant goes on.
    */
   readonly signal: AbortSignal;
-  /** For how many milliseconds from now on nobody else can have the lock; 0 when that is over. */
+  /** For how many milliseconds from now on the lock cannot expire or reach an end that the client knows of; 0 when that is over. */
   validForMs(): number;
   /**
    * Gets a proof for your backend that this user owns the lock now: a JSON Web Token (ES256) with `sub` (the user), `channel`, `lockName`
@@ -128,8 +131,8 @@ export interface GrantSignal {
   ticket(): Promise<string>;
   /**
    * Gives the lock to a user who waits for it, before all who wait longer. Write what is left to write first: from the call on
-   * `signal.aborted` is true, and the function goes on without the lock, which is no failure of `withLock`. When no such user waits, the
-   * promise rejects with -14007 `NOT_WAITING`, and you keep the lock.
+   * `signal.aborted` is true, and the function goes on without the lock, which is no failure of `withLock`. The listeners of the signal are
+   * called with the reply. When no such user waits, the promise rejects with -14007 `NOT_WAITING`, and you keep the lock.
    * @example await grant.handOver("carol");
    */
   handOver(userId: string): Promise<void>;
@@ -147,6 +150,10 @@ export interface GrantFields {
   waitedMs: number;
   /** How long the lock stays taken, whatever becomes of the page; absent when it ends with the page. */
   keptMs?: number;
+  /** Alone, or together with others. Absent with a service of an earlier release. */
+  mode?: LockMode;
+  /** How long the grant could last at most when the service made it; absent without a limit. `validForMs()` has the present value. */
+  endsInMs?: number;
 }
 
 /** A lock that this client has. */
@@ -220,6 +227,8 @@ export interface LockListAnswer extends ChannelAnswer, LockListFields {
 export interface LockHolder {
   /** How long the lock stays with an owner that is offline. */
   expiresInMs?: number;
+  /** How long this owner may still keep the lock, when that is limited. */
+  endsInMs?: number;
   /** What this owner says. It is text: never show it as HTML. */
   note?: string;
   /** The user. */
@@ -477,7 +486,10 @@ export interface SessionLockEvent extends ForSession, InChannel {
   fencingToken: number;
 }
 
-/** This client lost a lock: revoked, removed, expired while away, or (`SESSION_LOST`) left behind in a session that is over. */
+/**
+ * This client lost a lock: revoked, removed, expired, or (`SESSION_LOST`) missing in its session. It does not come for a lock that
+ * `withLock` gave back because `grant.signal` had aborted.
+ */
 export interface LockLostEvent extends SessionLockEvent, Revocation {
   /** Which event this is. */
   type: "LOCK_LOST";
@@ -518,10 +530,12 @@ export interface LockEndingEvent extends SessionLockEvent, Revocation {
   endsInMs: number;
 }
 
-/** Nobody takes the lock over any more, after a `LOCK_ENDING` that said so: it stays with this client. Comes as a `session` event. */
+/** The lock stays with this client: nobody takes it over any more, or `setLock` has changed its longest time to hold. */
 export interface LockKeptEvent extends SessionLockEvent {
   /** Which event this is. */
   type: "LOCK_KEPT";
+  /** How long this client still has it; absent without a limit. */
+  endsInMs?: number;
 }
 
 /**
@@ -698,7 +712,7 @@ export class RtmError extends Error {
 
 /** How a lock ended before its owner released it. */
 export type LockLostCause =
-  /** `revokeLock`, by a user or an operator. */
+  /** `revokeLock`, by a user or an operator, or a take-over. */
   | "REVOKED"
   /** `removeLock`, or a `steal` of another client. */
   | "REMOVED"
@@ -708,13 +722,13 @@ export type LockLostCause =
   | "OFFLINE"
   /** The longest time to hold the lock was over. */
   | "MAX_HOLD"
-  /** The service could not resume the session. */
+  /** The service could not resume the session, or the session does not have the lock any more. */
   | "SESSION_LOST"
   /** `logout` of this client. */
   | "LOGOUT"
   /** Another connection, or after a hot reload another client of this page, took the session over. */
   | "TAKEN_OVER"
-  /** The page was left and sleeps in the back/forward cache. */
+  /** The page was left: it goes, or sleeps in the back/forward cache. */
   | "PAGE_HIDDEN"
   /** The service was silent for about the lock's ttl. */
   | "UNCERTAIN"
@@ -780,7 +794,8 @@ export interface LockApi {
   cancelAcquire(channelName: string, channelType: ChannelType, lockName: string): Promise<LockAnswer & { cancelled: boolean }>;
 
   /**
-   * Gives a lock back. Sent until the service has it, also after a lost connection, even when this promise has given up.
+   * Gives a lock back. Sent until the service has it, also after a lost connection, even when this promise has given up. It never
+   * ends a grant that the app gets later: an acquire that a repeated release crosses rejects with a retryable `LockLostError`.
    * @example await rtm.lock.releaseLock(grant);
    * @example await rtm.lock.releaseLock("shop", "MESSAGE", "cart");
    */
@@ -904,7 +919,8 @@ export type KeepOptions = Omit<AcquireOptions, "retry" | "create" | "signal" | "
 export interface KeptLock {
   (): void;
   /**
-   * While the lock is waited for: takes it from its owner, before all others who wait.
+   * While the lock is waited for: takes it from its owner, before all others who wait. When that is refused, `onChange` gets null and the
+   * refusal, and the wait keeps its place. A second call may shorten the notice, and never makes it longer.
    * @example rtm.lock.keepLock({ channel: "shop", lockName: "cart" }, later).takeOver({ noticeSeconds: 20, reason: "it goes to print" });
    */
   takeOver(how?: TakeOver): void;

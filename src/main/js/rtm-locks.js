@@ -7,6 +7,7 @@
  * | lock-api.js        | the calls for locks and storage                                     |
  * | positional.js      | the adapter for the call forms and names of other SDKs              |
  * | keep-lock.js       | a lock for as long as a page is shown                               |
+ * | take-over.js       | its `takeOver`                                                      |
  * | watch-owners.js    | the owners of the locks of a channel                                |
  * | web-locks.js       | locks in the shape of `navigator.locks`                             |
  * | local-queue.js     | turns of this client's calls                                        |
@@ -18,7 +19,9 @@
  * | no-websocket.js    | why none gets through, and the fallback to HTTP; loaded when needed |
  * | http-socket.js     | the same frames over HTTP                                           |
  * | requests.js        | requests without a reply                                            |
+ * | releases.js        | releases, and the acquires that cross them                          |
  * | grants.js          | which locks are valid, and how long                                 |
+ * | grant-ends.js      | the latest end of each grant                                        |
  * | subscriptions.js   | channels whose events the app wants                                 |
  */
 import { LockLostError, RtmError } from "./errors.js";
@@ -27,30 +30,11 @@ import { createKeepLock } from "./keep-lock.js";
 import { createLockApi } from "./lock-api.js";
 import { optionsOf, withEventAliases, withLockAliases, withPositionalForm, withSubscribeAlias } from "./positional.js";
 import { createSession } from "./session.js";
+import { defaultUrl, toWebSocketUrl } from "./urls.js";
 import { createWatchOwners } from "./watch-owners.js";
 import { createWebLocks } from "./web-locks.js";
 
 const DEFAULTS = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspendAfterMs: 120_000 };
-
-/** This SDK's script in the folder where a node has it. Captures what is before that folder. */
-const SERVED_SCRIPT = /(http[^\s()]*)\/sdk\/(dist\/)?rtm-locks(\.min)?\.js/;
-
-/** The node on the page's own host, under the path of this script if it comes from there. */
-const defaultUrl = () => {
-  const { origin } = globalThis.location ?? {};
-  const [, base = ""] = SERVED_SCRIPT.exec(`${new Error().stack}`) ?? [];
-  const isOwnHost = `${base}/`.startsWith(`${origin}/`);
-  return `${isOwnHost ? base : (origin ?? "(no url given)")}/rtm`;
-};
-
-/** As the newest browsers do in `WebSocket`: a URL may begin with `http`, or be relative to the page. */
-const toWebSocketUrl = (/** @type {string} */ url) => {
-  try {
-    return new URL(url, globalThis.location?.href).href.replace(/^http/, "ws");
-  } catch {
-    return url;
-  }
-};
 
 /** @param {any} options @returns {any} */
 const withDefaults = (options) => {

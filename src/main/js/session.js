@@ -6,14 +6,15 @@
  * When the service could not resume the session, its locks are reported as lost, and requests that may have had an effect get -14002.
  * connection.js has the states of the connection, lifecycle.js those of the client in its page.
  */
-import { isVisible, now, startTimer } from "./clock.js";
+import { VALID_PART, isVisible, now, startTimer } from "./clock.js";
 import { PAGE_LEFT, TAKEN_OVER, createConnection } from "./connection.js";
 import { FAILED, NOT_LOGGED_IN, UNAVAILABLE, refusal } from "./errors.js";
-import { VALID_PART, createGrants } from "./grants.js";
+import { createGrants } from "./grants.js";
 import { createInheritedLocks } from "./inherited-locks.js";
 import { createLifecycle, reloadMs } from "./lifecycle.js";
-import { channelRefOf, keyOf, lockRefOf } from "./lock-ref.js";
+import { channelRefOf, keyOf } from "./lock-ref.js";
 import { deferred, ignore } from "./promises.js";
+import { createReleases } from "./releases.js";
 import { createRequests } from "./requests.js";
 import { createStoredSession } from "./stored-session.js";
 import { createSubscriptions } from "./subscriptions.js";
@@ -60,12 +61,19 @@ export function createSession({ options, emit }) {
 
   // Parts
 
-  const hooks = { loginFrame, onLogin, canRenewToken, isTokenFresh: () => isTokenFresh, isUrgent, onMessage, onState };
+  const hooks = { prepareLogin, loginFrame, onLogin, canRenewToken, isTokenFresh: () => isTokenFresh, isUrgent, onMessage, onState };
   const connection = createConnection({ ...options, hooks });
   const storedSession = createStoredSession({ name: `rtm-locks:${[...urls].sort()}:${userId}`, onReplaced });
   const requests = createRequests({ timeoutMs: requestTimeoutMs, nextId: storedSession.nextId, send: connection.send });
-  const grants = createGrants({ heartbeatMs: () => loginReply.heartbeatMs, askShard, isLeaving: (lock) => isReleasing(lock, true) });
-  const inherited = createInheritedLocks({ giveBack });
+  const grants = createGrants({
+    heartbeatMs: () => loginReply.heartbeatMs,
+    askShard,
+    isLeaving: (lock) => releases.isHandingOver(lock),
+    acquiresOf: (lock) => requests.matching("acquireLock", lock),
+  });
+  /** @type {ReturnType<typeof createReleases>} */
+  const releases = createReleases({ requests, grants, start, onReleased: (lock) => inherited.forget(lock) });
+  const inherited = createInheritedLocks({ requests, giveBack: releases.giveBack });
   const subscriptions = createSubscriptions({
     requests,
     start,
@@ -76,7 +84,11 @@ export function createSession({ options, emit }) {
     storedSession,
     connection,
     checkGrants: grants.check,
-    onHidden: () => void lostWhileHidden.push(...grants.loseAll("PAGE_HIDDEN")),
+    onHidden() {
+      // First the connection: the next page may want the locks that this one would release.
+      if (!connection.isOff()) connection.leave(grants.isAnyStated());
+      lostWhileHidden.push(...grants.loseAll("PAGE_HIDDEN"));
+    },
     onBack() {
       isBack = true;
       takingUp = storedSession.takeUpAgain();
@@ -85,13 +97,17 @@ export function createSession({ options, emit }) {
 
   // Login
 
-  async function loginFrame() {
+  async function prepareLogin() {
     await takingUp;
     isTokenFresh = needsToken && getToken;
     if (isTokenFresh) token = await getToken();
     needsToken = false;
-    const resumeToken = storedSession.resumeToken();
-    return { id: storedSession.nextId(), op: "login", userId, token, resumeToken, reloadMs: reloadMs(!loginReply) };
+  }
+
+  function loginFrame() {
+    const id = storedSession.nextId();
+    const resume = { resumeToken: storedSession.resumeToken(), attempt: storedSession.nextAttempt() };
+    return { id, op: "login", userId, token, ...resume, reloadMs: reloadMs(!loginReply), announcesLeave: true, withHeld: true };
   }
 
   function canRenewToken() {
@@ -134,9 +150,8 @@ export function createSession({ options, emit }) {
 
   /** An acquire that began before the reply to the login keeps the queue position of the previous page. */
   const takePlace = (/** @type {import("./requests.js").Request} */ request) => {
-    const id = request.op === "acquireLock" && inherited.claim(request.fields);
-    // The reply may be older than this page.
-    if (id) requests.renumber(request, id).sentAt = 0;
+    const wait = request.op === "acquireLock" && inherited.claim(request.fields);
+    if (wait) Object.assign(requests.renumber(request, wait.id), wait);
   };
 
   const onNewSession = () => {
@@ -240,6 +255,7 @@ export function createSession({ options, emit }) {
       grants.endedTokens.set(keyOf(message), fencingToken);
       grants.lose(message, cause, revokedBy && { revokedBy, reason });
     }
+    if (type === "LOCK_ENDING" || type === "LOCK_KEPT") grants.onEndEvent(message, requests.roundTripMs());
     tell(message);
     nodes?.forEach((/** @type {any} */ { url }, /** @type {number} */ i) => (urls[ownUrls + i] = url));
     if (type === "WAITING") requests.get(requestId)?.onWaiting?.(message);
@@ -248,11 +264,12 @@ export function createSession({ options, emit }) {
   };
 
   /** Answers at once: the acknowledgement in a later heartbeat extends the validity of the grants. */
-  const onHeartbeat = ({ n = 0, acked = 0, quorum = false, returnMs = 0 }) => {
+  const onHeartbeat = ({ n = 0, acked = 0, quorum = false, returnMs = 0, held = /** @type {any[] | undefined} */ (undefined) }) => {
     const answeredAt = now();
     const visible = isVisible() || undefined;
     if (connection.send(JSON.stringify({ op: "heartbeat", n, visible }))) heartbeats.set(n, answeredAt);
     const acknowledgedAt = heartbeats.get(acked);
+    if (held) reportLost(grants.missingAmong(held));
     if (quorum && acknowledgedAt !== undefined) grants.onProof(acknowledgedAt);
     if (returnMs && acknowledgedAt !== undefined) grants.onSentAway(acknowledgedAt + VALID_PART * returnMs);
     heartbeats.delete(n - HEARTBEATS_MAX);
@@ -269,7 +286,7 @@ export function createSession({ options, emit }) {
     const onReply = (/** @type {any} */ { locks }, /** @type {any} */ { sentAt }) => {
       // Each owner of a shared lock has a token of its own.
       const owned = locks.flatMap((/** @type {any} */ lock) => [lock, ...(lock.holders ?? [])]
-        .map(({ fencingToken, online, ownerOnline = online }) => ({ ...lock, ...channel, fencingToken, ownerOnline })));
+        .map(({ fencingToken, endsInMs, online, ownerOnline = online }) => ({ ...lock, ...channel, fencingToken, endsInMs, ownerOnline })));
       grants.confirm(owned, sentAt);
       reportLost(grants.missingIn(channel, owned));
     };
@@ -280,26 +297,12 @@ export function createSession({ options, emit }) {
 
   /** Proves that the lock is ours, also to this client. */
   const getTicket = async (/** @type {any} */ lock) => {
-    const onReply = ({ ticket = "" }, { sentAt = 0 }) => {
-      grants.confirm([{ ...lock, ownerOnline: true }], sentAt);
+    const onReply = (/** @type {any} */ { ticket, endsInMs }, { sentAt = 0 }) => {
+      grants.confirm([{ ...lock, endsInMs, ownerOnline: true }], sentAt);
       return ticket;
     };
     return start("getTicket", lock, { onReply }).promise;
   };
-
-  /** Whether a release of the grant is under way: a hand-over, which the service may refuse, or a plain one. */
-  function isReleasing(/** @type {any} */ lock, /** @type {boolean} */ isHandOver) {
-    return requests.matching("releaseLock", lock)
-      .some(({ fields }) => !(fields.fencingToken < lock.fencingToken) && !!fields.to === isHandOver);
-  }
-
-  /** Gives up an inherited lock or wait, unless the app acquires the lock meanwhile. */
-  function giveBack(/** @type {any} */ lock) {
-    if (requests.firstSent("acquireLock", lock)) return;
-    // A lock that outlives its page stays with the user.
-    const given = { ...lockRefOf(lock), keep: lock.keptMs > 0 };
-    requests.start(lock.requestId ? "cancelAcquire" : "releaseLock", given).promise.catch(ignore);
-  }
 
   // Calls
 
@@ -343,7 +346,7 @@ export function createSession({ options, emit }) {
     } else storedSession.remove();
     const reply = isKnown && (await sendLogout());
     forget();
-    connection.close({ state: "IDLE", reason: "logged out", code: isPassedOn ? PAGE_LEFT : undefined });
+    connection.close({ state: "IDLE", reason: "logged out", code: isPassedOn || (isKnown && !reply) ? PAGE_LEFT : undefined });
     return reply || { errorCode: 0, timestamp: Date.now() };
   };
 
@@ -370,7 +373,7 @@ export function createSession({ options, emit }) {
     grants,
     requests,
     inherited,
-    isReleasing,
+    releases,
     getTicket,
     start,
     login,

@@ -16,6 +16,8 @@ const REDEEMED = "rtm-locks:redeemed";
 const REDEEMED_MAX = 100;
 /** Request ids count from the time of the page's load, in microseconds: above those of every page before. */
 const IDS_PER_MS = 1000;
+/** The highest `attempt` of a login. */
+const ATTEMPTS_MAX = 1000;
 
 /** So often a page looks whether the one after it has left, and for so long. It may run in another process, and get its `pagehide` late. */
 const LEAVING_MS = 50;
@@ -27,7 +29,7 @@ const SECOND_CLIENT = "rtm-locks: this page has two clients";
 const places = new Map();
 
 /** Storage may be missing, full or forbidden: then a session lives as long as its page. @param {() => any} run @returns {any} */
-const attempt = (run) => {
+const tryTo = (run) => {
   try {
     return run();
   } catch {}
@@ -35,9 +37,9 @@ const attempt = (run) => {
 
 /** Whether nobody else has redeemed the ticket. */
 const redeem = (/** @type {string} */ ticket) => {
-  const redeemed = attempt(() => JSON.parse(/** @type {any} */ (localStorage).getItem(REDEEMED))) ?? [];
+  const redeemed = tryTo(() => JSON.parse(/** @type {any} */ (localStorage).getItem(REDEEMED))) ?? [];
   if (redeemed.includes(ticket)) return false;
-  attempt(() => localStorage.setItem(REDEEMED, JSON.stringify([...redeemed, ticket].slice(-REDEEMED_MAX))));
+  tryTo(() => localStorage.setItem(REDEEMED, JSON.stringify([...redeemed, ticket].slice(-REDEEMED_MAX))));
   return true;
 };
 
@@ -63,21 +65,23 @@ const pageAddress = () => globalThis.location?.href;
  */
 export function createStoredSession({ name, onReplaced }) {
   const client = { modules: runningModules(), onReplaced };
-  const storage = attempt(() => sessionStorage);
+  const storage = tryTo(() => sessionStorage);
   /** @type {string | undefined} */
   let resumeToken;
   /** @type {string | undefined} */
   let ticket;
   let place = "";
   let nextId = 1;
+  /** Logins that were sent with this resume token, by this page and those before. */
+  let attempts = 0;
   let isSamePage = true;
 
   const save = () => {
-    const stored = { resumeToken, ticket, nextId, address: pageAddress() };
-    attempt(() => place && storage.setItem(place, JSON.stringify(stored)));
+    const stored = { resumeToken, attempts, ticket, nextId, address: pageAddress() };
+    tryTo(() => place && storage.setItem(place, JSON.stringify(stored)));
   };
 
-  const read = () => attempt(() => JSON.parse(storage.getItem(place)));
+  const read = () => tryTo(() => JSON.parse(storage.getItem(place)));
 
   const takePlace = () => {
     let n = 0;
@@ -93,7 +97,7 @@ export function createStoredSession({ name, onReplaced }) {
   const takeUp = (/** @type {any} */ stored) => {
     const isLeft = stored?.ticket ? redeem(stored.ticket) : /** @type {any} */ (globalThis.document)?.wasDiscarded;
     if (!stored || !isLeft) return;
-    ({ resumeToken } = stored);
+    ({ resumeToken, attempts = 0 } = stored);
     isSamePage = stored.address === pageAddress();
     nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);
   };
@@ -117,8 +121,16 @@ export function createStoredSession({ name, onReplaced }) {
       save();
     },
 
+    /** Counts a login, so that the service can refuse an earlier one that arrives after it. */
+    nextAttempt() {
+      attempts = Math.min(attempts + 1, ATTEMPTS_MAX);
+      save();
+      return attempts;
+    },
+
     keep(/** @type {string} */ token) {
       resumeToken = token;
+      attempts = 0;
       save();
     },
 
@@ -150,7 +162,7 @@ export function createStoredSession({ name, onReplaced }) {
 
     /** The session is over, or another page's: nobody takes it up. */
     remove() {
-      attempt(() => storage.removeItem(place));
+      tryTo(() => storage.removeItem(place));
       leavePlace();
     },
 

@@ -313,7 +313,7 @@ test("windowListeners_areThereFromLoginToLogout_onceForEachClient", inWorld(asyn
   assert.deepEqual(listeners(page), [0, 0, 0, 0, 0]);
   for (let times = 0; times < 3; times++) {
     rtm.login();
-    assert.deepEqual(listeners(page), [1, 1, 1, 1, 1]);
+    assert.deepEqual(listeners(page), [1, 1, 1, 1, 2]);
     await world.last.welcome();
     const out = rtm.logout();
     await world.last.reply(world.last.expect("logout"));
@@ -326,9 +326,9 @@ test("windowListeners_endWithAFailure_andARetryHasThemAgain", inWorld(async (wor
   const page = await world.page();
   const rtm = await page.loggedIn({ token: "old" });
   await world.last.hangUp(4401);
-  assert.deepEqual(listeners(page), [1, 1, 1, 1, 1], "a reload may still take the session up");
+  assert.deepEqual(listeners(page), [1, 1, 1, 1, 2], "a reload may still take the session up");
   rtm.login({ token: "new" });
-  assert.deepEqual(listeners(page), [1, 1, 1, 1, 1]);
+  assert.deepEqual(listeners(page), [1, 1, 1, 1, 2]);
 }));
 
 test("silence_ofOfflineAfterMs_dropsTheConnection_withoutReleasingLocks", inWorld(async (world) => {

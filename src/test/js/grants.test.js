@@ -320,7 +320,7 @@ test("release_abortsTheSignalBeforeTheLockCanPassOn", inWorld(async (world) => {
   assert.equal(grant.signal.aborted, true);
   await turn();
   const frame = world.last.expect("releaseLock");
-  assert.deepEqual(frame, { id: 3, op: "releaseLock", ...LOCK, fencingToken: 7 });
+  assert.deepEqual(frame, { id: 3, op: "releaseLock", ...LOCK, fencingToken: 7, acquireId: 3 });
 }));
 
 test("release_withoutToken_namesTheOneHeld", inWorld(async (world) => {

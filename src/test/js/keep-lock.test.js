@@ -207,22 +207,6 @@ test("keepLock_endedAndAskedForAgain_isANewRequestAfterTheRelease", inWorld(asyn
   assert.equal((await again).fencingToken, 8);
 }));
 
-test("keepLock_takenOverWhileItWaits_hasTheLockNext_andOnlyOnce", inWorld(async (world) => {
-  const { seen, end } = await keeping(world);
-  await world.last.welcome();
-  const wait = world.last.expect("acquireLock", { takeOver: undefined });
-  end.takeOver({ noticeSeconds: 5, reason: "print" });
-  await world.last.reply(world.last.expect("cancelAcquire"), { cancelled: true });
-  await world.last.refuse(wait, -14007, { retryable: true, detail: { cause: "CANCELLED" } });
-  await world.last.grant(world.last.expect("acquireLock", { takeOver: { noticeSeconds: 5, reason: "print" } }), 8);
-  assert.deepEqual(seen, [8]);
-  end.takeOver();
-  world.last.expectNothing();
-  await world.last.lockLost("REVOKED", 8);
-  await world.time.advance(1000);
-  world.last.expect("acquireLock", { takeOver: undefined });
-}));
-
 test("keepLock_besideAnotherCallThatWaits_triesAgain", inWorld(async (world) => {
   const { seen } = await keeping(world);
   await world.last.welcome();
@@ -232,25 +216,15 @@ test("keepLock_besideAnotherCallThatWaits_triesAgain", inWorld(async (world) => 
   assert.deepEqual(seen, [8]);
 }));
 
-test("keepLock_takenOverBeforeTheLogin_takesTheLockOver", inWorld(async (world) => {
-  const { seen, end } = await keeping(world);
-  end.takeOver();
-  await world.last.welcome();
-  world.last.expect("cancelAcquire");
-  await world.last.grant(world.last.expect("acquireLock", { takeOver: {} }), 8);
-  assert.deepEqual(seen, [8]);
-}));
-
-test("keepLock_takeOverRefused_saysSo_andWaitsOn", inWorld(async (world) => {
-  const { seen, end } = await keeping(world);
-  await world.last.welcome();
-  const wait = world.last.expect("acquireLock");
-  end.takeOver();
-  world.last.expect("cancelAcquire");
-  await world.last.refuse(wait, -14007, { retryable: true, detail: { cause: "CANCELLED" } });
-  await world.last.refuse(world.last.expect("acquireLock", { takeOver: {} }), -14010, { retryable: false });
-  assert.equal(seen[0].errorCode, -14010);
-  world.last.expect("acquireLock", { takeOver: undefined });
+test("keepLock_endedWhileItDoesNotTrustItsLock_givesItBack", inWorld(async (world) => {
+  const { seen, end } = await owning(world);
+  await world.last.hangUp(1006);
+  await world.time.advance(30_000);
+  assert.deepEqual(seen, [7, "UNCERTAIN"]);
+  end();
+  await turn();
+  await world.last.comeBack({ held: [HELD] });
+  world.last.expect("releaseLock", HELD);
 }));
 
 test("keepLock_endedWhileItTakesOver_reportsNothing", inWorld(async (world) => {

@@ -16,6 +16,9 @@ async function exchange(world, call, reply = {}) {
   return { frame, result: await result };
 }
 
+/** A release or a cancel means all that was asked for before it. */
+const withIds = (id, frame) => ({ id, ...frame, ...(/^(release|cancel)/.test(frame.op) && { acquireId: id }) });
+
 test("objectForm_sendsWhatItIsGiven_andResolvesToTheWiresReply", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
   const calls = {
@@ -28,7 +31,7 @@ test("objectForm_sendsWhatItIsGiven_andResolvesToTheWiresReply", inWorld(async (
   };
   for (const [op, fields] of Object.entries(calls)) {
     const { frame, result } = await exchange(world, () => rtm.Lock[op](fields), { ttl: 30 });
-    assert.deepEqual(frame, { id: frame.id, op, ...fields });
+    assert.deepEqual(frame, withIds(frame.id, { op, ...fields }));
     assert.deepEqual(result, { id: frame.id, errorCode: 0, timestamp: 1, ...LOCK, ttl: 30 });
   }
 }));
@@ -47,7 +50,7 @@ test("positionalForm_sendsTheSame_andResolvesInItsOwnWords", inWorld(async (worl
   ];
   for (const [call, expected] of calls) {
     const { frame, result } = await exchange(world, call);
-    assert.deepEqual(frame, { id: frame.id, ...expected });
+    assert.deepEqual(frame, withIds(frame.id, expected));
     assert.deepEqual(result, words);
   }
 }));
@@ -69,7 +72,8 @@ test("acquire_inBothForms_isAGrant", inWorld(async (world) => {
     assert.ok(grant.signal instanceof AbortSignal);
     assert.ok(grant.validForMs() > 29_000);
     const { frame: release } = await exchange(world, () => rtm.lock.releaseLock(grant));
-    assert.deepEqual(release, { id: release.id, op: "releaseLock", ...LOCK, fencingToken: token }, "a grant says all that a release needs");
+    const expected = withIds(release.id, { op: "releaseLock", ...LOCK, fencingToken: token });
+    assert.deepEqual(release, expected, "a grant says all that a release needs");
   }
 }));
 

@@ -33,7 +33,9 @@ class ModelSession extends Session {
     const trouble = !known && !service.isCalm && world.chance(0.06) && world.pick([-14009, -10021, -14002, -14002]);
     if (trouble) service.refuseFrame(connection, request, new GatewayRefusal(trouble, "trouble"));
     if (trouble && (trouble !== -14002 || world.chance(0.5))) return;
+    const ends = request.op === "setLock" ? service.locks.flatMap(({ owners }) => owners.map((owner) => [owner, owner.endsAt])) : [];
     super.onRequest({ ...request, isMuted: !!trouble });
+    for (const [owner, endsAt] of ends) if (owner.endsAt < endsAt) service.shortened.add(owner);
   }
 
   send(frame) {
@@ -46,7 +48,12 @@ class ModelSession extends Session {
   }
 
   sendLoss(frame) {
-    if (frame.cause !== "OFFLINE") this.service.taken.add(frame.fencingToken);
+    const { service } = this;
+    const { fencingToken, cause } = frame;
+    const owner = service.ownerWith(fencingToken);
+    if (cause === "REMOVED") service.taken.set(fencingToken, Infinity);
+    if (cause === "REVOKED") service.taken.set(fencingToken, owner?.lock.takeOver?.endsAt ?? Infinity);
+    if (cause === "MAX_HOLD" && service.shortened.has(owner)) service.taken.set(fencingToken, owner.endsAt);
     super.sendLoss(frame);
   }
 
@@ -67,8 +74,10 @@ export class ModelServer extends Service {
   nodes = [1, 2].map((n) => ({ name: `n${n}`, isOpen: true, hasQuorum: true }));
   /** No refusal but those the caller earned. */
   isCalm = false;
-  /** Grants that were taken from their owner: it may go on until it hears of it. */
-  taken = new Set();
+  /** By fencing token: grants that others have ended, each with the end that its notice states, or `Infinity`. */
+  taken = new Map();
+  /** Owners whose time to hold a `setLock` has shortened. */
+  shortened = new Set();
   lastToken = 0;
 
   constructor(world) {
@@ -84,12 +93,11 @@ export class ModelServer extends Service {
     return this.world.after(ms, run);
   }
 
-  /** Whether this is the token of an owner, or of one that was taken by others and may not have heard of it. */
-  mayTrust(token) {
-    if (this.taken.has(token)) return true;
+  /** The owner whose session has the grant with this fencing token. */
+  ownerWith(token) {
     for (const { locks } of this.channels.values())
-      for (const { owners } of locks.values()) if (owners.some((owner) => owner.token === token)) return true;
-    return false;
+      for (const { owners } of locks.values()) for (const owner of owners) if (owner.token === token && !owner.isLeft) return owner;
+    return undefined;
   }
 
   /** A node loses the cluster, or finds it again; its sessions are offline meanwhile, though they are connected. */
@@ -128,6 +136,11 @@ export class ModelServer extends Service {
 
   // Requests
 
+  onFrame(connection, frame) {
+    this.world.onRequest?.(frame);
+    super.onFrame(connection, frame);
+  }
+
   refuseFrame(connection, frame, refusal) {
     if (FAULTS.includes(refusal.errorCode)) this.world.broken("everyFrameIsWellMade", `${refusal.reason} in ${JSON.stringify(frame)}`);
     super.refuseFrame(connection, frame, refusal);
@@ -137,9 +150,8 @@ export class ModelServer extends Service {
     const isTroubled = () => !this.isCalm && this.world.chance(0.05);
     if (isTroubled()) return this.close(connection, 1013);
     if (!connection.node.hasQuorum || isTroubled()) throw new GatewayRefusal(-14009, "no shard answers");
-    const former = this.sessions.get(request.resumeToken)?.connection;
-    if (former) former.successor = connection.page;
     super.login(connection, request);
+    if (!connection.session) return;
     connection.session.activeAt = this.now;
     connection.session.noteId(request);
     // The first heartbeat may come at any time.

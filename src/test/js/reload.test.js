@@ -5,12 +5,12 @@ import { createInheritedLocks } from "../../main/js/inherited-locks.js";
 import { Page, TabStorage, inWorld } from "./page.js";
 import { LOCK, turn } from "./scripted-server.js";
 
-test("reload_resumesTheSession_withoutClosingItOnPurpose", inWorld(async (world) => {
+test("reload_saysThatThePageLeft_andResumesTheSession", inWorld(async (world) => {
   const page = await world.page();
   await page.loggedIn();
   const before = world.last;
   const after = await page.reload();
-  assert.equal(before.closedWith, undefined, "the browser closes with 1001, which leaves time to come back");
+  assert.equal(before.closedWith, 4001, "which leaves time to come back");
   const rtm = after.client();
   const login = rtm.login();
   const frame = await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }] });

@@ -1,48 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 import { TabStorage } from "./page.js";
+import { Options, USERS } from "./simulated-options.js";
 import { SimulatedPage } from "./simulated-tab.js";
+import { nothingSpins } from "./simulation-oracles.js";
+import { Witness } from "./simulation-witness.js";
 
 const URLS = ["ws://one/rtm", "ws://two/rtm"];
-const CHANNELS = ["c", "d"];
-const LOCKS = ["a", "b"];
-const USERS = ["alice", "bob", "carol"];
-const TTLS = [10, 10, 15, 60, undefined];
 const HOLD_MS = 30_000;
 const APPS_MAX = 6;
-
-const { get: aborted } = Object.getOwnPropertyDescriptor(AbortSignal.prototype, "aborted");
-
-/** Without making it ask the clocks, as whoever looks at a grant's signal does. */
-export const isAborted = (signal) => aborted.call(signal);
+/** What a page may do as soon as it is loaded, before its login is answered. */
+const FIRST_IDEAS = ["acquire", "withLock", "keepLock", "useLock"];
 
 /** What an application may be told when a call fails. */
 const isExplained = (error) =>
   (error?.error === true && error.errorCode < 0 && !!error.reason) || ["AbortError", "NotSupportedError"].includes(error?.name);
 
+const describe = (what, wish) => `${what} ${JSON.stringify({ ...wish, signal: wish.signal && true })}`;
+
 /** An application in one page: does what comes to its mind, and gives back whatever it knows it has. */
 export class App {
   calls = new Set();
-  /** Grants whose signals have not aborted. */
-  grants = new Set();
   /** By channel: the last seq seen, and whether it is surely subscribed. */
   channels = new Map();
-  perMinute = new Map();
+  perMinute = [];
+  /** What ends each `keepLock` and each store. */
+  #kept = new Set();
+  #ticket = "forged";
 
   constructor(world, name, userId, storage = new TabStorage()) {
     Object.assign(this, { world, name, userId, storage });
-    const page = (this.page = new SimulatedPage(world, name, world.Sdk, storage));
+    this.draw = new Options(world);
+    this.witness = new Witness(world);
+    const document = this.draw.maybe(0.3, { visibilityState: "visible" });
+    const page = (this.page = new SimulatedPage(world, name, world.Sdk, storage, { document }));
     page.note = (what, text = "") => this.#note(what, text);
-    page.hears = (frame) => this.#hears(frame);
-    page.told = () => this.#tellAll();
+    page.hears = (frame) => this.witness.hears(frame);
     const onFrame = (way, text) => (way === "in" ? page.hears(JSON.parse(text)) : page.note("sends", text));
     const network = world.isOverHttp ? { WebSocket: page.RTM.HttpSocket, onFrame } : { WebSocket: page.WebSocket };
-    this.rtm = new page.RTM({ url: URLS, userId, ...network });
+    this.rtm = new page.RTM({ url: URLS, userId, token: this.draw.maybe(0.5, "first"), ...network });
     this.rtm.addEventListener("lock", (event) => this.#onLock(event));
     this.rtm.addEventListener("linkState", ({ currentState, reason }) => {
       world.trace(`${name} is ${currentState}: ${reason}`);
       if (currentState === "FAILED") this.channels.clear();
+      if (reason === "closed: 4409") world.broken("aSessionHasOnePage", `${name} lost it to another connection`);
     });
     this.#login();
+    if (!this.isQuiet && world.chance(0.6)) this[world.pick(FIRST_IDEAS)]();
     this.#think();
   }
 
@@ -52,30 +55,22 @@ export class App {
 
   #note(what, text) {
     this.world.trace(`${this.name} ${what} ${text}`);
-    const minute = `${what} in minute ${Math.floor(this.world.now / 60_000)}`;
-    const count = (this.perMinute.get(minute) ?? 0) + 1;
-    this.perMinute.set(minute, count);
-    this.world.onTraffic(this, what, minute, count);
-  }
-
-  #hears({ type, fencingToken, resumed }) {
-    if (type === "LOCK_LOST") for (const held of this.grants) if (held.fencingToken === fencingToken) held.isTold = true;
-    if (resumed === false) this.#tellAll();
-  }
-
-  #tellAll() {
-    for (const held of this.grants) held.isTold = true;
+    const counts = (this.perMinute[Math.floor(this.world.now / 60_000)] ??= { connects: 0, sends: 0, posts: 0 });
+    nothingSpins(this.world, this, what, ++counts[what]);
+    if (text.includes('"op":"subscribe"')) this.#channel(JSON.parse(text).channel).subscribes++;
+    this.witness.sends(text);
   }
 
   #onLock({ eventType, channel, channelType, seq }) {
     const known = this.#channel(channel);
+    if (eventType === "QUEUE") return;
     if (eventType === "SNAPSHOT" ? seq < known.seq : seq !== known.seq + 1)
       this.world.broken("eventsComeInOrderAndOnce", `${this.name}: ${eventType} ${seq} of ${channelType}/${channel} after ${known.seq}`);
     known.seq = seq;
   }
 
   #channel(name) {
-    if (!this.channels.has(name)) this.channels.set(name, { seq: undefined, isIn: undefined, calls: 0, open: 0 });
+    if (!this.channels.has(name)) this.channels.set(name, { seq: undefined, isIn: undefined, calls: 0, open: 0, subscribes: 0 });
     return this.channels.get(name);
   }
 
@@ -105,7 +100,7 @@ export class App {
   async #login() {
     const isOut = () => ["IDLE", "FAILED"].includes(this.rtm.linkState);
     const reply = await this.call("login", () => this.rtm.login());
-    if (reply?.resumed) this.#takeUp(reply);
+    if (reply?.resumed && this.world.chance(0.5)) this.#takeUp(reply);
     const again = () => {
       if (isOut() && !this.isLeaving) this.#login();
       else this.later(this.world.between(1000, 20_000), again);
@@ -117,7 +112,7 @@ export class App {
   #takeUp({ held, waiting }) {
     for (const { channel, channelType, lockName } of [...held, ...waiting]) {
       const where = { channel, channelType, lockName };
-      if (this.world.chance(0.5)) this.#acquire({ ...where, retry: true }).then((grant) => grant || this.#giveBack(where));
+      if (this.world.chance(0.5)) this.#acquire(this.#wish(where)).then((grant) => grant || this.#giveBack(where));
       else this.later(this.#holdMs(), () => this.#giveBack(where));
     }
   }
@@ -127,38 +122,61 @@ export class App {
     await this.call("release of what was before", () => this.rtm.lock.releaseLock(where));
   }
 
-  #watch(grant, { channel, lockName }) {
-    const { fencingToken, signal, validForMs } = grant;
-    this.grants.add({ fencingToken, signal, validForMs, channel, lockName, isTold: false });
-    if (this.world.chance(0.1)) this.later(this.#holdMs() / 2, () => this.#handOver(grant));
+  #watch(given, { mode }) {
+    const { world } = this;
+    for (const grant of given.locks ?? given.lockDetails ?? [given]) {
+      const { fencingToken, signal, validForMs, channelName, channel = channelName, lockName } = grant;
+      this.witness.grants.add({ fencingToken, signal, validForMs, channel, lockName, isShared: mode === "shared", isTold: false });
+      const inAWhile = (what, run) => world.chance(0.1) && this.later(this.#holdMs() / 2, () => this.call(`${what} ${fencingToken}`, run));
+      inAWhile("handOver", () => grant.handOver(world.pick(USERS)));
+      inAWhile("ticket", async () => (this.#ticket = await grant.ticket()));
+    }
   }
 
-  #handOver(grant) {
-    const to = this.world.pick(USERS);
-    for (const held of this.grants) if (held.fencingToken === grant.fencingToken) held.isLeaving = true;
-    return this.call(`handOver ${grant.fencingToken} to ${to}`, () => grant.handOver(to));
-  }
-
-  async #acquire(wish) {
-    const what = `acquireLock ${JSON.stringify({ ...wish, signal: !!wish.signal })}`;
-    const grant = await this.call(what, () => this.rtm.lock.acquireLock(wish));
-    if (!grant) return;
+  /** Gets a grant that the app has to release, and does so after a while. */
+  async #own(what, wish, acquire, release) {
+    const grant = await this.call(describe(what, wish), acquire);
+    if (!grant) return undefined;
     this.#watch(grant, wish);
-    const { channel, lockName } = wish;
-    const where = this.world.chance(0.8) ? grant : { channel, lockName };
-    this.later(this.#holdMs(), () => this.call(`releaseLock ${lockName} ${grant.fencingToken}`, () => this.rtm.lock.releaseLock(where)));
+    this.later(this.#holdMs(), () => this.call(`end of ${what} ${grant.fencingToken}`, () => release(grant)));
     return grant;
   }
 
+  #acquire(wish) {
+    const { lock } = this.rtm;
+    const { channel, channelType, lockName, lockNames, ...options } = wish;
+    const isPositional = lockName && this.world.chance(0.3);
+    const acquire = () => (isPositional ? lock.acquireLock(channel, channelType, lockName, options) : lock.acquireLock(wish));
+    const release = (grant) => {
+      const which = this.world.chance(0.8) ? grant : { channel, lockName, lockNames };
+      return lock.releaseLock({ ...which, keep: this.draw.release().keep });
+    };
+    return this.#own("acquireLock", wish, acquire, release);
+  }
+
   /** What runs under a lock: for a while, or until it is lost, or a bit longer. */
-  #work(grant, where) {
-    if (!grant) return;
-    this.#watch(grant, where);
+  #work(grant, wish) {
+    if (!grant) return undefined;
+    this.#watch(grant, wish);
     return new Promise((resolve, reject) => {
       const end = () => (this.world.chance(0.1) ? reject(new DOMException("no more", "AbortError")) : resolve());
       this.later(this.#holdMs(), end);
       if (this.world.chance(0.7)) grant.signal.addEventListener("abort", end);
     });
+  }
+
+  /** Keeps a lock for a while, and presses its button for a take-over now and then. */
+  #keep(what, wish, end, takeOver) {
+    const { world } = this;
+    world.trace(`${this.name} calls ${describe(what, wish)}`);
+    this.#kept.add(end);
+    this.later(2 * this.#holdMs(), () => this.#kept.delete(end) && (world.trace(`${this.name} ends ${what} ${wish.lockName}`), end()));
+    while (takeOver && world.chance(0.4)) this.later(this.#holdMs(), () => takeOver(this.draw.maybe(0.9, this.draw.takeOver())));
+  }
+
+  endAll() {
+    for (const end of this.#kept) end();
+    this.#kept.clear();
   }
 
   #holdMs() {
@@ -175,11 +193,6 @@ export class App {
     });
   }
 
-  #where() {
-    const { world } = this;
-    return { channel: world.pick(CHANNELS), channelType: world.pick([1, "MESSAGE", undefined]), lockName: world.pick(LOCKS) };
-  }
-
   #signal() {
     const { world } = this;
     if (world.chance(0.6)) return undefined;
@@ -188,113 +201,136 @@ export class App {
     return leaving.signal;
   }
 
-  #wish() {
-    const { world } = this;
-    const timeoutMs = world.chance(0.3) ? Math.ceil(world.between(1, 30_000)) : undefined;
-    const onWaiting = world.chance(0.2) ? () => {} : undefined;
-    const onWanted = world.chance(0.2) ? () => {} : undefined;
-    const retry = world.chance(0.8);
-    const mode = world.chance(0.2) ? "shared" : undefined;
-    const lock = { mode, create: world.chance(0.95), ttl: world.pick(TTLS) };
-    return { ...lock, signal: this.#signal(), retry, onWaiting, onWanted, ...(retry && { timeoutMs }) };
+  #wish(locks, fixed) {
+    return this.draw.acquire(locks, { signal: this.#signal(), ...fixed });
   }
 
   acquire() {
-    this.#acquire({ ...this.#where(), ...this.#wish() });
+    this.#acquire(this.#wish(this.draw.lockOrLocks()));
   }
 
   withLock() {
-    const where = this.#where();
-    const wish = this.#wish();
-    const what = `withLock ${JSON.stringify({ ...where, ...wish, signal: !!wish.signal })}`;
-    this.call(what, () => this.rtm.lock.withLock(where, wish, (grant) => this.#work(grant, where)));
+    const { rtm, page } = this;
+    const wish = this.#wish(this.draw.lockOrLocks());
+    const work = (grant) => this.#work(grant, wish);
+    this.call(describe("withLock", wish), () => (wish.lockNames ? page.RTM.withLocks(rtm, wish, work) : rtm.lock.withLock(wish, work)));
   }
 
-  several() {
-    const { lockName, ...channel } = this.#where();
-    const wish = { ...channel, lockNames: this.world.chance(0.8) ? [lockName, ...LOCKS] : [lockName], ...this.#wish() };
-    const work = (grant) => {
-      for (const lock of grant.locks) this.#watch(lock, lock);
-      return new Promise((resolve) => this.later(this.#holdMs(), resolve));
-    };
-    const what = `withLocks ${JSON.stringify({ ...wish, signal: !!wish.signal })}`;
-    this.call(what, () => this.page.RTM.withLocks(this.rtm, wish, work));
+  holdLock() {
+    const wish = this.#wish(this.draw.lockOrLocks());
+    this.#own("holdLock", wish, () => this.page.RTM.holdLock(this.rtm, wish), (grant) => grant[Symbol.asyncDispose]());
+  }
+
+  #keptWish(fixed) {
+    return this.draw.acquire(this.draw.lock(), { retry: true, timeoutMs: undefined, ...fixed });
+  }
+
+  keepLock() {
+    const wish = this.#keptWish();
+    const kept = this.rtm.lock.keepLock(wish, (grant) => grant && this.#watch(grant, wish));
+    this.#keep("keepLock", wish, kept, kept.takeOver);
+  }
+
+  useLock() {
+    const wish = this.#keptWish({ onWaiting: undefined, onWanted: undefined });
+    const store = this.page.RTM.lockStore(this.rtm, wish);
+    let shown;
+    const end = store.subscribe(() => {
+      const { grant } = store.get();
+      if (grant && grant !== shown) this.#watch((shown = grant), wish);
+    });
+    this.#keep("useLock", wish, end, store.get().takeOver);
+  }
+
+  useViewers() {
+    const lock = this.draw.lock();
+    this.#keep("useViewers", lock, this.page.RTM.viewersStore(this.rtm, lock).subscribe(() => {}));
   }
 
   request() {
-    const { channel, lockName } = this.#where();
-    const mode = this.world.chance(0.3) ? "shared" : undefined;
-    const options = this.world.pick([{ ifAvailable: true }, { signal: this.#signal() }, {}, { ttl: this.world.pick(TTLS), mode }]);
-    this.#request(channel, lockName, options);
-  }
-
-  #request(channel, lockName, options) {
-    const work = (grant) => this.#work(grant, { channel, lockName });
-    this.call(`request ${channel} ${lockName}`, () => this.rtm.locks(channel).request(lockName, options, work));
+    const ifAvailable = this.world.chance(0.25);
+    this.#request(this.#wish(this.draw.lock(), { ifAvailable, retry: !ifAvailable, ...(ifAvailable && { signal: undefined }) }));
   }
 
   steal() {
-    const { channel, lockName } = this.#where();
-    this.#request(channel, lockName, { steal: true });
+    this.#request(this.draw.acquire(this.draw.lock(), { steal: true, mode: undefined, takeOver: undefined }));
+  }
+
+  #request(wish) {
+    const { channel, channelType, lockName, ...options } = wish;
+    const work = (grant) => this.#work(grant, wish);
+    this.call(describe("request", wish), () => this.rtm.locks(channel, { channelType }).request(lockName, options, work));
+  }
+
+  /** A call of `rtm.lock` with one object. */
+  #ask(method, fields) {
+    return this.call(describe(method, fields), () => this.rtm.lock[method](fields));
   }
 
   release() {
-    const where = this.#where();
-    this.call(`release ${where.lockName}`, () => this.rtm.lock.releaseLock(where));
+    this.#ask("releaseLock", { ...this.draw.lockOrLocks(), ...this.draw.release() });
   }
 
   cancel() {
-    const where = this.#where();
-    this.call(`cancelAcquire ${where.lockName}`, () => this.rtm.lock.cancelAcquire(where));
+    this.#ask("cancelAcquire", this.draw.lock());
   }
 
   ask() {
-    const where = this.#where();
-    this.call(`askForLock ${where.lockName}`, () => this.rtm.lock.askForLock({ ...where, message: "may I?" }));
+    this.#ask("askForLock", { ...this.draw.lock(), message: "may I?" });
   }
 
   revoke() {
-    const where = this.#where();
-    this.call(`revokeLock ${where.lockName}`, () => this.rtm.lock.revokeLock(where));
+    this.#ask("revokeLock", this.draw.revoke());
   }
 
   remove() {
-    const where = this.#where();
-    this.call(`removeLock ${where.lockName}`, () => this.rtm.lock.removeLock(where));
+    this.#ask("removeLock", { ...this.draw.lock(), onlyIfFree: this.draw.maybe(0.3, true, false) });
   }
 
   set() {
-    const where = { ...this.#where(), ttl: this.world.pick(TTLS), ifExists: this.world.pick(["keep", undefined]) };
-    this.call(`setLock ${where.lockName}`, () => this.rtm.lock.setLock(where));
+    this.#ask("setLock", this.draw.set());
   }
 
   look() {
-    const { channel } = this.#where();
-    this.call("query", () => this.rtm.locks(channel).query());
-    this.call("getLock", () => this.rtm.lock.getLock({ channel }));
+    const channel = this.draw.channel();
+    this.call("query", () => this.rtm.locks(channel.channel).query());
+    this.#ask("getLock", channel);
+    this.call("getChannelMetadata", () => this.rtm.storage.getChannelMetadata(channel));
     this.call("ping", () => this.rtm.ping());
-    for (const { signal } of this.grants) this.world.chance(0.5) && signal.aborted;
+    for (const { signal } of this.witness.grants) this.world.chance(0.5) && signal.aborted;
+  }
+
+  write() {
+    const method = this.world.pick(["setChannelMetadata", "updateChannelMetadata", "removeChannelMetadata"]);
+    this.call(method, () => this.rtm.storage[method](this.draw.write(this.#ticket)));
+  }
+
+  renewToken() {
+    this.call("renewToken", () => this.rtm.renewToken("next"));
   }
 
   /** Whether one is subscribed is sure only after a call that was alone. */
-  async #membership(name, isIn) {
+  async #membership({ channel: name, channelType }, isIn) {
     const known = this.#channel(name);
     const turn = ++known.calls;
+    const { subscribes } = known;
     const isAlone = known.open++ === 0;
     known.isIn = undefined;
-    const run = isIn ? () => this.rtm.subscribe(name) : () => this.rtm.unsubscribe(name);
+    const options = { channelType, ...this.draw.subscribe() };
+    const run = isIn ? () => this.rtm.subscribe(name, options) : () => this.rtm.unsubscribe(name, { channelType });
     const reply = await this.call(`${isIn ? "" : "un"}subscribe ${name}`, run);
     known.open--;
     if (reply && isAlone && known.calls === turn) known.isIn = isIn;
-    if (known.isIn === false) known.seq = undefined;
+    // The stores of the hooks subscribe by themselves.
+    if (known.isIn === false && known.subscribes === subscribes) known.seq = undefined;
   }
 
   subscribe() {
-    this.#membership(this.world.pick(CHANNELS), true);
+    this.#membership(this.draw.channel(), true);
   }
 
   unsubscribe() {
-    this.#membership(this.world.pick(CHANNELS), false);
+    this.#membership(this.draw.channel(), false);
   }
 
   logout() {

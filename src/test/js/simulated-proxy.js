@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The network of a simulated page that no WebSocket reaches: its `fetch`, a proxy, and the service's end of frames over HTTP. */
+/** The HTTP of a simulated page: its `fetch`, a proxy, and the service's end of frames over HTTP. */
 
 const TIMEOUT_MS_MAX = 25_000;
 const CLOSING_MS = 2000;
@@ -17,6 +17,7 @@ class Exchange {
 
   constructor(page, connection) {
     Object.assign(this, { page, connection });
+    if (!connection) this.#arrivalAt = page.stalledUntil();
   }
 
   /** As `fetch` settles. */
@@ -63,6 +64,7 @@ class Exchange {
 /** The service's end of one connection, with the methods of `Connection` that the service and the network call. */
 class HttpConnection {
   isHung = false;
+  isRefused = false;
   stalledUntil = 0;
   #frames = [];
   #confirmed = 0;
@@ -134,6 +136,12 @@ class HttpConnection {
     this.#response?.exchange.fail();
   }
 
+  /** A proxy cannot say a close code over HTTP: it fails the requests, until the client gives the connection up. */
+  goodbye() {
+    this.cut();
+    this.isRefused = true;
+  }
+
   stall(ms) {
     this.stalledUntil = this.world.now + ms;
   }
@@ -154,7 +162,7 @@ export class SimulatedProxy {
       send() {}
       close() {}
     }
-    this.globals = { WebSocket, location: { href: "http://one/", protocol: "http:" }, navigator: {} };
+    this.globals = { WebSocket, location: { href: "http://one/", protocol: "http:" } };
   }
 
   fetch = (url, { body, signal }) => {
@@ -167,13 +175,15 @@ export class SimulatedProxy {
     page.note(known ? "posts" : "connects", first);
     signal?.addEventListener("abort", () => exchange.abort());
     exchange.travel(() => {
-      if (page.reach === "refused") exchange.fail();
+      if (page.reach === "refused" || known?.isRefused) exchange.fail();
       else if (isBad) exchange.write([], true);
       else (exchange.connection ??= this.#open(url)).onRequest(envelope, frames, exchange);
     });
     if (page.world.proxyKind === "cuts") page.world.after(CUT_MS, () => exchange.fail());
     return exchange.response(isBad ? BAD_REQUEST : 200);
   };
+
+  sendBeacon = (url, body) => void this.fetch(url, { body }).catch(() => {});
 
   #open(url) {
     const id = `connection ${this.#connections.size}`;

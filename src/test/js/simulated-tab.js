@@ -11,6 +11,9 @@ import { SimulatedProxy } from "./simulated-proxy.js";
 const QUESTION_MS = 2600;
 const GLOBALS = ["globalThis", "setTimeout", "clearTimeout", "performance", "Date", "Math", "sessionStorage", "localStorage", "console"];
 const NETWORK = ["fetch", "WebSocket"];
+const INTERVALS = ["setInterval", "clearInterval"];
+/** The modules that an app imports. */
+const ENTRIES = ["rtm-locks.js", "several.js", "using.js", "lock-stores.js", "http.js"];
 const IMPORT = /^import (\{.*\}) from "\.\/(.*)";$/gm;
 const EXPORT = /^export (?:default )?((?:async )?(?:const|class|function) (\w+))/gm;
 
@@ -31,12 +34,12 @@ export function loadSdk(change = (text) => text) {
     const body = text.replace(IMPORT, 'const $1 = modules["$2"];').replace(EXPORT, "$1").replace(/^export \{.*\};$/m, "");
     return `${before}modules["${name}"] = (() => {\n${body}\nreturn { ${names} };\n})();\n`;
   };
-  const whole = ["rtm-locks.js", "several.js", "no-websocket.js", "http.js"]
+  const whole = [...ENTRIES, "no-websocket.js"]
     .map(moduleOf)
     .join("")
     .replace('import("./no-websocket.js")', 'Promise.resolve(modules["no-websocket.js"])');
-  const result = 'Object.assign(modules["rtm-locks.js"].RTM, modules["several.js"], modules["http.js"])';
-  return new Function(...GLOBALS, ...NETWORK, `const modules = {};\n${change(whole)}\nreturn ${result};`);
+  const result = `Object.assign(modules["rtm-locks.js"].RTM, ${ENTRIES.map((name) => `modules["${name}"]`)})`;
+  return new Function(...GLOBALS, ...NETWORK, ...INTERVALS, `const modules = {};\n${change(whole)}\nreturn ${result};`);
 }
 
 /** One connection: what the SDK sees of it, the two directions between, and what the service sees of it. */
@@ -58,6 +61,7 @@ export class Connection {
     if (page.reach === "nobody") this.isHung = true;
     else if (page.reach === "refused" || (!isOpen && world.chance(0.5))) this.#later("down", () => this.#fail());
     else this.#later("down", () => this.#opened());
+    this.#up = page.stalledUntil();
   }
 
   #later(way, run) {
@@ -76,7 +80,9 @@ export class Connection {
   #opened() {
     if (this.readyState) return;
     if (!this.node.isOpen) return this.endFromServer(1001);
-    this.world.server.accept(this);
+    // A proxy answers the page at once, also when its own connection to the node is stuck.
+    if (this.#up > this.world.now) this.#later("up", () => this.world.server.accept(this));
+    else this.world.server.accept(this);
     this.page.run(() => {
       if (this.readyState) return;
       this.readyState = 1;
@@ -89,16 +95,8 @@ export class Connection {
     this.page.run(() => {
       if (this.readyState === 3) return;
       this.readyState = 3;
-      if (code === 4409) this.#takenOver();
       this.onclose?.({ code, reason: "" });
     });
-  }
-
-  /** The page had not closed it: it took the session for its own. */
-  #takenOver() {
-    const { page, successor, world } = this;
-    page.told("all");
-    if (successor !== page && !successor.isDead) world.broken("aSessionHasOnePage", `${page.name} lost it to ${successor.name}`);
   }
 
   // What the SDK calls.
@@ -147,6 +145,21 @@ export class Connection {
     this.isHung = true;
   }
 
+  /** A proxy closes both halves, each in its own time. */
+  goodbye(code) {
+    const { world } = this;
+    world.after(world.between(0, 500), () => world.server.ended(this, code));
+    world.after(world.between(0, 500), () => this.#closed(code));
+    this.isHung = true;
+  }
+
+  /** The browser closes it by itself. */
+  closeByBrowser() {
+    const isOpen = this.readyState < 3;
+    this.close(1001);
+    if (isOpen) this.page.run(() => this.onclose?.({ code: 1001, reason: "" }));
+  }
+
   stall(ms) {
     const until = this.world.now + ms;
     this.#up = Math.max(this.#up, until);
@@ -159,6 +172,8 @@ export class SimulatedPage {
   window = new EventTarget();
   connections = new Set();
   reach = "all";
+  /** Connections that begin before its end are stuck. */
+  tunnel = { endsAt: 0, stallMs: 0 };
   isDead = false;
   isFrozen = false;
   isAsleep = false;
@@ -170,10 +185,12 @@ export class SimulatedPage {
   #bornAt;
   #lostMs = 0;
   #stoppedAt;
+  #thawed;
+  #thawingUntil = 0;
 
   /** @param {{ loadMs?: number, document?: object }} [shown] how long the page took until its scripts run, and what they see of it */
   constructor(world, name, Sdk, storage = new TabStorage(), { loadMs = 0, document } = {}) {
-    Object.assign(this, { world, name, storage });
+    Object.assign(this, { world, name, storage, document });
     this.#bornAt = world.now - loadMs;
     this.clockRate = 1 + (world.random() - 0.5) * 0.016;
     world.clockRate ??= this.clockRate;
@@ -189,9 +206,10 @@ export class SimulatedPage {
     const tell = (what) => world.trace(`${name} console: ${what?.stack ?? what}`);
     const console = { error: tell, warn: tell, info: tell };
     const timers = [(...args) => this.#setTimeout(...args), (id) => void this.#timers.delete(id)];
-    const proxy = world.isOverHttp ? new SimulatedProxy(this) : undefined;
-    Object.assign(global, proxy?.globals);
-    this.RTM = Sdk(global, ...timers, ...clocks, math, storage, world.localStorage, console, proxy?.fetch, global.WebSocket);
+    const intervals = [(run, ms) => this.#setInterval(run, ms), (interval) => void this.#timers.delete(interval.id)];
+    const proxy = new SimulatedProxy(this);
+    Object.assign(global, { navigator: { sendBeacon: proxy.sendBeacon } }, world.isOverHttp && proxy.globals);
+    this.RTM = Sdk(global, ...timers, ...clocks, math, storage, world.localStorage, console, proxy.fetch, global.WebSocket, ...intervals);
     const page = this;
     this.WebSocket = class extends Connection {
       constructor(url) {
@@ -213,6 +231,12 @@ export class SimulatedPage {
     return world.chance(0.02) && !world.isCalm ? world.between(0, 4000) : world.between(1, this.slowness);
   }
 
+  /** Until when a connection that begins now is stuck. */
+  stalledUntil() {
+    const { endsAt, stallMs } = this.tunnel;
+    return this.world.now < endsAt ? endsAt + stallMs : 0;
+  }
+
   // Its one thread
 
   /** Runs a task of the page, now or when it wakes. */
@@ -231,6 +255,13 @@ export class SimulatedPage {
     this.#timers.set(id, { due: this.mono() + Math.max(0, Math.ceil(ms)), run: () => run(...args) });
     this.#arm(id);
     return id;
+  }
+
+  #setInterval(run, ms) {
+    const interval = {};
+    const start = () => (interval.id = this.#setTimeout(() => (start(), run()), ms));
+    start();
+    return interval;
   }
 
   #arm(id) {
@@ -286,18 +317,22 @@ export class SimulatedPage {
     const fires = () => this.run(() => this.fire(wasAsleep ? "online" : "visibilitychange"));
     const first = this.world.chance(0.5) ? [...late, ...heard] : [...heard, ...late];
     for (const each of this.world.chance(0.5) ? [fires, ...tasks, ...first] : [...tasks, ...first, fires]) this.world.after(0, each);
-    this.world.after(wasAsleep ? QUESTION_MS : 0, () => (this.isThawing = false));
+    // To a page that the user sees, any stop looks like a dialog.
+    this.#thawed?.cancel();
+    this.#thawingUntil = Math.max(this.#thawingUntil, this.world.now + (wasAsleep || this.document ? QUESTION_MS : 0));
+    this.#thawed = this.world.at(this.#thawingUntil, () => (this.isThawing = false));
   }
 
   fire(type, fields = {}) {
     this.window.dispatchEvent(Object.assign(new Event(type), fields));
   }
 
-  /** The page goes, and its browser closes what it had open. */
+  /** The page goes, and its browser closes what it had open. Firefox does that first. */
   leave() {
     this.thaw();
+    if (!this.world.isOverHttp && this.world.chance(0.3)) for (const connection of [...this.connections]) connection.closeByBrowser?.();
     this.run(() => this.fire("pagehide", { persisted: false }));
-    if (!this.world.isOverHttp) for (const connection of [...this.connections]) connection.close(1001);
+    if (!this.world.isOverHttp) for (const connection of [...this.connections]) connection.close?.(1001);
     this.isDead = true;
     this.#timers.clear();
   }
@@ -305,5 +340,4 @@ export class SimulatedPage {
   // Replaced by whoever watches.
   note() {}
   hears() {}
-  told() {}
 }

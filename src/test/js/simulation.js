@@ -2,19 +2,26 @@
 import { TabStorage } from "./page.js";
 import { turn } from "./scripted-server.js";
 import { ModelServer } from "./model-server.js";
-import { App, isAborted } from "./simulated-app.js";
+import { App } from "./simulated-app.js";
+import { USERS } from "./simulated-options.js";
+import {
+  everyPromiseSettles, everySubscriberIsUpToDate, everyTrustedGrantIsOurs, noTimerIsLeft, nothingIsLeftBehind,
+} from "./simulation-oracles.js";
 
 const TROUBLED_MS = 4 * 60_000;
-const HEALING_MS = 4 * 60_000;
-/** Twenty requests that must arrive, each asked again once a second, as long as no shard can decide. */
-const FRAMES_PER_MINUTE_MAX = 1_200;
-const CONNECTIONS_PER_MINUTE_MAX = 60;
+const HEALING_MS_MAX = 4 * 60_000;
+/** Longer than any trouble lasts that began before the healing, and than any pause of the SDK. */
+const HEALING_MS_MIN = 60_000;
+const HEALING_STEP_MS = 10_000;
 
 const IDEAS = {
-  acquire: 8, withLock: 8, several: 2, request: 4, steal: 1, release: 1, cancel: 1, ask: 2, revoke: 1, remove: 1, set: 1, look: 3,
-  subscribe: 2, unsubscribe: 1, logout: 1, drop: 1, reload: 2, visit: 1, duplicate: 1, leave: 1,
+  acquire: 6, withLock: 6, holdLock: 2, keepLock: 4, useLock: 2, useViewers: 1, request: 4, steal: 1,
+  release: 1, cancel: 1, ask: 2, revoke: 1, remove: 1, set: 2, look: 2, write: 1, renewToken: 1,
+  subscribe: 2, unsubscribe: 1, logout: 1, drop: 1, reload: 3, visit: 1, duplicate: 1, leave: 1,
 };
-const TROUBLES = { cut: 4, hang: 3, stall: 3, freeze: 3, sleep: 2, refuse: 2, away: 1, drain: 1, split: 2, dismiss: 1 };
+const TROUBLES = {
+  cut: 4, hang: 3, stall: 3, tunnel: 2, goodbye: 2, freeze: 3, sleep: 2, refuse: 2, away: 1, drain: 1, split: 2, dismiss: 1,
+};
 
 /** Every second one is of pages over HTTP. */
 export const freshSeed = () => Math.floor((Math.random() - 0.5) * 2 ** 32);
@@ -34,60 +41,6 @@ const mulberry32 = (seed) => () => {
   return ((t ^ (t >>> 14)) >>> 0) / 4294967296;
 };
 
-// What is promised. Those here are asked after every event, or at the end; the others where they can be broken.
-
-/**
- * A grant that can be trusted is the service's grant. Only one that was revoked or removed is not, until its page could hear of it:
- * that is what the fencing token is for. A page that just woke may find out by looking.
- */
-function everyTrustedGrantIsOurs(world) {
-  for (const { grants, page, name } of world.apps) {
-    if (page.isFrozen) continue;
-    for (const held of grants) {
-      const { fencingToken, signal, validForMs, isTold, isLeaving } = held;
-      if (isAborted(signal)) grants.delete(held);
-      else if (isTold) world.broken("aLossThatIsHeardAborts", `${name} still trusts ${fencingToken}`);
-      else if (!world.server.mayTrust(fencingToken)) {
-        if (page.isThawing && world.chance(0.5)) continue;
-        const ms = validForMs();
-        if (ms > 0) world.broken("everyTrustedGrantIsOurs", `${name} trusts ${fencingToken} for ${ms} ms more`);
-        // Who hands a lock over knows it.
-        if (!page.isThawing && !isLeaving) world.broken("signalsAbortInTime", `${name} had to look at ${fencingToken}`);
-      }
-    }
-  }
-}
-
-function everyPromiseSettles(world) {
-  for (const { calls, name } of world.apps)
-    for (const { what, at } of calls) world.broken("everyPromiseSettles", `${name}: ${what} of ${(at / 1000).toFixed(3)} s`);
-}
-
-function nothingIsLeftBehind(world) {
-  for (const { ref, owners, waiters } of world.server.locks) {
-    const lock = `${ref.channel} ${ref.lockName}`;
-    for (const { session, token } of owners)
-      world.broken("nothingIsLeftBehind", `${lock} with ${token} is owned by ${session.userId} ${session.id}`);
-    if (waiters.length) world.broken("nothingIsLeftBehind", `${lock} has waiters`);
-  }
-}
-
-function everySubscriberIsUpToDate(world) {
-  for (const { channels, rtm, name } of world.apps) {
-    if (rtm.linkState !== "CONNECTED") world.broken("everybodyIsConnected", `${name} is ${rtm.linkState}`);
-    for (const [channel, { seq, isIn }] of channels) {
-      const now = world.server.channels.get(`MESSAGE/${channel}`)?.seq;
-      if (isIn && seq !== now) world.broken("everySubscriberIsUpToDate", `${name} saw ${seq} of ${channel}, not ${now}`);
-    }
-  }
-}
-
-/** @param {number} most what is needed: connected, it listens for silence, and over HTTP for two responses */
-function noTimerIsLeft(world, most) {
-  for (const { page, name } of world.apps)
-    if (page.timers > most) world.broken("noTimerIsLeft", `${name} has ${page.timers}`);
-}
-
 /** One run: a few applications, the model of the service, all that may go wrong, and one seed for all of it. */
 export class Simulation {
   now = 0;
@@ -97,7 +50,6 @@ export class Simulation {
   apps = [];
   /** Of the wall's clocks, of which no reload sees one go back. */
   clockRate;
-  counts = {};
   #queue = [];
   #pages = 0;
 
@@ -194,24 +146,19 @@ export class Simulation {
     this.tell?.(`${(this.now / 1000).toFixed(3)} ${line}`);
   }
 
-  onTraffic({ name }, what, minute, count) {
-    this.counts[what] = (this.counts[what] ?? 0) + 1;
-    const most = what === "connects" ? CONNECTIONS_PER_MINUTE_MAX : FRAMES_PER_MINUTE_MAX;
-    if (count > most) this.broken("nothingSpins", `${name}: ${count} ${minute}`);
-  }
-
   async run() {
     const onRejection = (error) => this.broken("noRejectionIsUnhandled", error?.stack ?? `${error}`);
     const others = process.listeners("unhandledRejection");
     process.removeAllListeners("unhandledRejection");
     process.on("unhandledRejection", onRejection);
     try {
-      ["alice", "bob", "carol", "carol"].forEach((user) => this.open(this.newName(), user));
+      [...USERS, this.pick(USERS)].forEach((user) => this.open(this.newName(), user));
       this.#trouble();
       await this.advance(TROUBLED_MS);
       this.#heal();
-      await this.advance(HEALING_MS);
-      const timers = this.isOverHttp ? 3 : 1;
+      await this.advance(HEALING_MS_MIN);
+      while (this.now < TROUBLED_MS + HEALING_MS_MAX && !this.#isAtRest()) await this.advance(HEALING_STEP_MS);
+      const timers = this.#timersAtRest();
       this.#end([nothingIsLeftBehind, everyPromiseSettles, everySubscriberIsUpToDate, (world) => noTimerIsLeft(world, timers)]);
       for (const app of this.apps) (app.isLeaving = true), app.page.run(() => app.logout());
       await this.advance(30_000);
@@ -220,6 +167,16 @@ export class Simulation {
       process.removeAllListeners("unhandledRejection");
       for (const each of others) process.on("unhandledRejection", each);
     }
+  }
+
+  #isAtRest() {
+    const isIdle = ({ calls, rtm, page }) => !calls.size && rtm.linkState === "CONNECTED" && page.timers <= this.#timersAtRest();
+    return this.apps.every(isIdle) && this.server.locks.every(({ owners, waiters }) => !owners.length && !waiters.length);
+  }
+
+  /** A client that is connected listens for silence, and over HTTP for two responses. */
+  #timersAtRest() {
+    return this.isOverHttp ? 3 : 1;
   }
 
   #end(promises) {
@@ -242,9 +199,11 @@ export class Simulation {
   #heal() {
     this.trace("all is well again");
     this.isCalm = this.server.isCalm = true;
-    for (const { page } of this.apps) {
+    for (const app of this.apps) {
+      const { page } = app;
       page.reach = "all";
       page.thaw();
+      page.run(() => app.endAll());
     }
     for (const node of this.server.nodes) {
       node.isOpen = true;
@@ -263,6 +222,21 @@ export class Simulation {
 
   stall(page, connection) {
     connection?.stall(this.between(0, 30_000));
+  }
+
+  /** The page's connections break, and its first new ones get stuck: their logins arrive after later ones. */
+  tunnel(page) {
+    this.trace(`${page.name} is in a tunnel`);
+    page.tunnel = { endsAt: this.now + this.between(0, 8000), stallMs: this.between(0, 30_000) };
+    for (const connection of page.connections) connection.goodbye(1006);
+  }
+
+  /** A proxy restarts: it closes both halves of each connection as if the other side went away. */
+  goodbye(page) {
+    this.trace(`the proxy of ${page.name} says goodbye`);
+    for (const connection of page.connections) connection.goodbye(this.pick([1001, 1001, 1000]));
+    page.reach = "refused";
+    this.after(this.between(0, 15_000), () => (page.reach = "all"));
   }
 
   freeze(page) {

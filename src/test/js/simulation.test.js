@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { loadSdk } from "./simulated-tab.js";
 import { Simulation, freshSeed } from "./simulation.js";
@@ -7,31 +8,52 @@ import { Simulation, freshSeed } from "./simulation.js";
 /**
  * Whatever the network, the machines, the service and the users do, the SDK keeps its promises. Every build runs the same seeds.
  * RTM_JS_SECONDS=… searches among new ones for as long, RTM_JS_SEED=… runs one again, RTM_JS_TRACE=1 tells all of it.
+ * simulation-search.mjs goes on after a failure, and counts them.
  */
 const { RTM_JS_SEED, RTM_JS_SECONDS, RTM_JS_TRACE } = process.env;
 
-const SEEDS_THAT_FOUND_A_DEFECT = [135, 176, 1019, 1044, 6227, 6335, 10137, 11011, 40378, 1549129824];
-
 /** Each a mistake that was made in the SDK, what is broken by it, and the first seed that finds it soon, if that is not 1. */
 const FAULTS = {
-  aValidityThatNeverEnds: ["grant.awayUntil) - now();", "grant.awayUntil) - grant.base;", "everyTrustedGrantIsOurs"],
+  aValidityThatNeverEnds: ["Math.max(grant.base + grant.validMs, grant.awayUntil)", "now() + 1000", "everyTrustedGrantIsOurs"],
+  aGrantHasNoLatestEnd: ["if (!isStated) return Infinity;", "return Infinity;", "everyTrustedGrantIsOurs"],
+  aNoticeIsNotCounted: ['if (type === "LOCK_ENDING" ||', "if (", "everyTrustedGrantIsOurs", 25],
+  aProxyMaySayGoodbye: ["announcesLeave: true", "announcesLeave: false", "everyTrustedGrantIsOurs"],
+  loginsAreNotCounted: ["attempt: storedSession.nextAttempt()", "attempt: 1", "aSessionHasOnePage"],
+  theModeIsNotLookedAt: ["message = JSON.parse(data)", "message = JSON.parse(data.replace(/.mode.:.\\w+.,/g, ''))", "aGrantHasItsMode", 13],
   lossesAreNotHeard: ['if (type === "LOCK_LOST")', 'if (type === "")', "aLossThatIsHeardAborts"],
-  whatNobodyWaitsForAnyMoreIsKept: ["if (isAbandoned) return giveBack(reply);", "if (isAbandoned) return;", "nothingIsLeftBehind", 5],
-  unsubscribedIsAsGoodAsOnline: ["lock.ownerOnline ?? !unsubscribed.has(channelKeyOf(lock))", "true", "everyTrustedGrantIsOurs", 35],
+  whatNobodyWaitsForAnyMoreIsKept: ["if (isAbandoned) return giveBack(reply);", "if (isAbandoned) return;", "nothingIsLeftBehind", 11],
+  unsubscribedIsAsGoodAsOnline: ["lock.ownerOnline ?? !unsubscribed.has(channelKeyOf(lock))", "true", "everyTrustedGrantIsOurs", 12],
   whatWasUnansweredIsForgotten: ["unanswered.forEach(requests.transmit);", "", "everyPromiseSettles"],
   theEndLeavesATimer: ["clearTimeout(timer);\n    socket = undefined;", "socket = undefined;", "noTimerIsLeft"],
   aReloadUsesIdsAgain: ["nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);", "", "noIdIsUsedAgain"],
   aCopiedTabTakesTheSessionToo: ["if (redeemed.includes(ticket)) return false;", "", "aSessionHasOnePage", 7],
-  attemptsDoNotWait: ["RETRY_MS * 2 ** failures++", "0", "nothingSpins"],
+  attemptsDoNotWait: ["return since(disconnectedAt) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;", "return 0;", "nothingSpins"],
   subscriptionsAreNotRenewed: ["subscriptions.renewAll();", "", "everySubscriberIsUpToDate"],
-  aProofNeedsNoMajority: ["if (quorum && acknowledgedAt", "if (acknowledgedAt", "everyTrustedGrantIsOurs", 182],
+  aProofNeedsNoMajority: ["if (quorum && acknowledgedAt", "if (acknowledgedAt", "everyTrustedGrantIsOurs", 61],
 };
 
-/** So many run in every build, and find each of the faults. */
-const SEEDS_MAX = 60;
+/** So many run in every build on each transport. */
+const SEEDS = 25;
+/** Within so many, each of the faults is found. */
+const FAULT_SEEDS_MAX = 150;
 
-async function run(seed, Sdk, tell = RTM_JS_TRACE && console.log) {
-  const simulation = new Simulation(seed, Sdk, tell);
+/** The SDK releases the locks of a list one by one. */
+const NEVER_SENT = ["releaseLock.lockNames"];
+
+/** Each field of a request in the protocol's schema, as `op.field` or `op.field.part`. */
+function fieldsOfRequests() {
+  const schema = readFileSync(new URL("../../docs/asyncapi.yaml", import.meta.url), "utf8");
+  const fields = new Set();
+  for (const [, op, properties] of schema.matchAll(/^ {10}op: \{const: (\w+)\}\n((?: {10}.*\n)*)/gm))
+    for (const [, field, nested] of properties.matchAll(/^ {10}(\w+):.*\n((?: {12}.*\n)*)/gm)) {
+      fields.add(`${op}.${field}`);
+      if (field === "takeOver") for (const [, part] of nested.matchAll(/^ {14}(\w+):/gm)) fields.add(`${op}.${field}.${part}`);
+    }
+  return fields;
+}
+
+async function run(seed, Sdk, { tell = RTM_JS_TRACE && console.log, onRequest } = {}) {
+  const simulation = Object.assign(new Simulation(seed, Sdk, tell), { onRequest });
   try {
     await simulation.run();
   } catch (error) {
@@ -41,30 +63,31 @@ async function run(seed, Sdk, tell = RTM_JS_TRACE && console.log) {
 }
 
 if (RTM_JS_SEED) test("theSeed_breaksNoPromise", () => run(Number(RTM_JS_SEED), loadSdk()));
-else {
-  test("noTrouble_breaksAPromise", async () => {
+else if (RTM_JS_SECONDS)
+  test("noFreshSeed_breaksAPromise", async () => {
     const Sdk = loadSdk();
-    const start = process.hrtime.bigint();
-    const seconds = () => Number(process.hrtime.bigint() - start) / 1e9;
+    const end = performance.now() + RTM_JS_SECONDS * 1000;
     let runs = 0;
-    if (RTM_JS_SECONDS) {
-      do await run(freshSeed(), Sdk);
-      while (++runs && seconds() < RTM_JS_SECONDS);
-    } else while (runs < SEEDS_MAX) await run(++runs, Sdk);
-    console.log(`simulation: ${runs} seeds in ${seconds().toFixed(1)} s`);
+    for (; performance.now() < end; runs++) await run(freshSeed(), Sdk);
+    console.log(`simulation: ${runs} seeds in ${RTM_JS_SECONDS} s`);
   });
-
-  test("noTroubleOverHttp_breaksAPromise", async () => {
+else {
+  test("noTrouble_breaksAPromise_andEveryFieldOfTheProtocolIsSent", async () => {
     const Sdk = loadSdk();
-    for (let seed = 1; seed <= SEEDS_MAX / 3; seed++) await run(-seed, Sdk);
+    const unsent = fieldsOfRequests();
+    assert.ok(unsent.has("acquireLock.takeOver.noticeSeconds") && unsent.has("login.reloadMs"), "the schema is read");
+    const onRequest = ({ op, ...fields }) => {
+      for (const field of Object.keys(fields)) unsent.delete(`${op}.${field}`);
+      for (const part of Object.keys(fields.takeOver ?? {})) unsent.delete(`${op}.takeOver.${part}`);
+    };
+    for (let seed = -SEEDS; seed <= SEEDS; seed++) await run(seed, Sdk, { onRequest });
+    assert.deepEqual([...unsent], NEVER_SENT);
   });
-
-  for (const seed of SEEDS_THAT_FOUND_A_DEFECT) test(`seed${seed}_thatFoundADefect_findsNone`, () => run(seed, loadSdk()));
 
   /** Otherwise a seed would say nothing. */
   test("theSameSeed_isTheSameRun", async () => {
     const told = [[], []];
-    for (const lines of told) await run(1, loadSdk(), (line) => lines.push(line));
+    for (const lines of told) await run(1, loadSdk(), { tell: (line) => lines.push(line) });
     assert.ok(told[0].length > 500);
     assert.deepEqual(told[0], told[1]);
   });
@@ -76,7 +99,7 @@ else {
         return text.replace(right, wrong);
       });
       const found = [];
-      for (let seed = firstSeed; seed < firstSeed + SEEDS_MAX && !found.includes(promise); seed++)
+      for (let seed = firstSeed; seed < firstSeed + FAULT_SEEDS_MAX && !found.includes(promise); seed++)
         await run(seed, Sdk).catch((error) => found.push(error.promise ?? error.stack));
       assert.ok(found.includes(promise), `found only ${found}`);
     });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made from ../rtm-locks.d.ts: mvn -q test -Dtest=BundleSizeTest -Drtm.sdk.rewrite=true
+// Made from ../rtm-locks.d.ts: mvn -q test -Dtest=BundleTest -Drtm.sdk.rewrite=true
 import type * as Module from "../rtm-locks.js" with { "resolution-mode": "import" };
 
 declare const RTM: typeof Module.RTM & {

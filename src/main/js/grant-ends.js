@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The latest end of each grant: its longest time to hold, or the notice of a take-over.
+ *
+ * Each reply and event that states an end gives a bound on the local clock, and the earliest bound counts. A reply may be a repeat of an
+ * old one, so it replaces only the bounds that were known before its request was first sent. A bound may be known before its grant is.
+ */
+import { VALID_PART, now } from "./clock.js";
+import { keyOf, lockRefOf } from "./lock-ref.js";
+
+/**
+ * @typedef {import("./rtm-locks.js").LockRef & { fencingToken: number }} LockRef
+ * @typedef {{ revokedBy: string, reason?: string }} Revocation
+ * @typedef {{ lock: LockRef, bounds: { at: number, learnedAt: number }[], learnedAt: number, revocation?: Revocation }} End
+ */
+
+/** A bound that may be earlier than the real end by more than this is worth a question to the shard. */
+const SLACK_MS_MAX = 500;
+
+export function createGrantEnds() {
+  /** By lock, for its latest grant. @type {Map<string, End>} */
+  const ends = new Map();
+
+  const find = (/** @type {LockRef} */ lock) => {
+    const end = ends.get(keyOf(lock));
+    return end?.lock.fencingToken === lock.fencingToken ? end : undefined;
+  };
+
+  const endsAt = (/** @type {LockRef} */ lock) => Math.min(...(find(lock)?.bounds ?? []).map(({ at }) => at));
+
+  /**
+   * @param {LockRef & { endsInMs?: number }} lock as the service states it
+   * @param {number} madeAt the service made the statement at this moment or later
+   * @param {number} askedAt the statement replaces what was known until then
+   */
+  const learn = (lock, madeAt, askedAt = madeAt) => {
+    const { fencingToken, endsInMs } = lock;
+    const learnedAt = now();
+    const isLatest = fencingToken > (ends.get(keyOf(lock))?.lock.fencingToken ?? 0);
+    if (endsInMs !== undefined && isLatest) ends.set(keyOf(lock), { lock: lockRefOf(lock), bounds: [], learnedAt });
+    const end = find(lock);
+    if (!end) return;
+    end.learnedAt = learnedAt;
+    end.bounds = end.bounds.filter((bound) => bound.learnedAt > askedAt);
+    if (endsInMs !== undefined) end.bounds.push({ at: madeAt + VALID_PART * endsInMs, learnedAt });
+  };
+
+  return {
+    learn,
+    /** `Infinity` when no end is known. */
+    endsAt,
+    /** The answer to a question that is sent from this moment on replaces all bounds. */
+    learnedAt: (/** @type {LockRef} */ lock) => find(lock)?.learnedAt ?? -Infinity,
+    /** Who takes the lock over, and why. */
+    revocationOf: (/** @type {LockRef} */ lock) => find(lock)?.revocation,
+
+    /** Whether the bound may be much earlier than what the service has stated just now. @param {LockRef & { endsInMs?: number }} lock */
+    isVague: (lock) => now() + VALID_PART * (lock.endsInMs ?? Infinity) - endsAt(lock) > SLACK_MS_MAX,
+
+    /**
+     * `LOCK_ENDING` or `LOCK_KEPT`. Nobody knows how long an event was under way, so the end that it states replaces no bound.
+     * @param {LockRef & { endsInMs?: number } & Partial<Revocation>} event
+     * @param {number} roundTripMs
+     */
+    onEvent(event, roundTripMs) {
+      const { endsInMs, revokedBy, reason } = event;
+      learn(event, now() - roundTripMs, endsInMs === undefined ? Infinity : -Infinity);
+      const end = find(event);
+      if (end) end.revocation = revokedBy ? { revokedBy, reason } : undefined;
+    },
+
+    /** Forgets the ends of all other locks. @param {(lock: LockRef) => boolean} isNeeded */
+    retain(isNeeded) {
+      for (const [key, { lock }] of ends) if (!isNeeded(lock)) ends.delete(key);
+    },
+  };
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+import { UNDECIDED } from "../../main/js/errors.js";
+
+/** What one page was granted, has sent and has heard: the oracles judge its grants by that. */
+export class Witness {
+  /** Grants whose signals have not aborted. */
+  grants = new Set();
+  /** The hand-overs that were sent and not answered, by id. */
+  #handOvers = new Map();
+  /** The ends that the service has stated to this page, and when each is over if it is counted from its arrival. */
+  #notices = [];
+
+  constructor(world) {
+    this.world = world;
+  }
+
+  sends(text) {
+    if (text.includes('"to":')) this.#handOvers.set(JSON.parse(text).id, JSON.parse(text));
+  }
+
+  hears(frame) {
+    const { id, errorCode, type, fencingToken, resumed, timestamp, totalLocks, held = [], locks = [] } = frame;
+    if (!UNDECIDED.includes(errorCode)) this.#handOvers.delete(id);
+    for (const grant of this.grants)
+      if (resumed === false || (type === "LOCK_LOST" && grant.fencingToken === fencingToken)) grant.isTold = true;
+    // The SDK does not read the lists that the app asks for.
+    for (const { fencingToken, endsInMs } of totalLocks ? [] : [frame, ...held, ...locks])
+      if (endsInMs) this.#notices.push({ fencingToken, stated: timestamp + endsInMs, endsAt: this.world.now + endsInMs });
+  }
+
+  /** When the notice of this end is over for the page; `Infinity` if it got none. */
+  noticeEndsAt(fencingToken, end) {
+    const heard = this.#notices.filter((notice) => notice.fencingToken === fencingToken && Math.abs(notice.stated - end) < 1);
+    return Math.min(...heard.map(({ endsAt }) => endsAt));
+  }
+
+  isHandingOver({ channel, lockName }) {
+    return [...this.#handOvers.values()].some((frame) => frame.channel === channel && frame.lockName === lockName);
+  }
+}
