@@ -83,24 +83,18 @@ public record Rights(
     }
 
     private static List<Operation> operationsOf(Request request) {
-        if (request instanceof Request.AcquireLock acquire) {
-            List<Operation> operations = new ArrayList<>();
-            operations.add(Operation.ACQUIRE_LOCK);
-            if (acquire.newLock().create()) {
-                operations.add(Operation.SET_LOCK);
-            }
-            if (acquire.takeOver() != null) {
-                operations.add(Operation.REVOKE_LOCK);
-            }
-            return operations;
+        List<Operation> operations = new ArrayList<>();
+        operations.add(request.operation());
+        if (request instanceof Request.AcquireLock acquire && acquire.newLock().create()) {
+            operations.add(Operation.SET_LOCK);
         }
-        if (request instanceof Request.ChangeWait change && change.takeOver() != null) {
-            return List.of(Operation.CHANGE_WAIT, Operation.REVOKE_LOCK);
+        if (request.takeOver() != null) {
+            operations.add(Operation.REVOKE_LOCK);
         }
         if (request instanceof Request.Subscribe subscribe && subscribe.withStorage()) {
-            return List.of(Operation.SUBSCRIBE, Operation.GET_METADATA);
+            operations.add(Operation.GET_METADATA);
         }
-        return List.of(request.operation());
+        return operations;
     }
 
     /** The reason of a refusal, with the rights that the request needs. It does not reveal whether the channel or lock exists. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.TextFrame;
@@ -53,7 +54,7 @@ final class FrameDelivery {
      * @param isConfirmedOnline whether all shards that know the session count it as online
      * @param held all its grants, null to leave them out
      */
-    record Standing(boolean isConfirmedOnline, @Nullable Collection<Effect.GrantRef> held) {}
+    record Standing(boolean isConfirmedOnline, @Nullable Collection<GrantRef> held) {}
 
     private record SentLoss(Effect.Loss loss, long afterHeartbeat) {}
 

@@ -180,10 +180,8 @@ final class PendingRequests {
             return !isPossiblyApplied && stream == NOT_SENT;
         }
 
-        /** Whether the request may wait for a lock. It outlives the connection then. */
         boolean isWaitingAcquire() {
-            return request instanceof Request.AcquireLock acquire
-                    && acquire.waiting().retry();
+            return request.mayWait();
         }
 
         boolean isSameRequest(Request other) {

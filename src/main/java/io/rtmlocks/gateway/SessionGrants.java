@@ -2,7 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Effect.GrantRef;
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.LockView;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -123,7 +123,7 @@ final class ShardSender {
         }
     }
 
-    /** Repeats the session's pending requests to this shard, except those that it has no right to any more. The shard judges waits itself. */
+    /** Repeats the session's pending requests to this shard, except those it has no right to any more. A shard judges waits itself. */
     void resendPending(ClientSession session, int shard) {
         for (PendingRequest pending : session.requests().all()) {
             if (shardOf(pending.request().channel()) != shard) {

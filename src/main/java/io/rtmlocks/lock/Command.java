@@ -66,7 +66,7 @@ public sealed interface Command {
     /**
      * The session has a connection at this gateway. Ignored when a later epoch is known.
      *
-     * @param verdicts on its waits, by the rights that it has now. The leader adds them, so that no such wait is granted when the session is back
+     * @param verdicts on its waits, by the rights that it has now. The leader adds them, so that no forbidden wait is granted
      */
     record SessionOnline(
             String sessionId,

@@ -127,27 +127,6 @@ public sealed interface Effect {
         }
     }
 
-    /** The identity of a grant: an element of {@code held} in a heartbeat. */
-    record GrantRef(ChannelKey channel, String lockName, long fencingToken) implements Described {
-
-        @Override
-        public void describe(FieldWriter out) {
-            writeGrant(out, channel, lockName, fencingToken);
-        }
-
-        // Every acquire and release needs these, see ChannelKey. A token is unique in its channel.
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof GrantRef ref && fencingToken == ref.fencingToken && channel.equals(ref.channel);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * channel.hashCode() + Long.hashCode(fencingToken);
-        }
-    }
-
     /**
      * A snapshot of a channel for a new subscription, or for one that missed events. The session sees every event after it.
      *

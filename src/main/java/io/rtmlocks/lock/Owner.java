@@ -95,7 +95,7 @@ final class Owner {
     /** Tells the gateway of an online session that the grant begins or ends. */
     void reportGrant(boolean isHeld, ApplyContext context) {
         if (context.hasExplicitGrants() && session.online && !hasLeft()) {
-            Effect.GrantRef grant = new Effect.GrantRef(lock.channelKey(), lock.name(), fencingToken);
+            GrantRef grant = new GrantRef(lock.channelKey(), lock.name(), fencingToken);
             context.effects.add(new Effect.GrantChanged(session.gateway, session.id, grant, isHeld));
         }
     }

@@ -29,14 +29,24 @@ public sealed interface Request {
         return !lockNames().isEmpty();
     }
 
+    /** Whether the request may wait for a lock. It then outlives its connection. */
+    default boolean mayWait() {
+        return false;
+    }
+
+    /** @return null unless the request takes a lock from its owner */
+    default @Nullable TakeOverTerms takeOver() {
+        return null;
+    }
+
     /** The request without the fields that a table of this version would have to ignore. */
     default Request forVersion(int version) {
         return this;
     }
 
     /**
-     * Whether an acquire came after the one that a release, a cancel or a change of a wait means. Such a request may be delayed or repeated,
-     * and must not end what the session has asked for since.
+     * Whether an acquire came after the one that a release, a cancel or a change of a wait means. Such a request may be delayed or
+     * repeated, and must not end what the session has asked for since.
      *
      * @param meantId the {@code acquireId} of that request, 0 when it names none
      */
@@ -100,6 +110,11 @@ public sealed interface Request {
 
         public AcquireLock withLocksMax(long max) {
             return new AcquireLock(channel, lockName, lockNames, terms, waiting, newLock, takeOver, max);
+        }
+
+        @Override
+        public boolean mayWait() {
+            return waiting.retry();
         }
 
         /** Whether the request needs no place in the queue, because the owner loses the lock without a notice. */

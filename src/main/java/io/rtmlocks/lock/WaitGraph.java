@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * node   | needs
  * -------+---------------------------------------------------------------------------------------------
  * Wait   | the Room of each of its locks that has none for it; the first online Wait in each queue
- * Room   | the Holder of each owner; for a seat of a shared lock, enough of them
- * Holder | each Wait of its session in the channel: a session is taken to release nothing while it waits
+ * Room   | the Waits of each owner; for a seat of a shared lock, enough of them
+ * Waits  | each Wait of its session in the channel: a session is taken to release nothing while it waits
  * </pre>
  *
  * <p>A circle with an edge between two waits exists only because of the order of a queue, and a wait that {@linkplain #mayPass passes}
@@ -51,7 +51,7 @@ final class WaitGraph {
         }
     }
 
-    private record Holder(Session session, Channel channel) implements Node {}
+    private record Waits(Session session, Channel channel) implements Node {}
 
     private final Collection<Node> starts;
 
@@ -72,7 +72,7 @@ final class WaitGraph {
     static WaitGraph around(Collection<Session> sessions, Collection<Lock> locks, boolean isComplete) {
         Set<Node> starts = new HashSet<>();
         for (Session session : sessions) {
-            session.waiters.values().forEach(waiter -> starts.add(new Holder(session, waiter.lock.channel())));
+            session.waiters.values().forEach(waiter -> starts.add(new Waits(session, waiter.lock.channel())));
         }
         for (Lock lock : locks) {
             Waiter first = lock.queue.firstOnline();
@@ -82,7 +82,7 @@ final class WaitGraph {
             if (first.hasList) {
                 starts.add(new Wait(first));
             }
-            lock.waitingOwners().forEach(owner -> starts.add(new Holder(owner.session, lock.channel())));
+            lock.waitingOwners().forEach(owner -> starts.add(new Waits(owner.session, lock.channel())));
             Owner owner = lock.owner();
             if (owner != null && owner.hasLeft()) {
                 lock.queue.stream()
@@ -116,12 +116,12 @@ final class WaitGraph {
         if (node instanceof Room room) {
             return room.lock.waitingOwners().stream()
                     .filter(owner -> isComplete || !owner.terms.isShared())
-                    .<Node>map(owner -> new Holder(owner.session, room.lock.channel()))
+                    .<Node>map(owner -> new Waits(owner.session, room.lock.channel()))
                     .toList();
         }
-        Holder holder = (Holder) node;
-        return holder.session.waiters.values().stream()
-                .filter(waiter -> waiter.lock.channel() == holder.channel)
+        Waits waits = (Waits) node;
+        return waits.session.waiters.values().stream()
+                .filter(waiter -> waiter.lock.channel() == waits.channel)
                 .<Node>map(Wait::new)
                 .toList();
     }
@@ -167,7 +167,7 @@ final class WaitGraph {
     }
 
     private boolean isOnCircleWith(Waiter other, Waiter waiter) {
-        return isOnSameCircle.test(new Wait(other), new Holder(waiter.session, waiter.lock.channel()));
+        return isOnSameCircle.test(new Wait(other), new Waits(waiter.session, waiter.lock.channel()));
     }
 
     /** Whether all locks have room for the wait, and the first waiter of each cannot begin before the session of the wait goes on. */
@@ -206,7 +206,7 @@ final class WaitGraph {
 
     private static Owner firstOwner(Room room, BiPredicate<Node, Node> isStuckOn) {
         return room.lock.waitingOwners().stream()
-                .filter(owner -> isStuckOn.test(room, new Holder(owner.session, room.lock.channel())))
+                .filter(owner -> isStuckOn.test(room, new Waits(owner.session, room.lock.channel())))
                 .min(Comparator.comparingLong(owner -> owner.fencingToken))
                 .orElseThrow();
     }

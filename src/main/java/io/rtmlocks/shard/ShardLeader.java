@@ -146,10 +146,7 @@ final class ShardLeader {
             effectRouter.route(batch.gateway(), List.of(refusal));
         } else {
             gatewayStreams.onCommand(batch.gateway(), command);
-            Command judged = command instanceof Command.SessionOnline online
-                    ? online.withVerdicts(waitRights.onOnline(batch.gateway(), online))
-                    : command;
-            queuedCommands.add(new QueuedCommand(batch, judged));
+            queuedCommands.add(new QueuedCommand(batch, waitRights.withVerdicts(batch.gateway(), command)));
         }
     }
 

@@ -43,8 +43,12 @@ final class WaitRights {
         return canForbid(granted) ? judge(table.waitsOf(granted.sessionId()), granted) : List.of();
     }
 
-    /** @return the verdicts that the table applies as it brings the session online */
-    List<Command.WaitForbidden> onOnline(String gateway, Command.SessionOnline online) {
+    /** @return the command; if it brings a session online, with the verdicts that the table applies in the same step */
+    Command withVerdicts(String gateway, Command command) {
+        return command instanceof Command.SessionOnline online ? online.withVerdicts(onOnline(gateway, online)) : command;
+    }
+
+    private List<Command.WaitForbidden> onOnline(String gateway, Command.SessionOnline online) {
         CommandBatch.GrantedRights granted = streams.rightsOf(gateway, online.sessionId());
         return granted == null ? List.of() : onRights(granted);
     }
@@ -55,7 +59,7 @@ final class WaitRights {
             return onOnline(gateway, online);
         }
         if (command instanceof Command.ClientRequest client
-                && (mayWait(client.request()) || client.request() instanceof Request.ChangeWait)) {
+                && (client.request().mayWait() || client.request().takeOver() != null)) {
             CommandBatch.GrantedRights granted =
                     streams.rightsOf(gateway, client.caller().sessionId());
             if (granted != null && canForbid(granted)) {
@@ -74,14 +78,9 @@ final class WaitRights {
     @Nullable
     Command inPlaceOf(Command.ClientRequest forbidden) {
         Request request = forbidden.request();
-        return mayWait(request) && isInForce()
+        return request.mayWait() && isInForce()
                 ? new Command.WaitForbidden(forbidden.caller(), request.channel(), request.lockName(), false)
                 : null;
-    }
-
-    private static boolean mayWait(Request request) {
-        return request instanceof Request.AcquireLock acquire
-                && acquire.waiting().retry();
     }
 
     private static List<Command.WaitForbidden> judge(List<LockTable.Wait> waits, CommandBatch.GrantedRights granted) {

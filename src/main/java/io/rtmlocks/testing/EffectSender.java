@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockTable;
@@ -93,7 +94,7 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
             session.grants.clear();
             effect.heldLocks()
                     .forEach(held -> session.grants.add(
-                            new Effect.GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+                            new GrantRef(held.channel(), held.lockName(), held.fencingToken())));
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.EventKind;
@@ -23,7 +24,7 @@ final class MemorySession {
     final Map<ChannelKey, Request.Subscribe> subscriptions = new HashMap<>();
 
     /** Its grants, as the table reports them while the session is online. */
-    final Set<Effect.GrantRef> grants = new LinkedHashSet<>();
+    final Set<GrantRef> grants = new LinkedHashSet<>();
 
     long epoch;
     boolean isOnline;

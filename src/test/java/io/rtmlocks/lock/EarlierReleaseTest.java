@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * While a cluster is upgraded, replicas of two releases apply the same commands and must come to the same state. So this release does with
  * the commands of the earlier one what that did.
  *
- * <p>The file of each release has random commands and a checksum of the table after each; this release would write the same bytes for that one.
+ * <p>The file of each release has random commands and a checksum of the table after each; this release would write the same bytes.
  * {@code -Drtm.format.write=true} writes that of the present format, for a new release. When this test fails, guard the new behaviour
  * with {@link LockTable#version}.
  */

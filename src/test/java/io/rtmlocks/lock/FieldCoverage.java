@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Records the values of each field of the commands, and of the records in them. A generator that gives a field one value does not test it. */
+/** Records the values of each field of the commands, and of the records in them. A field with only one value is not tested. */
 final class FieldCoverage {
 
     private static final int VALUES_MIN = 2;

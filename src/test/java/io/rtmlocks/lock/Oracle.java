@@ -595,7 +595,7 @@ final class Oracle implements Command.Visitor {
 
     private void reportGrant(ModelHolder holder, boolean isHeld) {
         if (holder.session.online && !holder.isLeft) {
-            Effect.GrantRef grant = new Effect.GrantRef(holder.lock.channel, holder.lock.name, holder.fencingToken);
+            GrantRef grant = new GrantRef(holder.lock.channel, holder.lock.name, holder.fencingToken);
             effects.add(new Effect.GrantChanged(holder.session.gateway, holder.session.id, grant, isHeld));
         }
     }

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * A lock goes to the online waiter that has waited longest; a new request never overtakes it (PROTOCOL.md §4, rule 3). Only a session
- * for which that one waits, directly or through others, may pass it, and a user to whom the owner releases the lock. Who takes the lock over
- * comes first, and so does the user for whom the lock is kept.
+ * for which that one waits, directly or through others, may pass it, and a user to whom the owner releases the lock. Who takes the
+ * lock over comes first, and so does the user for whom the lock is kept.
  */
 final class FirstComeFirstServed implements Invariant {
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 /** From the effects for a session alone, its gateway knows exactly which grants it has while it is online (PROTOCOL.md §2, heartbeat). */
 final class GatewaysKnowTheGrants implements Invariant {
 
-    private final Map<String, Set<Effect.GrantRef>> reported = new HashMap<>();
+    private final Map<String, Set<GrantRef>> reported = new HashMap<>();
 
     @Override
     public int since() {
@@ -22,10 +23,10 @@ final class GatewaysKnowTheGrants implements Invariant {
     @Override
     public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
         if (effect instanceof Effect.Resumed resumed) {
-            Set<Effect.GrantRef> grants = new HashSet<>();
+            Set<GrantRef> grants = new HashSet<>();
             resumed.heldLocks()
                     .forEach(held ->
-                            grants.add(new Effect.GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+                            grants.add(new GrantRef(held.channel(), held.lockName(), held.fencingToken())));
             reported.put(resumed.sessionId(), grants);
         } else if (effect instanceof Effect.GrantChanged change && change.isHeld()) {
             reported.getOrDefault(change.sessionId(), new HashSet<>()).add(change.grant());
@@ -37,11 +38,11 @@ final class GatewaysKnowTheGrants implements Invariant {
     @Override
     public void afterCommand(AppliedCommand applied, ObservedState observed) {
         reported.forEach((sessionId, grants) -> {
-            Set<Effect.GrantRef> held = observed.owners().entrySet().stream()
+            Set<GrantRef> held = observed.owners().entrySet().stream()
                     .filter(owned -> owned.getValue().sessionId.equals(sessionId))
                     .map(Map.Entry::getKey)
                     .map(key ->
-                            new Effect.GrantRef(key.lock().channel(), key.lock().name(), key.fencingToken()))
+                            new GrantRef(key.lock().channel(), key.lock().name(), key.fencingToken()))
                     .collect(Collectors.toSet());
             if (observed.isOnline(sessionId) && !held.equals(grants)) {
                 fail("the gateway of %s knows of %s, and it has %s", sessionId, grants, held);

@@ -312,7 +312,7 @@ public final class ObservedState {
                 : List.of();
     }
 
-    /** The sessions that own a lock which the waiter asks for, or for which their waits and the first waiters in its queues wait in turn. */
+    /** The sessions that own a lock which the waiter asks for, or that the waits before it and of these sessions ask for. */
     Set<String> awaitedSessions(WaiterKey waiter, ChannelKey channel) {
         Set<String> awaited = new HashSet<>();
         List<WaiterKey> reached = new ArrayList<>(List.of(waiter));
