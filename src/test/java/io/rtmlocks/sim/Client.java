@@ -32,6 +32,7 @@ final class Client implements SimulatedConnection.ClientHandler {
     private final HeldLocks heldLocks = new HeldLocks();
     private final ClientObservations observations;
     private final ClientRequests requests;
+    private final ClientEvents events;
     private final Map<Long, Long> heartbeatMillis = new HashMap<>();
     private String sessionId = "";
     private @Nullable SimulatedConnection connection;
@@ -67,6 +68,7 @@ final class Client implements SimulatedConnection.ClientHandler {
         this.logins = logins;
         this.observations = new ClientObservations(simulation, this);
         this.requests = new ClientRequests(simulation, scheduler, random, this);
+        this.events = new ClientEvents(simulation, this);
     }
 
     String name() {
@@ -318,8 +320,8 @@ final class Client implements SimulatedConnection.ClientHandler {
         switch (frame.getString("event", "")) {
             case "" -> onReply(frame, text);
             case "heartbeat" -> onHeartbeat(frame);
-            case "session" -> onSessionEvent(frame);
-            case "lock" -> onLockEvent(frame, text);
+            case "session" -> events.onSessionEvent(frame);
+            case "lock" -> events.onLockEvent(frame, text);
             case "storage" -> observations.onStorageEvent(Frames.channelOf(frame), frame, text);
             default -> throw new InvariantViolation("Protocol", name + " heard " + text);
         }
@@ -404,47 +406,6 @@ final class Client implements SimulatedConnection.ClientHandler {
     @Override
     public void onFrameSent(String text) {
         simulation.notifyInvariants(invariant -> invariant.onFrameSent(this, text));
-    }
-
-    private void onSessionEvent(JsonObject event) {
-        String type = event.getString("type");
-        simulation.count(type);
-        if (type.equals("LOCK_LOST")) {
-            observations.onLockLost(Frames.grantOf(event));
-            heldLocks.onLost(Frames.grantOf(event));
-        } else if (type.equals("LOCK_ENDING") || type.equals("LOCK_KEPT")) {
-            heldLocks.ends().onEvent(event, scheduler.nowMillis());
-        }
-    }
-
-    private void onLockEvent(JsonObject event, String text) {
-        String type = event.getString("eventType");
-        if (type.equals("QUEUE")) {
-            return;
-        }
-        observations.onLockEvent(Frames.channelOf(event), event, text);
-        if (type.equals("SNAPSHOT")) {
-            return;
-        }
-        if ("shared".equals(event.getString("mode")) && !type.equals("REMOVED")) {
-            // Others come and go beside this client.
-            return;
-        }
-        if (type.equals("ACQUIRED")) {
-            checkLockLostBeforeNextGrant(event, text);
-        }
-        if (!type.equals("SET")) {
-            long endedToken = event.getLong("fencingToken", 0L) - (type.equals("ACQUIRED") ? 1 : 0);
-            heldLocks.onLost(new Grant(Frames.lockOf(event), endedToken));
-        }
-    }
-
-    /** A client that lost a lock is told so before it sees the event of the next owner. */
-    private void checkLockLostBeforeNextGrant(JsonObject acquired, String text) {
-        long ownToken = heldLocks.activeToken(Frames.lockOf(acquired));
-        if (ownToken != 0 && ownToken < acquired.getLong("fencingToken") && !simulation.isSuperseded(sessionId)) {
-            throw new InvariantViolation("LossFirst", name + " has " + ownToken + " and hears " + text);
-        }
     }
 
     /** Nobody reads what comes on a connection that the client has given up. */

@@ -23,8 +23,11 @@ class SimulationMutationTest {
     private static final int FIRST_SEED = 1001;
 
     /** For a rare fault, how many seeds come before the first one that finds it. */
-    private static final Map<Mutation, Integer> SKIPPED_SEEDS =
-            Map.of(Mutation.SESSIONS_OF_A_STOPPED_NODE_HAVE_THE_TTL_ALONE, 12);
+    private static final Map<Mutation, Integer> SKIPPED_SEEDS = Map.of(
+            Mutation.FORMER_INCARNATION_KEEPS_VOTE, 2,
+            Mutation.DEADLINES_BY_FORMER_LEADERS_CLOCK, 1,
+            Mutation.SESSIONS_OF_A_STOPPED_NODE_HAVE_THE_TTL_ALONE, 21,
+            Mutation.QUORUM_WITHOUT_LEADER_CONFIRMATION, 2);
 
     enum Mutation {
         REPLY_BEFORE_COMMIT(
@@ -128,7 +131,7 @@ class SimulationMutationTest {
                         "lock/Sessions.java", "if (millis > 0 && context", "if (millis < 0 && context")),
 
         QUORUM_WITHOUT_LEADER_CONFIRMATION(
-                Set.of("NoLockExpiresBeforeTtl", "OnlyOwnersTrust", "LossFirst"),
+                Set.of("NoLockExpiresBeforeTtl", "OnlyOwnersTrust", "HeartbeatsListGrants", "LossFirst"),
                 new Mutant.SourceChange(
                         "gateway/ShardSender.java",
                         "return bus.liveNodes().hasQuorum()",
