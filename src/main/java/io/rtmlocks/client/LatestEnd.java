@@ -111,7 +111,7 @@ final class LatestEnd {
         return Math.max(sendsAtReply, sendsAtEvent);
     }
 
-    /** Takes what {@code getLock} or {@code getTicket} says about this grant. Another query would say no more than one that is up to date. */
+    /** Takes what {@code getLock} or {@code getTicket} says about this grant. If that is up to date, another query is of no use. */
     synchronized void onQueried(Requests.Request request, Frame grant) {
         boolean isUpToDate = request.sendNumber() > knownSends();
         onReply(grant, request.sentMillis(), request.sendNumber());

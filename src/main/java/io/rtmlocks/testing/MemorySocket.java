@@ -7,8 +7,8 @@ import io.rtmlocks.wire.FrameWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to the service in memory, with its heartbeats and its idle timeout. Confined to the clock's event loop, except the two methods
- * that the client calls.
+ * A connection to the service in memory, with its heartbeats and its idle timeout. Confined to the clock's event loop, except the two
+ * methods that the client calls.
  */
 final class MemorySocket implements Transport.Socket {
     /** A node lists no more grants in a heartbeat. */
