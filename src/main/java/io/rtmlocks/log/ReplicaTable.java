@@ -194,8 +194,8 @@ public final class ReplicaTable {
     }
 
     /**
-     * The leader ticks again when it hears of its tick, and a gateway announces a session again when it hears that it is not online. A table
-     * that records no failures cannot refuse a client that repeats its request.
+     * The leader ticks again when it hears of its tick, and a gateway announces a session again when it hears that it is not online. A
+     * table that records no failures cannot refuse a client that repeats its request.
      */
     private boolean causesRepeat(Command command, List<Effect> effects, boolean hasFailed) {
         if (effects.isEmpty() && command instanceof Command.SessionOnline online) {

@@ -139,8 +139,8 @@ public interface ShardLog {
     interface ShardStateMachine {
 
         /**
-         * Applies a committed command. Commands come in the order of their indexes, without gaps. A command that fails is skipped, see {@link
-         * ReplicaTable}: this throws only if the replica cannot go on, and the log keeps its files then.
+         * Applies a committed command. Commands come in the order of their indexes, without gaps. A command that fails is skipped, see
+         * {@link ReplicaTable}: this throws only if the replica cannot go on, and the log keeps its files then.
          */
         void apply(long index, Moment moment, String gateway, Command command);
 

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts the replica of a shard on one context: applies to its {@link ReplicaTable} what the log commits. {@link ShardLeader} does the work of
- * the leader.
+ * Hosts the replica of a shard on one context: applies to its {@link ReplicaTable} what the log commits. {@link ShardLeader} does the work
+ * of the leader.
  *
  * <p>All its state belongs to its context. Other contexts use {@link #call}.
  */

@@ -62,8 +62,8 @@ final class PlantedFailures {
     private record Outcome(Step step, List<Effect> effects) {}
 
     /**
-     * Some commands of every kind throw on all replicas, and as many only on one node. After every other start, a node has a release in which
-     * the commands that the log has confirmed do not throw.
+     * Some commands of every kind throw on all replicas, and as many only on one node. After every other start, a node has a release in
+     * which the commands that the log has confirmed do not throw.
      */
     static PlantedFailures random(long seed) {
         PlantedFailures failures = new PlantedFailures();
