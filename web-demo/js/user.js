@@ -103,7 +103,7 @@ export class User {
     return [...this.keptUntil.keys()].filter((lockName) => this.keptUntil.get(lockName) > Date.now());
   }
 
-  /** What closing the tab does: the browser ends the connection with code 1001. */
+  /** What closing the tab does: the SDK closes the connection with code 4001. */
   close() {
     this.#end("closed");
   }
@@ -218,13 +218,14 @@ export class User {
   }
 
   #drop(lockName, grant) {
+    const cause = grant.signal.reason?.detail?.cause;
     if (this.grants.get(lockName) === grant) {
       this.grants.delete(lockName);
       this.waiters.delete(lockName);
       this.endings.delete(lockName);
-      this.keptUntil.delete(lockName);
+      if (cause !== "PAGE_HIDDEN") this.keptUntil.delete(lockName);
     }
-    if (grant.signal.reason?.detail?.cause === "UNCERTAIN") this.doubts.add(lockName);
+    if (cause === "UNCERTAIN") this.doubts.add(lockName);
     this.#changed();
   }
 

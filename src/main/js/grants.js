@@ -101,10 +101,10 @@ export function createGrants({ heartbeatMs, askShard, isLeaving, acquiresOf }) {
 
   /** Ends the grant if its time is over. @returns {{ validMs: number, checkInMs: number }} */
   const review = (/** @type {Grant} */ grant) => {
-    if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
     const provenUntil = Math.max(grant.base + grant.validMs, grant.awayUntil);
     const endsAt = latestEndOf(grant);
     const ms = Math.min(provenUntil, endsAt) - now();
+    if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
     if (ms > 0) return { validMs: ms, checkInMs: ms };
     // When nothing but a jump of the clock or a dialog has ended the validity, the shard may still answer.
     const { at, ms: jumpMs } = latestJump();

@@ -94,27 +94,37 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidd
     if (persisted) onHidden();
   };
 
-  /** The app may still save, release or log out in its own listeners. One that is added in the capture phase runs after them. */
-  const leaveLast = ({ persisted = false }) => persisted || addEventListener("pagehide", onHidden, { once: true });
+  const onUnload = ({ persisted = false }) => persisted || onHidden();
 
-  const listeners = [
-    ...["online", "pageshow", "resume", "visibilitychange"].map((type) => [type, onWake]),
-    ["freeze", onFreeze],
-    ["pagehide", leaveLast],
-    ["pagehide", onPageHide],
-    ...(isInFrame() ? [["beforeunload", onBeforeUnload]] : []),
-  ];
+  /** The app may still save, release or log out in its own listeners of `pagehide`. Listeners run in the order in which they were added. */
+  const listenLast = () => {
+    removeEventListener?.("pagehide", onUnload);
+    if (state !== "OUT") addEventListener?.("pagehide", onUnload);
+  };
+
+  const listeners = Object.entries({
+    online: onWake,
+    pageshow: onWake,
+    resume: onWake,
+    visibilitychange: onWake,
+    freeze: onFreeze,
+    pagehide: onPageHide,
+    ...(isInFrame() && { beforeunload: onBeforeUnload }),
+  });
 
   /** Node has no such events. */
   const watchPage = (change = /** @type {any} */ (undefined)) =>
     listeners.forEach(([type, listener]) => change?.(type, listener, { capture: true }));
 
   return {
+    listenLast,
+
     /** The client logs in: from now on it has a session to look after. */
     enter() {
       if (state === "OUT" && navigator?.userActivation?.[userSign]) idleMs = performance.now() - scriptAtMs;
       state = "ACTIVE";
       watchPage(addEventListener);
+      listenLast();
       storedSession.open();
     },
 
@@ -122,6 +132,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidd
     leave() {
       state = "OUT";
       watchPage(removeEventListener);
+      listenLast();
     },
   };
 }

@@ -128,6 +128,7 @@ export function createSession({ options, emit }) {
     heartbeats.set(0, sentAt);
     withoutQuorum = 0;
     storedSession.keep(reply.resumeToken);
+    lifecycle.listenLast();
     grants.check();
     if (reply.resumed) onResumed(reply, sentAt);
     else if (loginReply) onNewSession();
@@ -273,6 +274,7 @@ export function createSession({ options, emit }) {
     if (quorum && acknowledgedAt !== undefined) grants.onProof(acknowledgedAt);
     if (returnMs && acknowledgedAt !== undefined) grants.onSentAway(acknowledgedAt + VALID_PART * returnMs);
     heartbeats.delete(n - HEARTBEATS_MAX);
+    lifecycle.listenLast();
     withoutQuorum = quorum ? 0 : withoutQuorum + 1;
     // The node may be cut off from the others, while another one serves.
     if (withoutQuorum >= WITHOUT_QUORUM_MAX) return connection.drop("the node is cut off");

@@ -105,6 +105,8 @@ const owning = (reply, story) => inWorld(async (world) => {
 test("pageThatGoes_endsItsGrants_andCloses_afterTheListenersOfTheApp", owning({ mode: "exclusive" }, async (given) => {
   const { world, page, rtm, grant, beacons } = given;
   page.window.addEventListener("pagehide", () => void rtm.ping());
+  await world.last.beat(1, 0);
+  world.last.expect("heartbeat");
   page.fire("pagehide", { persisted: false });
   world.last.expect("ping");
   assert.deepEqual([world.last.closedWith, grant.signal.reason.detail.cause, beacons], [4001, "PAGE_HIDDEN", []]);

@@ -3,6 +3,8 @@
 import { loadSdk } from "./simulated-tab.js";
 import { Simulation, freshSeed } from "./simulation.js";
 
+const SEEDS_PER_REPORT = 100;
+
 // A run makes thousands of errors, and a seed can be run again for the stack of one.
 Error.stackTraceLimit = 0;
 
@@ -10,12 +12,15 @@ const [count, ...given] = process.argv.slice(2).map(Number);
 const seeds = [...given, ...Array.from({ length: count }, freshSeed)];
 const Sdk = loadSdk();
 const failures = new Map();
-for (const seed of seeds)
+let overHttp = 0;
+for (const [i, seed] of seeds.entries()) {
   await new Simulation(seed, Sdk).run().catch(({ promise = "error", message }) => {
     failures.set(promise, (failures.get(promise) ?? 0) + 1);
     console.log(`${seed} ${message}`);
   });
-const { user, system } = process.cpuUsage();
-const overHttp = seeds.filter((seed) => seed < 0).length;
-console.log(`${seeds.length} seeds, ${overHttp} over HTTP, ${Math.round((user + system) / 1e6)} s of CPU:`, Object.fromEntries(failures));
+  if (seed < 0) overHttp++;
+  const done = i + 1;
+  const isDue = done % SEEDS_PER_REPORT === 0 || done === seeds.length;
+  if (isDue) console.log(`${done} seeds, ${overHttp} over HTTP, failures:`, Object.fromEntries(failures));
+}
 process.exitCode = failures.size ? 1 : 0;
