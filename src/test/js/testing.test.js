@@ -118,7 +118,8 @@ test("takeOver_givesTheOwnerTime_andTheLockToTheCaller", withClock(async (servic
   await service.advance(15_000);
   await service.disconnect("carol");
   await service.advance(5000);
-  assert.equal(grant.signal.aborted, false);
+  assert.equal(grant.signal.aborted, true);
+  assert.equal((await bob.lock.getLock(SEAT)).locks[0].owner, "alice");
   await service.reconnect("carol");
 
   assert.equal((await taken).owner, "carol");
