@@ -49,8 +49,8 @@ final class ClientEvents {
     }
 
     /**
-     * A client that lost a lock is told so before it sees the event of the next owner. Only {@code attempt} protects this from the client's own
-     * late login.
+     * A client that lost a lock is told so before it sees the event of the next owner. Only {@code attempt} protects this from the client's
+     * own late login.
      */
     private void checkLockLostBeforeNextGrant(JsonObject acquired, String text) {
         long ownToken = client.heldLocks().activeToken(Frames.lockOf(acquired));

@@ -220,8 +220,8 @@ final class ClientRequests {
     }
 
     /**
-     * When the gateway refuses a request for the present rights, a copy that was sent with other rights may have taken effect. Only the shard,
-     * whose replies name the channel, can tell from then on.
+     * When the gateway refuses a request for the present rights, a copy that was sent with other rights may have taken effect. Only the
+     * shard, whose replies name the channel, can tell from then on.
      */
     private static boolean mayBeApplied(PendingRequest request, JsonObject reply) {
         int code = reply.getInteger("errorCode");

@@ -25,8 +25,8 @@ final class GrantInvariants {
     private GrantInvariants() {}
 
     /**
-     * A client trusts a grant only while its session has it, and is told its true mode. The table never has conflicting owners, so no client
-     * trusts a grant beside one.
+     * A client trusts a grant only while its session has it, and is told its true mode. The table never has conflicting owners, so no
+     * client trusts a grant beside one.
      *
      * <p>The exceptions are those of "Not promised" in PROTOCOL.md.
      */
