@@ -711,3 +711,17 @@ test("nodesOfThePage_areGone_thoseThatTheServiceNamedAreTried", inWorld(async (w
   const tried = new Set(world.server.connections.map(({ url }) => url));
   assert.deepEqual([...tried].sort(), ["ws://one/rtm", "ws://three/rtm", "ws://two/rtm"]);
 }));
+
+test("longOutage_isTriedOnceASecondAtMost_whateverTheJitter", inWorld(async (world) => {
+  const rtm = await (await world.page()).loggedIn();
+  rtm.ping().catch(() => {});
+  await world.last.hangUp(1006);
+  await world.time.advance(6000);
+  Math.random = () => 0;
+  await world.last.hangUp(1006);
+  const { length } = world.server.connections;
+  await world.time.advance(999);
+  assert.equal(world.server.connections.length, length);
+  await world.time.advance(1);
+  assert.equal(world.server.connections.length, length + 1);
+}));

@@ -140,3 +140,24 @@ for (const errorCode of [0, -14006])
     await turn();
     assert.deepEqual(world.last.received.map(({ op, fencingToken }) => `${op} ${fencingToken}`).sort(), ["releaseLock 6", "releaseLock 7"]);
   }));
+
+test("releaseOfAnOldGrant_doesNotHideThatAReleaseByNameCrossedTheAcquire", loggedIn(async ({ rtm, service }) => {
+  const outcome = assert.rejects(rtm.lock.acquireLock(LOCK), { detail: { cause: "LOST" } });
+  const acquire = service.expect("acquireLock");
+  for (const fencingToken of [undefined, 6]) {
+    rtm.lock.releaseLock({ ...LOCK, fencingToken });
+    await service.reply(service.expect("releaseLock"));
+  }
+  await service.grant(acquire, 7);
+  await outcome;
+}));
+
+test("smallJumpOfTheClock_delaysTheAbort_byNoMoreThanTheJump", loggedIn(async ({ time, acquire }) => {
+  const { signal } = await acquire({ ttl: 10 });
+  let isTold = false;
+  signal.addEventListener("abort", () => (isTold = true));
+  await time.advance(9000);
+  time.sleep(250);
+  await time.advance(800);
+  assert.equal(isTold, true);
+}));

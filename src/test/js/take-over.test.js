@@ -85,3 +85,12 @@ test("takeOver_beforeTheLogin_goesWithTheAcquire_whichWaitsPlainlyAfterARefusal"
   assert.deepEqual(seen, [-14010]);
   world.last.expect("acquireLock", { takeOver: undefined });
 }));
+
+test("takeOver_ofASharedLock_isRefused_andKeepsThePlace", inWorld(async (world) => {
+  const seen = [];
+  const rtm = await (await world.page()).loggedIn();
+  rtm.lock.keepLock({ ...LOCK, mode: "shared" }, (_, reason) => seen.push(reason.detail.cause)).takeOver();
+  await turn();
+  world.last.expect("acquireLock", { takeOver: undefined });
+  assert.deepEqual(seen, ["OTHER_MODE"]);
+}));
