@@ -95,6 +95,8 @@ export function createConnection(options) {
   let attemptMs = connectTimeoutMs / urls.length;
   let attempts = 0;
   let failures = 0;
+  /** The first failure since the latest login. `open` does not change it, because `keepLock` logs in again and again. */
+  let failingSince = Infinity;
   /** Where the latest login was answered. */
   let latestUrl = "";
   /** Why no WebSocket gets through, as far as it is known. */
@@ -136,6 +138,7 @@ export function createConnection(options) {
   /** @param {number} code @param {string} reason @param {unknown} [cause] */
   const lose = (code, reason, cause = code) => {
     if (isLoggedIn) disconnectedAt = now();
+    failingSince = Math.min(failingSince, now());
     const delayMs = retryMs(code);
     attempts++;
     const away = since(disconnectedAt) < suspendAfterMs ? "DISCONNECTED" : "SUSPENDED";
@@ -152,7 +155,7 @@ export function createConnection(options) {
     const isUrgent = code !== RATE_IGNORED && hooks.isUrgent();
     // Full jitter: the clients of a lost node do not come back together.
     const ms = Math.random() * Math.min(isUrgent ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX, RETRY_MS * 2 ** failures++);
-    return since(disconnectedAt) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;
+    return since(failingSince) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;
   };
 
   const connect = () => {
@@ -241,6 +244,7 @@ export function createConnection(options) {
     listenForSilence();
     isLoggedIn = true;
     failures = 0;
+    failingSince = Infinity;
     tokenRefusal = undefined;
     attemptMs = connectTimeoutMs;
     hooks.onLogin(reply, sentAt);

@@ -75,7 +75,7 @@ export function createGrants({ heartbeatMs, askShard, isLeaving, acquiresOf }) {
   const endedTokens = new Map();
   /** The latest event that says who waits, by lock. After a reload it comes before the app asks for its grant. */
   const wanted = new Map();
-  /** Channels that were unsubscribed, or may have been, by the id of that request: the ttl runs there, whatever the service receives. */
+  /** Channels that were unsubscribed, or may have been, by the number of that call: the ttl runs there, whatever the service gets. */
   const unsubscribed = new Map();
   let latestProof = 0;
   let checkedJumpAt = -Infinity;

@@ -122,7 +122,9 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidd
     /** The client logs in: from now on it has a session to look after. */
     enter() {
       if (state === "OUT" && navigator?.userActivation?.[userSign]) idleMs = performance.now() - scriptAtMs;
-      state = "ACTIVE";
+      // A timer may log in before the event that says that the page runs again.
+      if (state === "FROZEN") storedSession.takeBack();
+      if (state !== "HIDDEN") state = "ACTIVE";
       watchPage(addEventListener);
       listenLast();
       storedSession.open();

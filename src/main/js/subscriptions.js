@@ -10,13 +10,15 @@ import { backoffMs } from "./requests.js";
 /**
  * @param {object} options
  * @param {ReturnType<typeof import("./requests.js").createRequests>} options.requests
- * @param {(op: string, fields: any) => { id: number, promise: Promise<any> }} options.start
- * @param {Map<string, number>} options.unsubscribed channels without a subscription any more, by the id of that request
+ * @param {(op: string, fields: any) => { promise: Promise<any> }} options.start
+ * @param {Map<string, number>} options.unsubscribed channels without a subscription any more, by the number of that call
  * @param {() => boolean} options.isConnected
  */
 export function createSubscriptions({ requests, start, unsubscribed, isConnected }) {
   /** @type {Map<string, any>} */
   const wanted = new Map();
+  /** Orders the calls. Their ids do not: a page that is back from the browser's cache renumbers its requests. */
+  let calls = 0;
 
   const renew = (/** @type {any} */ fields) => {
     if (wanted.get(keyOf(fields)) !== fields || requests.firstSent("subscribe", fields)) return;
@@ -33,9 +35,10 @@ export function createSubscriptions({ requests, start, unsubscribed, isConnected
     async subscribe(/** @type {string} */ channel, /** @type {any} */ options) {
       const fields = { channel, ...options };
       const key = keyOf(fields);
+      const call = ++calls;
       const reply = await start("subscribe", fields).promise;
       // A later unsubscribe wins.
-      if ((unsubscribed.get(key) ?? 0) > reply.id) return reply;
+      if ((unsubscribed.get(key) ?? 0) > call) return reply;
       wanted.set(key, fields);
       unsubscribed.delete(key);
       return reply;
@@ -45,8 +48,8 @@ export function createSubscriptions({ requests, start, unsubscribed, isConnected
       const fields = { channel, ...options };
       const key = keyOf(fields);
       wanted.delete(key);
-      const { id, promise } = start("unsubscribe", fields);
-      unsubscribed.set(key, id);
+      const { promise } = start("unsubscribe", fields);
+      unsubscribed.set(key, ++calls);
       return promise;
     },
   };

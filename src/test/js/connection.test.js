@@ -712,12 +712,14 @@ test("nodesOfThePage_areGone_thoseThatTheServiceNamedAreTried", inWorld(async (w
   assert.deepEqual([...tried].sort(), ["ws://one/rtm", "ws://three/rtm", "ws://two/rtm"]);
 }));
 
-test("longOutage_isTriedOnceASecondAtMost_whateverTheJitter", inWorld(async (world) => {
+test("longOutage_hasNoShortPauses_whateverTheJitter_alsoAfterALogin", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
   rtm.ping().catch(() => {});
   await world.last.hangUp(1006);
   await world.time.advance(6000);
   Math.random = () => 0;
+  await world.last.hangUp(1006);
+  rtm.login().catch(() => {});
   await world.last.hangUp(1006);
   const { length } = world.server.connections;
   await world.time.advance(999);

@@ -133,3 +133,30 @@ test("logoutWithoutAReply_closesWith4001_becauseAProxyCanCause1000", owning({}, 
   await out;
   assert.equal(world.last.closedWith, 4001);
 }));
+
+test("unsubscribeAfterASubscribe_wins_alsoWhenThePageWasInTheCacheMeanwhile", inWorld(async (world) => {
+  const page = await world.page();
+  const rtm = await page.loggedIn();
+  await world.last.hangUp(1006);
+  rtm.subscribe("c");
+  rtm.unsubscribe("c");
+  page.fire("pagehide", { persisted: true });
+  page.fire("pageshow", { persisted: true });
+  await world.last.comeBack();
+  for (const op of ["subscribe", "unsubscribe"]) await world.last.reply(world.last.expect(op));
+  await world.last.hangUp(1001);
+  await world.time.advance(0);
+  await world.last.comeBack();
+  world.last.expectNothing();
+}));
+
+test("loginOfAFrozenPage_beforeItIsToldThatItRuns_takesTheSessionBackFromLaterCopies", inWorld(async (world) => {
+  const page = await world.page();
+  const rtm = await page.loggedIn();
+  page.fire("freeze");
+  rtm.login();
+  page.fire("resume");
+  await world.last.comeBack();
+  (await page.open()).client().login();
+  assert.equal((await world.last.welcome()).resumeToken, undefined);
+}));

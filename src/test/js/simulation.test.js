@@ -27,7 +27,7 @@ const FAULTS = {
   theEndLeavesATimer: ["clearTimeout(timer);\n    socket = undefined;", "socket = undefined;", "noTimerIsLeft"],
   aReloadUsesIdsAgain: ["nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);", "", "noIdIsUsedAgain"],
   aCopiedTabTakesTheSessionToo: ["if (redeemed.includes(ticket)) return false;", "", "aSessionHasOnePage", 7],
-  attemptsDoNotWait: ["return since(disconnectedAt) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;", "return 0;", "nothingSpins"],
+  attemptsDoNotWait: ["return since(failingSince) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;", "return 0;", "nothingSpins"],
   subscriptionsAreNotRenewed: ["subscriptions.renewAll();", "", "everySubscriberIsUpToDate"],
   aProofNeedsNoMajority: ["if (quorum && acknowledgedAt", "if (acknowledgedAt", "everyTrustedGrantIsOurs", 61],
 };
