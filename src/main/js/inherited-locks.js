@@ -29,19 +29,20 @@ const VISIT_CLAIM_MS = 2000;
 export function createInheritedLocks({ requests, giveBack }) {
   /** By lock: its entry of `held` or `waiting`. @type {Map<string, any>} */
   const unclaimed = new Map();
-  /** Requests of the page before whose wait was given up: a grant that crosses that is given back. @type {Set<number>} */
-  const cancelled = new Set();
+  /** By request: the keys of each wait that this page has not claimed, until its end is known. @type {Map<number, string[]>} */
+  const waits = new Map();
   /** @type {any} */
   let timer;
 
   const clear = () => {
     clearTimeout(timer);
     unclaimed.clear();
+    waits.clear();
   };
 
   /** Takes out the locks for which a request waits, and returns their keys in its order. */
   const takeWait = (/** @type {number} */ id) => {
-    const keys = [...unclaimed.keys()].filter((key) => id && unclaimed.get(key).requestId === id);
+    const keys = [...unclaimed.keys()].filter((key) => unclaimed.get(key).requestId === id);
     keys.forEach((key) => unclaimed.delete(key));
     return keys;
   };
@@ -49,13 +50,19 @@ export function createInheritedLocks({ requests, giveBack }) {
   /** A lock that outlives its page stays with the user. */
   const giveUp = (/** @type {any} */ lock) => {
     if (!lock.requestId) return giveBack(lock, lock.keptMs > 0);
-    cancelled.add(lock.requestId);
     requests.cancel(lock, lock.requestId);
+  };
+
+  /** What a wait has got is given back if the wait was given up. @param {number} id @param {any[]} granted */
+  const endWait = (id, granted) => {
+    waits.delete(id);
+    const isGivenUp = !takeWait(id).length;
+    for (const lock of granted) isGivenUp ? giveUp(lock) : unclaimed.set(keyOf(lock), lock);
   };
 
   const giveAllBack = () => {
     unclaimed.forEach(giveUp);
-    clear();
+    unclaimed.clear();
   };
 
   /** Makes the wait the take-over that this page asks for, or a plain one. The acquire fails with a refusal of that. */
@@ -72,6 +79,7 @@ export function createInheritedLocks({ requests, giveBack }) {
     /** Takes over from the page before. @param {any} reply to the login @param {boolean} isReload */
     inherit(reply, isReload) {
       clear();
+      for (const wait of reply.waiting ?? []) waits.set(wait.requestId, [...(waits.get(wait.requestId) ?? []), keyOf(wait)]);
       for (const key of ["held", "waiting"]) {
         const locks = reply[key] ?? [];
         for (const lock of locks) unclaimed.set(keyOf(lock), lock);
@@ -98,9 +106,13 @@ export function createInheritedLocks({ requests, giveBack }) {
         // An earlier release states neither the mode nor a take-over.
         const { requestId: id, mode, takeOver } = wait;
         const isSame = `${takeWait(id)}` === `${keys}` && fields.retry && (!mode || mode === modeOf(fields));
-        if (isSame && mode && (takeOver || fields.takeOver)) changeWait(wait, fields.takeOver);
-        if (isSame) return { id, sends: 1, sentAt: 0 };
-        giveUp(wait);
+        if (!isSame) {
+          giveUp(wait);
+          continue;
+        }
+        waits.delete(id);
+        if (mode && (takeOver || fields.takeOver)) changeWait(wait, fields.takeOver);
+        return { id, sends: 1, sentAt: 0 };
       }
       return undefined;
     },
@@ -110,12 +122,14 @@ export function createInheritedLocks({ requests, giveBack }) {
 
     /** Any reply. One to a request of the page before ends its wait. */
     onReply(/** @type {any} */ { id, errorCode, ...reply }) {
-      const isCancelled = cancelled.delete(id);
-      if (!(isCancelled || takeWait(id).length) || errorCode) return;
-      for (const each of reply.locks ?? [reply]) {
-        const lock = { ...reply, ...each };
-        if (isCancelled) giveUp(lock);
-        else unclaimed.set(keyOf(lock), lock);
+      if (waits.has(id)) endWait(id, errorCode ? [] : (reply.locks ?? [reply]).map((/** @type {any} */ lock) => ({ ...reply, ...lock })));
+    },
+
+    /** A later login of this page. The reply to a wait may have been lost with the connection, and nobody repeats its request. */
+    onResume(/** @type {any} */ { held = [] }) {
+      for (const [id, keys] of waits) {
+        const granted = held.filter((/** @type {any} */ lock) => keys.includes(keyOf(lock)));
+        if (granted.length) endWait(id, granted);
       }
     },
   };

@@ -143,6 +143,7 @@ export function createSession({ options, emit }) {
     const isNewPage = !loginReply || isBack;
     grants.onResume(reply.held ?? [], sentAt, isNewPage);
     if (isNewPage) inherited.inherit(reply, storedSession.isSamePage());
+    else inherited.onResume(reply);
     if (isBack) requests.onNewSession(storedSession.nextId);
     if (isNewPage) requests.all().forEach(takePlace);
     // The app may acquire them again: the service has kept them.

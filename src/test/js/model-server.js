@@ -103,7 +103,12 @@ export class ModelServer extends Service {
   /** A node loses the cluster, or finds it again; its sessions are offline meanwhile, though they are connected. */
   setQuorum(node, hasQuorum) {
     node.hasQuorum = hasQuorum;
-    for (const { node: itsNode, session } of this.connections) if (itsNode === node && session) session.setOnline(hasQuorum);
+    for (const { node: itsNode, session, activeAt } of this.connections) {
+      if (itsNode !== node || !session) continue;
+      // The next heartbeat acknowledges what arrived meanwhile.
+      if (hasQuorum) session.activeAt = activeAt;
+      session.setOnline(hasQuorum);
+    }
   }
 
   // Connections

@@ -160,3 +160,16 @@ test("loginOfAFrozenPage_beforeItIsToldThatItRuns_takesTheSessionBackFromLaterCo
   (await page.open()).client().login();
   assert.equal((await world.last.welcome()).resumeToken, undefined);
 }));
+
+test("grantOfAWaitThatWasGivenUp_isGivenBack_alsoWhenItsReplyIsLost", inWorld(async (world) => {
+  const page = await world.page();
+  await page.loggedIn();
+  (await page.reload()).client().login();
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: WAIT.id, position: 1 }] });
+  await world.time.advance(10_000);
+  await world.last.reply(world.last.expect("cancelAcquire"), { cancelled: false });
+  await world.last.hangUp(1001);
+  await world.time.advance(0);
+  await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }] });
+  world.last.expect("releaseLock", { fencingToken: 7 });
+}));
