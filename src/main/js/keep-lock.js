@@ -88,6 +88,8 @@ export function createKeepLock({ session, lockApi }) {
     } finally {
       session.connection.tokenListeners.delete(onTokensRefused);
       if (distrusted && !session.grants.hasEnded(distrusted)) session.releases.giveBack(distrusted, distrusted.keptMs > 0);
+      // Calls that ended while this one paused have left the shared lock to it.
+      if (call.isShared && call.isRunning && session.grants.get(wish)) releaseUnshared(wish, call);
       localQueue.leave(call);
     }
   };

@@ -342,3 +342,17 @@ test("watchOwners_afterALogout_isOver_andBringsNobodyBack", inWorld(async (world
   await say({ eventType: "ACQUIRED", lockName: "a", owner: "carol" });
   assert.deepEqual([shown(), world.server.connections.length], [[], 1]);
 }));
+
+test("sharedLock_isReleased_whenTheLastKeepLockEndsDuringItsPause", inWorld(async (world) => {
+  const { rtm, end } = await keeping(world, { lock: { mode: "shared" } });
+  await world.last.welcome();
+  const wait = world.last.expect("acquireLock");
+  const endSecond = rtm.lock.keepLock({ ...LOCK, mode: "shared" }, () => {});
+  await turn();
+  await world.last.refuse(world.last.expect("acquireLock"), -14003);
+  await world.last.grant(wait, 7);
+  end();
+  endSecond();
+  await world.time.advance(1000);
+  world.last.expect("releaseLock", HELD);
+}));

@@ -22,7 +22,7 @@ const FAULTS = {
   theModeIsNotLookedAt: ["message = JSON.parse(data)", "message = JSON.parse(data.replace(/.mode.:.\\w+.,/g, ''))", "aGrantHasItsMode", 13],
   lossesAreNotHeard: ['if (type === "LOCK_LOST")', 'if (type === "")', "aLossThatIsHeardAborts"],
   whatNobodyWaitsForAnyMoreIsKept: ["if (isAbandoned) return giveBack(reply);", "if (isAbandoned) return;", "nothingIsLeftBehind", 11],
-  unsubscribedIsAsGoodAsOnline: ["lock.ownerOnline ?? !unsubscribed.has(channelKeyOf(lock))", "true", "everyTrustedGrantIsOurs", 12],
+  unsubscribedIsAsGoodAsOnline: ["lock.ownerOnline ?? !unsubscribed.has(channelKeyOf(lock))", "true", "everyTrustedGrantIsOurs", 54],
   whatWasUnansweredIsForgotten: ["unanswered.forEach(requests.transmit);", "", "everyPromiseSettles"],
   theEndLeavesATimer: ["clearTimeout(timer);\n    socket = undefined;", "socket = undefined;", "noTimerIsLeft"],
   aReloadUsesIdsAgain: ["nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);", "", "noIdIsUsedAgain"],
