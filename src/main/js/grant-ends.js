@@ -11,13 +11,15 @@ import { keyOf, lockRefOf } from "./lock-ref.js";
 /**
  * @typedef {import("./rtm-locks.js").LockRef & { fencingToken: number }} LockRef
  * @typedef {{ revokedBy: string, reason?: string }} Revocation
- * @typedef {{ lock: LockRef, bounds: { at: number, learnedAt: number }[], learnedAt: number, revocation?: Revocation }} End
+ * @typedef {{ at: number, learnedAt: number, isNotice: boolean }} Bound
+ * @typedef {{ lock: LockRef, bounds: Bound[], learnedAt: number, revocation?: Revocation }} End
  */
 
-/** A bound that may be earlier than the real end by more than this is worth a question to the shard. */
+/** A bound that may be earlier than the real end by more than this and a round trip is worth a question to the shard. */
 const SLACK_MS_MAX = 500;
 
-export function createGrantEnds() {
+/** @param {() => number} roundTripMs a recent one */
+export function createGrantEnds(roundTripMs) {
   /** By lock, for its latest grant. @type {Map<string, End>} */
   const ends = new Map();
 
@@ -29,7 +31,7 @@ export function createGrantEnds() {
   const endsAt = (/** @type {LockRef} */ lock) => Math.min(...(find(lock)?.bounds ?? []).map(({ at }) => at));
 
   /**
-   * @param {LockRef & { endsInMs?: number }} lock as the service states it
+   * @param {LockRef & { endsInMs?: number, revokedBy?: string }} lock as the service states it
    * @param {number} madeAt the service made the statement at this moment or later
    * @param {number} askedAt the statement replaces what was known until then
    */
@@ -42,7 +44,7 @@ export function createGrantEnds() {
     if (!end) return;
     end.learnedAt = learnedAt;
     end.bounds = end.bounds.filter((bound) => bound.learnedAt > askedAt);
-    if (endsInMs !== undefined) end.bounds.push({ at: madeAt + VALID_PART * endsInMs, learnedAt });
+    if (endsInMs !== undefined) end.bounds.push({ at: madeAt + VALID_PART * endsInMs, learnedAt, isNotice: !!lock.revokedBy });
   };
 
   return {
@@ -51,20 +53,24 @@ export function createGrantEnds() {
     endsAt,
     /** The answer to a question that is sent from this moment on replaces all bounds. */
     learnedAt: (/** @type {LockRef} */ lock) => find(lock)?.learnedAt ?? -Infinity,
-    /** Who takes the lock over, and why. */
-    revocationOf: (/** @type {LockRef} */ lock) => find(lock)?.revocation,
+
+    /** Why the grant ends then. A notice that was withdrawn counts until the shard has stated the end anew. @param {LockRef} lock */
+    reasonOf(lock) {
+      const end = find(lock);
+      if (end?.revocation) return { cause: "REVOKED", ...end.revocation };
+      return { cause: end?.bounds.some(({ at, isNotice }) => isNotice && at === endsAt(lock)) ? "UNCERTAIN" : "MAX_HOLD" };
+    },
 
     /** Whether the bound may be much earlier than what the service has stated just now. @param {LockRef & { endsInMs?: number }} lock */
-    isVague: (lock) => now() + VALID_PART * (lock.endsInMs ?? Infinity) - endsAt(lock) > SLACK_MS_MAX,
+    isVague: (lock) => now() + VALID_PART * (lock.endsInMs ?? Infinity) - endsAt(lock) > SLACK_MS_MAX + roundTripMs(),
 
     /**
      * `LOCK_ENDING` or `LOCK_KEPT`. Nobody knows how long an event was under way, so the end that it states replaces no bound.
      * @param {LockRef & { endsInMs?: number } & Partial<Revocation>} event
-     * @param {number} roundTripMs
      */
-    onEvent(event, roundTripMs) {
+    onEvent(event) {
       const { endsInMs, revokedBy, reason } = event;
-      learn(event, now() - roundTripMs, endsInMs === undefined ? Infinity : -Infinity);
+      learn(event, now() - roundTripMs(), endsInMs === undefined ? Infinity : -Infinity);
       const end = find(event);
       if (end) end.revocation = revokedBy ? { revokedBy, reason } : undefined;
     },

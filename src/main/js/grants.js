@@ -63,12 +63,13 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @typedef {(lock: any, earliest?: number) => Promise<unknown>} AskShard
  * @param {object} options
  * @param {() => number} options.heartbeatMs
+ * @param {() => number} options.roundTripMs
  * @param {AskShard} options.askShard
  * @param {(lock: any) => boolean} options.isLeaving
  * @param {(lock: any) => import("./requests.js").Request[]} options.acquiresOf those without a reply
  */
-export function createGrants({ heartbeatMs, askShard, isLeaving, acquiresOf }) {
-  const ends = createGrantEnds();
+export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, acquiresOf }) {
+  const ends = createGrantEnds(roundTripMs);
   /** @type {Map<string, Grant>} */
   const held = new Map();
   /** The highest fencing token known to have ended, by lock: the loss may arrive before the grant. */
@@ -110,9 +111,8 @@ export function createGrants({ heartbeatMs, askShard, isLeaving, acquiresOf }) {
     const { at, ms: jumpMs } = latestJump();
     const suspectMs = Math.min(provenUntil + jumpMs, endsAt <= at ? endsAt + jumpMs : endsAt, at + ANSWER_MS) - now();
     if (suspectMs > 0) return { validMs: 0, checkInMs: suspectMs };
-    const revocation = ends.revocationOf(grant.lock);
-    if (provenUntil < endsAt) end(grant, "UNCERTAIN");
-    else end(grant, revocation ? "REVOKED" : "MAX_HOLD", revocation);
+    const { cause, ...more } = provenUntil < endsAt ? { cause: "UNCERTAIN" } : ends.reasonOf(grant.lock);
+    end(grant, cause, more);
     return { validMs: 0, checkInMs: Infinity };
   };
 
@@ -203,8 +203,8 @@ export function createGrants({ heartbeatMs, askShard, isLeaving, acquiresOf }) {
     },
 
     /** `LOCK_ENDING` or `LOCK_KEPT`. Only the shard's answer to a question can move an end later. */
-    onEndEvent(/** @type {any} */ event, /** @type {number} */ roundTripMs) {
-      ends.onEvent(event, roundTripMs);
+    onEndEvent(/** @type {any} */ event) {
+      ends.onEvent(event);
       if (get(event)?.isStated && ends.isVague(event)) askForEnd(lockRefOf(event));
       check();
     },

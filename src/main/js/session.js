@@ -67,6 +67,7 @@ export function createSession({ options, emit }) {
   const requests = createRequests({ timeoutMs: requestTimeoutMs, nextId: storedSession.nextId, send: connection.send });
   const grants = createGrants({
     heartbeatMs: () => loginReply.heartbeatMs,
+    roundTripMs: requests.roundTripMs,
     askShard,
     isLeaving: (lock) => releases.isHandingOver(lock),
     acquiresOf: (lock) => requests.matching("acquireLock", lock),
@@ -257,7 +258,7 @@ export function createSession({ options, emit }) {
       grants.endedTokens.set(keyOf(message), fencingToken);
       grants.lose(message, cause, revokedBy && { revokedBy, reason });
     }
-    if (type === "LOCK_ENDING" || type === "LOCK_KEPT") grants.onEndEvent(message, requests.roundTripMs());
+    if (type === "LOCK_ENDING" || type === "LOCK_KEPT") grants.onEndEvent(message);
     tell(message);
     nodes?.forEach((/** @type {any} */ { url }, /** @type {number} */ i) => (urls[ownUrls + i] = url));
     if (type === "WAITING") requests.get(requestId)?.onWaiting?.(message);

@@ -64,6 +64,21 @@ test("eventThatStatesALaterEnd_mayBeOld_soTheShardIsAsked", loggedIn(async ({ se
   assert.equal(grant.validForMs(), 39_200);
 }));
 
+test("withdrawnNotice_whoseEndComesBeforeTheShardAnswers_isNoMaxHold", loggedIn(async ({ time, service, acquire }) => {
+  const grant = await acquire({ ...STATED, endsInMs: 60_000 });
+  await service.say(event("LOCK_ENDING", { endsInMs: 3000, revokedBy: "bob" }), event("LOCK_KEPT", { endsInMs: 60_000 }));
+  await time.advance(3000);
+  assert.equal(grant.signal.reason.detail.cause, "UNCERTAIN");
+}));
+
+test("grantWithAnEnd_onASlowLine_needsNoQuestion", loggedIn(async ({ time, rtm, service }) => {
+  const acquiring = rtm.lock.acquireLock(LOCK);
+  await time.advance(800);
+  await service.grant(service.expect("acquireLock"), 7, { ...STATED, endsInMs: 8000 });
+  service.expectNothing();
+  assert.equal((await acquiring).validForMs(), 7040);
+}));
+
 test("replyToAnEarlierRequest_doesNotMoveTheEndLater", loggedIn(async ({ time, rtm, service, acquire }) => {
   const grant = await acquire(STATED);
   rtm.lock.acquireLock(LOCK);
