@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.TextFrame;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.LockView;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ final class SessionGrants {
     /** Keeps a heartbeat far below the bytes that may wait for a client. */
     static final int LISTED_MAX = 500;
 
-    private final Map<GrantRef, Integer> shardsByGrant = new LinkedHashMap<>();
+    private final Map<GrantRef, Integer> shardsByGrant = new HashMap<>();
 
     void onResumed(int shard, Effect.Resumed resumed) {
         shardsByGrant.values().removeIf(each -> each == shard);

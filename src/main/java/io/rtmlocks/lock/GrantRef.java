@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-
 /** The identity of a grant: an element of {@code held} in a heartbeat. */
 public record GrantRef(ChannelKey channel, String lockName, long fencingToken) implements Described {
 

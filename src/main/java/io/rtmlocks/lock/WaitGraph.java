@@ -95,7 +95,8 @@ final class WaitGraph {
 
     /** @return tells whether a wait of the channel is in a deadlock, or behind one */
     static Predicate<Waiter> stuckIn(Channel channel) {
-        if (channel.locks.values().stream().allMatch(lock -> lock.queue.isEmpty() || lock.waitingOwners().isEmpty())) {
+        if (channel.locks.values().stream()
+                .allMatch(lock -> lock.queue.isEmpty() || lock.waitingOwners().isEmpty())) {
             return waiter -> false;
         }
         List<Node> waits = channel.locks.values().stream()

@@ -45,7 +45,9 @@ final class WaitRights {
 
     /** @return the command; if it brings a session online, with the verdicts that the table applies in the same step */
     Command withVerdicts(String gateway, Command command) {
-        return command instanceof Command.SessionOnline online ? online.withVerdicts(onOnline(gateway, online)) : command;
+        return command instanceof Command.SessionOnline online
+                ? online.withVerdicts(onOnline(gateway, online))
+                : command;
     }
 
     private List<Command.WaitForbidden> onOnline(String gateway, Command.SessionOnline online) {

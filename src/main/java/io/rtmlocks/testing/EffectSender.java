@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
-import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.LockView;
 import io.rtmlocks.lock.Operation;
@@ -93,8 +93,8 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         if (session != null) {
             session.grants.clear();
             effect.heldLocks()
-                    .forEach(held -> session.grants.add(
-                            new GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+                    .forEach(held ->
+                            session.grants.add(new GrantRef(held.channel(), held.lockName(), held.fencingToken())));
         }
     }
 

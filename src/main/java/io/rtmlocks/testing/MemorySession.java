@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
-import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.EventKind;
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.wire.LoginOptions;
 import java.util.HashMap;

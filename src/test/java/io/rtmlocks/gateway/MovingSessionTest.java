@@ -132,7 +132,7 @@ class MovingSessionTest {
                 .getJsonArray("held");
         assertThat(held)
                 .extracting(grant -> ((JsonObject) grant).getString("lockName"))
-                .containsExactly("still held", "new");
+                .containsExactlyInAnyOrder("still held", "new");
     }
 
     /** The notice is over when the caller comes back, so only a verdict in the same step can stop the take-over. */

@@ -14,7 +14,8 @@ final class CommandCoverage {
             Effect.RequestForbidden.class, Effect.DiskFull.class, Effect.QueuePublished.class, Effect.LockWanted.class);
 
     /** Only a command that throws leads to these. */
-    private static final Set<Object> OF_SKIPPED_COMMANDS = Set.of(Command.SkipsConfirmed.class, Rejection.Cause.INTERNAL_ERROR);
+    private static final Set<Object> OF_SKIPPED_COMMANDS =
+            Set.of(Command.SkipsConfirmed.class, Rejection.Cause.INTERNAL_ERROR);
 
     private final Set<Object> unused = new LinkedHashSet<>();
 

@@ -277,9 +277,10 @@ final class RandomCommands {
     /** Some locks in any order. */
     private List<String> randomList(String first) {
         Set<String> names = new LinkedHashSet<>(List.of(first));
-        List<String> others = config.locks().stream().filter(name -> !name.equals(first)).toList();
+        List<String> others =
+                config.locks().stream().filter(name -> !name.equals(first)).toList();
         for (int i = chance(10) ? 0 : random.nextInt(1, 4); i > 0; i--) {
- names.add(pick(others));
+            names.add(pick(others));
         }
         return List.copyOf(names);
     }

@@ -29,7 +29,13 @@ record RunConfig(
         TableLimits limits = random.nextBoolean() ? TableLimits.STANDARD : NARROW;
         if (random.nextInt(CROWDED_ONE_IN) == 0) {
             boolean isSmall = random.nextBoolean();
-            return new RunConfig(seed, TableLimits.STANDARD, channels(1), names("lock", isSmall ? 2 : 7), names("s", isSmall ? 4 : 8), 50);
+            return new RunConfig(
+                    seed,
+                    TableLimits.STANDARD,
+                    channels(1),
+                    names("lock", isSmall ? 2 : 7),
+                    names("s", isSmall ? 4 : 8),
+                    50);
         }
         return isLarge
                 ? new RunConfig(seed, limits, channels(5), names("lock", 8), names("s", 24), 0)
@@ -55,6 +61,7 @@ record RunConfig(
 
     /** Each user has two sessions, or four in a crowded run. */
     String userOf(String sessionId) {
-        return "u" + sessions.indexOf(sessionId) / (extraAcquirePercent > 0 ? 2 * SESSIONS_PER_USER : SESSIONS_PER_USER);
+        return "u"
+                + sessions.indexOf(sessionId) / (extraAcquirePercent > 0 ? 2 * SESSIONS_PER_USER : SESSIONS_PER_USER);
     }
 }

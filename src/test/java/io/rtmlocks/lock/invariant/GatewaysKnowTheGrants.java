@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,8 +25,7 @@ final class GatewaysKnowTheGrants implements Invariant {
         if (effect instanceof Effect.Resumed resumed) {
             Set<GrantRef> grants = new HashSet<>();
             resumed.heldLocks()
-                    .forEach(held ->
-                            grants.add(new GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+                    .forEach(held -> grants.add(new GrantRef(held.channel(), held.lockName(), held.fencingToken())));
             reported.put(resumed.sessionId(), grants);
         } else if (effect instanceof Effect.GrantChanged change && change.isHeld()) {
             reported.getOrDefault(change.sessionId(), new HashSet<>()).add(change.grant());
@@ -41,8 +40,7 @@ final class GatewaysKnowTheGrants implements Invariant {
             Set<GrantRef> held = observed.owners().entrySet().stream()
                     .filter(owned -> owned.getValue().sessionId.equals(sessionId))
                     .map(Map.Entry::getKey)
-                    .map(key ->
-                            new GrantRef(key.lock().channel(), key.lock().name(), key.fencingToken()))
+                    .map(key -> new GrantRef(key.lock().channel(), key.lock().name(), key.fencingToken()))
                     .collect(Collectors.toSet());
             if (observed.isOnline(sessionId) && !held.equals(grants)) {
                 fail("the gateway of %s knows of %s, and it has %s", sessionId, grants, held);
