@@ -94,7 +94,8 @@ class SessionTest {
                         .put("channelType", "MESSAGE")
                         .put("lockName", "busy")
                         .put("requestId", acquireId)
-                        .put("position", 1));
+                        .put("position", 1)
+                        .put("mode", "exclusive"));
         bob.callLock("releaseLock", "busy");
         assertThat(resumed.reply(acquireId).getString("owner")).isEqualTo("alice");
     }

@@ -62,7 +62,8 @@ class RestartTest {
                         .put("channel", "c")
                         .put("channelType", "MESSAGE")
                         .put("lockName", "l")
-                        .put("fencingToken", token));
+                        .put("fencingToken", token)
+                        .put("mode", "exclusive"));
         resumed.callLock("releaseLock", "l");
         assertThat(bob.callLock("acquireLock", "l").getLong("fencingToken")).isGreaterThan(token);
     }
