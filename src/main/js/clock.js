@@ -13,6 +13,9 @@ export const VALID_PART = 0.98;
 /** Browsers round both clocks, some to 100 ms. A smaller difference is no jump. */
 const JUMP_MS_MIN = 200;
 
+/** So much sleep can go unnoticed: the clocks may have been apart by nearly a jump in the other direction. */
+export const UNNOTICED_MS_MAX = 2 * JUMP_MS_MIN;
+
 /** A longer gap between two readings in a visible page is a dialog: a client with a lock reads the clock more often. */
 const DIALOG_MS_MIN = 1000;
 

@@ -5,7 +5,7 @@
  * Each reply and event that states an end gives a bound on the local clock, and the earliest bound counts. A reply may be a repeat of an
  * old one, so it replaces only the bounds that were known before its request was first sent. A bound may be known before its grant is.
  */
-import { VALID_PART, now } from "./clock.js";
+import { UNNOTICED_MS_MAX, VALID_PART, now } from "./clock.js";
 import { keyOf, lockRefOf } from "./lock-ref.js";
 
 /**
@@ -15,8 +15,15 @@ import { keyOf, lockRefOf } from "./lock-ref.js";
  * @typedef {{ lock: LockRef, bounds: Bound[], learnedAt: number, revocation?: Revocation }} End
  */
 
-/** A bound that may be earlier than the real end by more than this and a round trip is worth a question to the shard. */
+/** A bound that may be earlier than the real end by more than this is worth a question to the shard. */
 const SLACK_MS_MAX = 500;
+
+/**
+ * The local moment before which an end does not come. The service is punctual here, unlike with a ttl.
+ * @param {number} madeAt the service counts from this moment or a later one
+ * @param {number} endsInMs
+ */
+export const boundOf = (madeAt, endsInMs) => madeAt + VALID_PART * endsInMs - UNNOTICED_MS_MAX;
 
 /** @param {() => number} roundTripMs a recent one */
 export function createGrantEnds(roundTripMs) {
@@ -44,7 +51,7 @@ export function createGrantEnds(roundTripMs) {
     if (!end) return;
     end.learnedAt = learnedAt;
     end.bounds = end.bounds.filter((bound) => bound.learnedAt > askedAt);
-    if (endsInMs !== undefined) end.bounds.push({ at: madeAt + VALID_PART * endsInMs, learnedAt, isNotice: !!lock.revokedBy });
+    if (endsInMs !== undefined) end.bounds.push({ at: boundOf(madeAt, endsInMs), learnedAt, isNotice: !!lock.revokedBy });
   };
 
   return {
@@ -62,7 +69,7 @@ export function createGrantEnds(roundTripMs) {
     },
 
     /** Whether the bound may be much earlier than what the service has stated just now. @param {LockRef & { endsInMs?: number }} lock */
-    isVague: (lock) => now() + VALID_PART * (lock.endsInMs ?? Infinity) - endsAt(lock) > SLACK_MS_MAX + roundTripMs(),
+    isVague: (lock) => boundOf(now(), lock.endsInMs ?? Infinity) - endsAt(lock) > SLACK_MS_MAX,
 
     /**
      * `LOCK_ENDING` or `LOCK_KEPT`. Nobody knows how long an event was under way, so the end that it states replaces no bound.

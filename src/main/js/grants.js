@@ -27,7 +27,7 @@
  */
 import { VALID_PART, latestJump, now, since, startTimer } from "./clock.js";
 import { LockLostError } from "./errors.js";
-import { createGrantEnds } from "./grant-ends.js";
+import { boundOf, createGrantEnds } from "./grant-ends.js";
 import { channelKeyOf, keyOf, lockRefOf } from "./lock-ref.js";
 import { ignore } from "./promises.js";
 
@@ -53,6 +53,7 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @property {any} lock its reference, with the fencing token
  * @property {number} validMs
  * @property {number} base
+ * @property {number} receivedAt
  * @property {number} awayUntil the service sent this client away, and keeps the lock until then; 0: it did not
  * @property {boolean} isStated the service states its end; an earlier release does not
  * @property {boolean} isUnproven
@@ -96,7 +97,7 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
   const latestEndOf = (/** @type {Grant} */ { lock, isStated }) => {
     if (!isStated) return Infinity;
     const caps = acquiresOf(lock).map(({ sentAt = Infinity, fields: { maxHoldSeconds } }) =>
-      maxHoldSeconds > 0 ? sentAt + maxHoldSeconds * VALID_MS_PER_SECOND : Infinity);
+      maxHoldSeconds > 0 ? boundOf(sentAt, 1000 * maxHoldSeconds) : Infinity);
     return Math.min(ends.endsAt(lock), ...caps);
   };
 
@@ -110,7 +111,7 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
     // When nothing but a jump of the clock or a dialog has ended the validity, the shard may still answer.
     const { at, ms: jumpMs } = latestJump();
     const suspectMs = Math.min(provenUntil + jumpMs, endsAt <= at ? endsAt + jumpMs : endsAt, at + ANSWER_MS) - now();
-    if (suspectMs > 0) return { validMs: 0, checkInMs: suspectMs };
+    if (suspectMs > 0 && grant.receivedAt < at) return { validMs: 0, checkInMs: suspectMs };
     const { cause, ...more } = provenUntil < endsAt ? { cause: "UNCERTAIN" } : ends.reasonOf(grant.lock);
     end(grant, cause, more);
     return { validMs: 0, checkInMs: Infinity };
@@ -175,7 +176,8 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
     const isStated = !!reply.mode;
     const isUnproven = validMs - since(base) < enoughMs || (isStated && ends.isVague(reply));
     const controller = new AbortController();
-    return { lock, validMs, base, awayUntil: 0, isStated, isUnproven, isDoubted: false, controller, listeners: new Set() };
+    const times = { validMs, base, receivedAt: now(), awayUntil: 0 };
+    return { lock, ...times, isStated, isUnproven, isDoubted: false, controller, listeners: new Set() };
   };
 
   const hasEnded = (/** @type {any} */ lock) => lock.fencingToken <= endedTokens.get(keyOf(lock));

@@ -25,7 +25,7 @@ test("longestTimeToHold_endsTheGrantInSilence_andWithLockGivesItBack", loggedIn(
   const held = rtm.lock.withLock(LOCK, ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve)));
   const outcome = assert.rejects(held, { detail: { cause: "MAX_HOLD" } });
   await service.grant(service.expect("acquireLock"), 7, { ...STATED, endsInMs: 3000 });
-  await time.advance(2939);
+  await time.advance(2539);
   service.expectNothing();
   await time.advance(1);
   await service.reply(service.expect("releaseLock", HELD));
@@ -44,8 +44,8 @@ test("notice_endsTheGrant_asRevoked_alsoWhenItComesBeforeTheReply", loggedIn(asy
   const notice = event("LOCK_ENDING", { endsInMs: 3000, revokedBy: "bob", reason: "print" });
   await service.say(notice, granted(service.expect("acquireLock"), 7, { ...STATED, endsInMs: 3200 }));
   const grant = await acquired;
-  assert.equal(grant.validForMs(), 2940);
-  await time.advance(2940);
+  assert.equal(grant.validForMs(), 2540);
+  await time.advance(2540);
   assert.deepEqual(grant.signal.reason.detail, { cause: "REVOKED", revokedBy: "bob", reason: "print" });
 }));
 
@@ -59,9 +59,9 @@ test("withdrawnNotice_withoutAnotherEnd_leavesTheTtl", loggedIn(async ({ service
 test("eventThatStatesALaterEnd_mayBeOld_soTheShardIsAsked", loggedIn(async ({ service, acquire }) => {
   const grant = await acquire({ ...STATED, endsInMs: 60_000 });
   await service.say(event("LOCK_ENDING", { endsInMs: 3000, revokedBy: "bob" }), event("LOCK_KEPT", { endsInMs: 60_000 }));
-  assert.equal(grant.validForMs(), 2940);
+  assert.equal(grant.validForMs(), 2540);
   await service.reply(service.expect("getLock"), listed({ endsInMs: 40_000 }));
-  assert.equal(grant.validForMs(), 39_200);
+  assert.equal(grant.validForMs(), 38_800);
 }));
 
 test("withdrawnNotice_whoseEndComesBeforeTheShardAnswers_isNoMaxHold", loggedIn(async ({ time, service, acquire }) => {
@@ -71,12 +71,11 @@ test("withdrawnNotice_whoseEndComesBeforeTheShardAnswers_isNoMaxHold", loggedIn(
   assert.equal(grant.signal.reason.detail.cause, "UNCERTAIN");
 }));
 
-test("grantWithAnEnd_onASlowLine_needsNoQuestion", loggedIn(async ({ time, rtm, service }) => {
+test("grantWhoseEndHasPassedWhenItArrives_endsAtOnce_alsoAfterALongSilence", loggedIn(async ({ time, rtm, service }) => {
   const acquiring = rtm.lock.acquireLock(LOCK);
-  await time.advance(800);
-  await service.grant(service.expect("acquireLock"), 7, { ...STATED, endsInMs: 8000 });
-  service.expectNothing();
-  assert.equal((await acquiring).validForMs(), 7040);
+  await time.advance(2000);
+  await service.grant(service.expect("acquireLock"), 7, { ...STATED, endsInMs: 300, waitedMs: 2000 });
+  assert.equal((await acquiring).signal.reason.detail.cause, "MAX_HOLD");
 }));
 
 test("replyToAnEarlierRequest_doesNotMoveTheEndLater", loggedIn(async ({ time, rtm, service, acquire }) => {
@@ -85,17 +84,17 @@ test("replyToAnEarlierRequest_doesNotMoveTheEndLater", loggedIn(async ({ time, r
   await time.advance(100);
   await service.say(event("LOCK_ENDING", { endsInMs: 3000, revokedBy: "bob" }));
   await service.grant(service.expect("acquireLock"), 7, STATED);
-  assert.equal(grant.validForMs(), 2940);
+  assert.equal(grant.validForMs(), 2540);
 }));
 
 test("acquireOfTheOwner_capsTheEnd_fromWhenItIsSent_alsoWhenItIsGivenUp", loggedIn(async ({ rtm, service, acquire }) => {
   const grant = await acquire(STATED);
   const leaving = new AbortController();
   rtm.lock.acquireLock({ ...LOCK, maxHoldSeconds: 5, signal: leaving.signal }).catch(() => {});
-  assert.equal(grant.validForMs(), 4900);
+  assert.equal(grant.validForMs(), 4500);
   leaving.abort();
   await service.grant(service.expect("acquireLock"), 7, { ...STATED, endsInMs: 5000 });
-  assert.equal(grant.validForMs(), 4900);
+  assert.equal(grant.validForMs(), 4500);
 }));
 
 test("shortHoldAfterALongWait_isHandedOut_withTheBoundOfTheShard", loggedIn(async ({ time, rtm, service }) => {
@@ -105,7 +104,7 @@ test("shortHoldAfterALongWait_isHandedOut_withTheBoundOfTheShard", loggedIn(asyn
   assert.equal((await standing(acquired)).state, "open");
   const holders = [{ fencingToken: 6, online: true }, { fencingToken: 7, online: true, endsInMs: 2000 }];
   await service.reply(service.expect("getLock"), listed({ fencingToken: 6, endsInMs: 90_000, holders }));
-  assert.equal((await acquired).validForMs(), 1960);
+  assert.equal((await acquired).validForMs(), 1560);
 }));
 
 test("loginAndTicket_stateTheEnd", loggedIn(async ({ world, time, service, acquire }) => {
@@ -113,10 +112,10 @@ test("loginAndTicket_stateTheEnd", loggedIn(async ({ world, time, service, acqui
   await service.hangUp(1001);
   await time.advance(0);
   await world.last.comeBack({ held: [{ ...HELD, mode: "exclusive", endsInMs: 5000 }] });
-  assert.equal(grant.validForMs(), 4900);
+  assert.equal(grant.validForMs(), 4500);
   grant.ticket();
   await world.last.reply(world.last.expect("getTicket"), { ticket: "t", endsInMs: 10_000 });
-  assert.equal(grant.validForMs(), 9800);
+  assert.equal(grant.validForMs(), 9400);
 }));
 
 test("heartbeat_endsAGrantThatItsListLacks_andSaysNothingWithoutAList", loggedIn(async ({ service, acquire }) => {
