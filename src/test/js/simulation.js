@@ -156,8 +156,7 @@ export class Simulation {
       this.#trouble();
       await this.advance(TROUBLED_MS);
       this.#heal();
-      await this.advance(HEALING_MS_MIN);
-      while (this.now < TROUBLED_MS + HEALING_MS_MAX && !this.#isAtRest()) await this.advance(HEALING_STEP_MS);
+      await this.#comeToRest();
       const timers = this.#timersAtRest();
       this.#end([nothingIsLeftBehind, everyPromiseSettles, everySubscriberIsUpToDate, (world) => noTimerIsLeft(world, timers)]);
       for (const app of this.apps) (app.isLeaving = true), app.page.run(() => app.logout());
@@ -167,6 +166,17 @@ export class Simulation {
       process.removeAllListeners("unhandledRejection");
       for (const each of others) process.on("unhandledRejection", each);
     }
+  }
+
+  /** The event of a change that has just happened is still under way, so rest begins with a step in which nothing changes. */
+  async #comeToRest() {
+    const countChanges = () => [...this.server.channels.values()].reduce((sum, { seq }) => sum + seq, 0);
+    await this.advance(HEALING_MS_MIN - HEALING_STEP_MS);
+    let changes;
+    do {
+      changes = countChanges();
+      await this.advance(HEALING_STEP_MS);
+    } while (this.now < TROUBLED_MS + HEALING_MS_MAX && !(countChanges() === changes && this.#isAtRest()));
   }
 
   #isAtRest() {
