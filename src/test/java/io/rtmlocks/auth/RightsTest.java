@@ -54,7 +54,7 @@ class RightsTest {
         "subscribe, SUBSCRIBE",
         "get, GET_LOCK",
         "set, SET_LOCK",
-        "acquire, ACQUIRE_LOCK CANCEL_ACQUIRE GET_TICKET ASK_FOR_LOCK",
+        "acquire, ACQUIRE_LOCK CANCEL_ACQUIRE CHANGE_WAIT GET_TICKET ASK_FOR_LOCK",
         "release, RELEASE_LOCK",
         "revoke, REVOKE_LOCK",
         "remove, REMOVE_LOCK",

@@ -59,7 +59,7 @@ final class BaselineLocks {
                 .append(waiter.client.userId)
                 .append("\",\"ttl\":10,\"fencingToken\":")
                 .append(lock.token)
-                .append(",\"waitedMs\":0}")
+                .append(",\"waitedMs\":0,\"mode\":\"exclusive\"}")
                 .toString());
         publishEvent(channel, frame, "ACQUIRED", waiter.client.userId, waiter.client, previousOwner, lock.token);
     }

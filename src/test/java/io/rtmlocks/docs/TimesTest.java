@@ -59,7 +59,7 @@ class TimesTest {
 
     @ParameterizedTest
     @CsvSource({
-        SDK + "grants.js, VALID_PART, 0." + TRUSTED_MILLIS_PER_SECOND,
+        SDK + "clock.js, VALID_PART, 0." + TRUSTED_MILLIS_PER_SECOND,
         JAVA_CLIENT + "Lease.java, VALID_MILLIS_PER_SECOND, " + TRUSTED_MILLIS_PER_SECOND,
         SDK + "testing/service.js, RETURN_MS, " + Times.RETURN_MILLIS,
         SDK + "testing/service.js, DIALOG_MS_MAX, " + Times.DIALOG_MILLIS_MAX

@@ -244,7 +244,7 @@ class HttpTransportTest implements FrameTransport.Receiver {
         Response waiting = request("{\"sent\":0}", "a");
         Response closing = request("{\"sent\":1,\"close\":4001}", "b");
 
-        assertThat(events).containsExactly("GOING_AWAY", "forgotten");
+        assertThat(events).containsExactly("ANNOUNCED", "forgotten");
         assertThat(List.of(response, waiting, closing)).hasToString("[" + OPENING + "., ., .]");
     }
 
