@@ -10,8 +10,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * For any sequence of commands, the lock table keeps all invariants, agrees with the {@link Oracle}, and continues
@@ -29,6 +31,7 @@ class LockTablePropertyTest {
     private static final Set<RandomRun.Check> ALL_CHECKS = EnumSet.allOf(RandomRun.Check.class);
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
     void randomCommands_violateNoInvariant() {
         Long seed = Long.getLong("rtm.seed");
         if (seed != null) {
@@ -43,6 +46,7 @@ class LockTablePropertyTest {
     }
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
     void manyRandomCommands_throwNothing() {
         SplittableRandom seeds = new SplittableRandom(FirstSeed.of("rtm.commands"));
         for (int left = Integer.getInteger("rtm.commands", UNCHECKED_COMMANDS); left > 0; left -= COMMANDS_PER_RUN) {
