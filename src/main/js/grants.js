@@ -28,7 +28,7 @@
 import { VALID_PART, latestJump, now, since, startTimer } from "./clock.js";
 import { LockLostError } from "./errors.js";
 import { boundOf, createGrantEnds } from "./grant-ends.js";
-import { channelKeyOf, keyOf, lockRefOf } from "./lock-ref.js";
+import { channelKeyOf, keyOf, keysOf, lockRefOf } from "./lock-ref.js";
 import { ignore } from "./promises.js";
 
 const VALID_MS_PER_SECOND = 1000 * VALID_PART;
@@ -67,9 +67,9 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @param {() => number} options.roundTripMs
  * @param {AskShard} options.askShard
  * @param {(lock: any) => boolean} options.isLeaving
- * @param {(lock: any) => import("./requests.js").Request[]} options.acquiresOf those without a reply
+ * @param {() => import("./requests.js").Request[]} options.acquires those without a reply
  */
-export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, acquiresOf }) {
+export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, acquires }) {
   const ends = createGrantEnds(roundTripMs);
   /** @type {Map<string, Grant>} */
   const held = new Map();
@@ -93,18 +93,26 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
     controller.abort(new LockLostError({ cause, ...more }));
   };
 
-  /** An acquire of the owner may shorten the hold, from the moment at which it is sent. */
-  const latestEndOf = (/** @type {Grant} */ { lock, isStated }) => {
+  /** By lock: an acquire of the owner may shorten the hold, from the moment at which it is sent. */
+  const pendingCaps = () => {
+    /** @type {Map<string, number>} */
+    const caps = new Map();
+    for (const { sentAt = Infinity, fields } of acquires().filter((acquire) => acquire.fields.maxHoldSeconds > 0)) {
+      const cap = boundOf(sentAt, 1000 * fields.maxHoldSeconds);
+      for (const key of keysOf(fields)) caps.set(key, Math.min(cap, caps.get(key) ?? Infinity));
+    }
+    return caps;
+  };
+
+  const latestEndOf = (/** @type {Grant} */ { lock, isStated }, /** @type {Map<string, number>} */ caps) => {
     if (!isStated) return Infinity;
-    const caps = acquiresOf(lock).map(({ sentAt = Infinity, fields: { maxHoldSeconds } }) =>
-      maxHoldSeconds > 0 ? boundOf(sentAt, 1000 * maxHoldSeconds) : Infinity);
-    return Math.min(ends.endsAt(lock), ...caps);
+    return Math.min(ends.endsAt(lock), caps.get(keyOf(lock)) ?? Infinity);
   };
 
   /** Ends the grant if its time is over. @returns {{ validMs: number, checkInMs: number }} */
-  const review = (/** @type {Grant} */ grant) => {
+  const review = (/** @type {Grant} */ grant, caps = pendingCaps()) => {
     const provenUntil = Math.max(grant.base + grant.validMs, grant.awayUntil);
-    const endsAt = latestEndOf(grant);
+    const endsAt = latestEndOf(grant, caps);
     const ms = Math.min(provenUntil, endsAt) - now();
     if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
     if (ms > 0) return { validMs: ms, checkInMs: ms };
@@ -126,7 +134,8 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
   /** Ends the grants that are not valid any more. Runs before anything else that the SDK does. */
   const check = () => {
     let checkInMs = Infinity;
-    for (const grant of held.values()) checkInMs = Math.min(checkInMs, review(grant).checkInMs);
+    const caps = pendingCaps();
+    for (const grant of held.values()) checkInMs = Math.min(checkInMs, review(grant, caps).checkInMs);
     clearTimeout(timer);
     if (checkInMs === Infinity) return;
     timer = startTimer(check, Math.min(CHECK_MS, checkInMs));
@@ -249,7 +258,8 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
     onProof(/** @type {number} */ sentAt) {
       latestProof = sentAt;
       extend(locksOf((grant) => !grant.isDoubted), sentAt);
-      ends.retain((lock) => !!get(lock) || acquiresOf(lock).length > 0);
+      const asked = new Set(acquires().flatMap(({ fields }) => keysOf(fields)));
+      ends.retain((lock) => !!get(lock) || asked.has(keyOf(lock)));
     },
 
     /** The node stops. The service keeps the locks that the latest proof covers until then. */

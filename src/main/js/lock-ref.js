@@ -32,5 +32,8 @@ export const channelKeyOf = (ref) => keyOf(channelRefOf(ref));
 /** @param {any} ref @returns {string[]} */
 const namesIn = ({ lockName, lockNames }) => (Array.isArray(lockNames) ? lockNames : [lockName]);
 
+/** The key of each lock that a reference names. @param {any} ref */
+export const keysOf = (ref) => namesIn(ref).map((lockName) => keyOf({ ...channelRefOf(ref), lockName }));
+
 /** Whether two references have a lock in common; without locks, whether they name the same channel. @param {any} a @param {any} b */
 export const overlap = (a, b) => namesIn(a).some((name) => namesIn(b).includes(name)) && channelKeyOf(a) === channelKeyOf(b);

@@ -70,7 +70,7 @@ export function createSession({ options, emit }) {
     roundTripMs: requests.roundTripMs,
     askShard,
     isLeaving: (lock) => releases.isHandingOver(lock),
-    acquiresOf: (lock) => requests.matching("acquireLock", lock),
+    acquires: () => requests.all().filter(({ op }) => op === "acquireLock"),
   });
   /** @type {ReturnType<typeof createReleases>} */
   const releases = createReleases({ requests, grants, start, onReleased: (lock) => inherited.forget(lock) });

@@ -2,6 +2,8 @@
 /** A grant is trusted until the earliest end that the client knows of, and while the heartbeats list it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { now } from "../../main/js/clock.js";
+import { createGrants } from "../../main/js/grants.js";
 import { inWorld, standing } from "./page.js";
 import { LOCK, granted, turn } from "./scripted-server.js";
 
@@ -175,3 +177,15 @@ test("smallJumpOfTheClock_delaysTheAbort_byNoMoreThanTheJump", loggedIn(async ({
   await time.advance(800);
   assert.equal(isTold, true);
 }));
+
+test("checkOfManyGrants_looksAtTheUnansweredAcquiresOnce", () => {
+  let looks = 0;
+  const acquires = () => (looks++, []);
+  const grants = createGrants({ heartbeatMs: () => 5000, roundTripMs: () => 0, askShard: async () => {}, isLeaving: () => false, acquires });
+  for (let i = 0; i < 20; i++) grants.add({ ...HELD, ...STATED, lockName: `cell ${i}` }, now());
+  looks = 0;
+  grants.check();
+  grants.loseAll("LOST");
+  grants.check();
+  assert.equal(looks, 2);
+});
