@@ -181,7 +181,8 @@ test("smallJumpOfTheClock_delaysTheAbort_byNoMoreThanTheJump", loggedIn(async ({
 test("checkOfManyGrants_looksAtTheUnansweredAcquiresOnce", () => {
   let looks = 0;
   const acquires = () => (looks++, []);
-  const grants = createGrants({ heartbeatMs: () => 5000, roundTripMs: () => 0, askShard: async () => {}, isLeaving: () => false, acquires });
+  const times = { heartbeatMs: () => 5000, roundTripMs: () => 0 };
+  const grants = createGrants({ ...times, askShard: async () => {}, isLeaving: () => false, acquires });
   for (let i = 0; i < 20; i++) grants.add({ ...HELD, ...STATED, lockName: `cell ${i}` }, now());
   looks = 0;
   grants.check();

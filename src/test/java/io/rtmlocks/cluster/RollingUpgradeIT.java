@@ -60,7 +60,7 @@ class RollingUpgradeIT {
                 cluster.awaitReady(node);
 
                 alice = resume(cluster, node, alice, tokens);
-                checkTakeOver(alice, node == cluster.size() - 1);
+                checkChangeWait(alice, node == cluster.size() - 1);
                 for (int other = 0; other < cluster.size(); other++) {
                     useEveryOperation(cluster.login(other, "u" + other), "after" + node + "at" + other);
                 }
@@ -87,26 +87,19 @@ class RollingUpgradeIT {
         return client;
     }
 
-    /** Taking a lock over is new since version 13. The shards use it within a second after the upgrade. */
-    private static void checkTakeOver(TestClient client, boolean isUpgraded) throws InterruptedException {
-        Object[] fields = {
-            "channel",
-            "taken",
-            "lockName",
-            "l",
-            "takeOver",
-            new JsonObject().put("reason", "an upgrade"),
-            "create",
-            true
-        };
-        JsonObject reply = client.call("acquireLock", fields);
-        for (int i = 0; i < ATTEMPTS_MAX && isUpgraded && reply.getInteger("errorCode") != 0; i++) {
+    /** Changing a wait is new since version 14. The shards use it within a second after the upgrade. */
+    private static void checkChangeWait(TestClient client, boolean isUpgraded) throws InterruptedException {
+        Object[] fields = {"channel", "held0", "lockName", "l"};
+        JsonObject reply = client.call("changeWait", fields);
+        for (int i = 0; i < ATTEMPTS_MAX && isUpgraded && "UPGRADING".equals(causeOf(reply)); i++) {
             boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            reply = client.call("acquireLock", fields);
+            reply = client.call("changeWait", fields);
         }
-        assertThat(reply.getJsonObject("detail", new JsonObject()).getString("cause"))
-                .as(reply.encode())
-                .isEqualTo(isUpgraded ? null : "UPGRADING");
+        assertThat(causeOf(reply)).as(reply.encode()).isEqualTo(isUpgraded ? "NOT_WAITING" : "UPGRADING");
+    }
+
+    private static String causeOf(JsonObject reply) {
+        return reply.getJsonObject("detail", new JsonObject()).getString("cause");
     }
 
     private static void useEveryOperation(TestClient client, String channel) {
