@@ -1,5 +1,5 @@
 # Alert rules for Prometheus 2 and later. List this file in `rule_files`, and scrape the management port of every node with the job name
-# rtm-locks. src/docs/ALERTS.md explains each alert and its remedy.
+# rtm-locks. src/docs/operating/alerts.md explains each alert and its remedy.
 #
 # severity page: clients are affected, or will be after one more failure. severity ticket: look at it during working hours.
 groups:

@@ -22,7 +22,7 @@ import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "./errors.js";
 import { ignore } from "./promises.js";
 import { toHttp } from "./urls.js";
 
-/** Close codes (PROTOCOL.md §2). */
+/** Close codes (protocol.md §2). */
 const NORMAL = 1000;
 const GOING_AWAY = 1001;
 const OVERLOADED = 1013;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Error codes (PROTOCOL.md §4) and the errors of the SDK. */
+/** Error codes (protocol.md §4) and the errors of the SDK. */
 
 export const TOKEN_REFUSED = [-10005, -10009];
 export const NOT_LOGGED_IN = -10002;

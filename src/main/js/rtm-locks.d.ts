@@ -102,7 +102,7 @@ export interface LoginReply extends Reply {
  * the longest time to hold and the notice of a take-over on its own clocks. A page that was frozen finds the signal aborted as soon as it
  * reads it.
  *
- * Not promised (`src/docs/PROTOCOL.md#not-promised`): when others end the grant, as by `revokeLock`, the next owner may start before this
+ * Not promised (`src/docs/reference/protocol.md#not-promised`): when others end the grant, as by `revokeLock`, the next owner may start before this
  * client hears of it; and a page that is frozen between its check and a write may write late. So pass the `fencingToken` with each write,
  * and let the store check it, as this service's storage does.
  *
@@ -696,7 +696,7 @@ export class RtmError extends Error {
   name: "RtmError" | "AbortError";
   /** Always true. */
   error: true;
-  /** Why, as a number: see the errors in `src/docs/PROTOCOL.md`. */
+  /** Why, as a number: see the errors in `src/docs/reference/protocol.md`. */
   errorCode: number;
   /** The same as `errorCode`. */
   code: number;

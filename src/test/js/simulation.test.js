@@ -42,7 +42,7 @@ const NEVER_SENT = ["releaseLock.lockNames"];
 
 /** Each field of a request in the protocol's schema, as `op.field` or `op.field.part`. */
 function fieldsOfRequests() {
-  const schema = readFileSync(new URL("../../docs/asyncapi.yaml", import.meta.url), "utf8");
+  const schema = readFileSync(new URL("../../docs/reference/asyncapi.yaml", import.meta.url), "utf8");
   const fields = new Set();
   for (const [, op, properties] of schema.matchAll(/^ {10}op: \{const: (\w+)\}\n((?: {10}.*\n)*)/gm))
     for (const [, field, nested] of properties.matchAll(/^ {10}(\w+):.*\n((?: {12}.*\n)*)/gm)) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Checks a client that you have written, in about 15 seconds.",
             "Plays the service for a program that keeps the lock 'l' of the channel 'c': breaks its connection, is silent, forgets its"
-                    + " session, takes the lock away. CLIENTS.md explains each step."
+                    + " session, takes the lock away. write-a-client.md explains each step."
         },
         footer = {
             "",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-/** The kinds of events that a subscriber of a channel can get. PROTOCOL.md §5 and §6 describe the events. */
+/** The kinds of events that a subscriber of a channel can get. protocol.md §5 and §6 describe the events. */
 public enum EventKind {
     /** Changes of locks; all locks of the channel first. */
     LOCK("withLock"),

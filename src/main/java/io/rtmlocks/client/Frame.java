@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reply or an event of the service, with the fields of PROTOCOL.md.
+ * A reply or an event of the service, with the fields of protocol.md.
  *
  * @param fields texts, {@code Long}, {@code Double}, {@code Boolean}, lists and maps; no null
  */

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * A lock that belongs to this client. Nobody else can have it while {@link #validFor} is above zero, unless somebody takes it away before
- * this client hears of it, such as by {@code revokeLock} (PROTOCOL.md, "Not promised").
+ * this client hears of it, such as by {@code revokeLock} (protocol.md, "Not promised").
  *
  * <p>No client can promise that a program that was suspended between a look at {@code validFor} and a write does not write late. So send
  * {@link #token} with each write, and refuse older tokens where the data is. Thread-safe.

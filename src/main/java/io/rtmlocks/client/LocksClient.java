@@ -222,7 +222,7 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Any other operation of PROTOCOL.md, such as {@code setLock}, {@code getLock} or {@code revokeLock}.
+     * Any other operation of protocol.md, such as {@code setLock}, {@code getLock} or {@code revokeLock}.
      *
      * @param fields without {@code id} and {@code op}
      * @return the reply; fails with a {@link LocksException}

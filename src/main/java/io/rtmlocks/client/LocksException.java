@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-/** The service refused a request, or did not reply in time. PROTOCOL.md §4 explains each code. */
+/** The service refused a request, or did not reply in time. protocol.md §4 explains each code. */
 public final class LocksException extends RuntimeException {
     static final int STORAGE_OUTCOME_UNKNOWN = -12018;
     static final int TOKEN_INVALID = -10005;

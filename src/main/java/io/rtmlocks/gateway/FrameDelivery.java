@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Delivers frames to the client of a session: on its connection, or on the next one.
  *
  * <p>A {@code LOCK_LOST} is sent again on the next connection until the client has acknowledged a later heartbeat, and
- * goes before all other frames there (PROTOCOL.md §5). Frames are queued while the session has no connection, and while
+ * goes before all other frames there (protocol.md §5). Frames are queued while the session has no connection, and while
  * they are held back.
  */
 final class FrameDelivery {
@@ -171,7 +171,7 @@ final class FrameDelivery {
     }
 
     /**
-     * By heartbeats the client knows until when its locks cannot expire (PROTOCOL.md §2). */
+     * By heartbeats the client knows until when its locks cannot expire (protocol.md §2). */
     void sendHeartbeat(Standing standing) {
         sendHeartbeat(standing, acknowledgedHeartbeat, 0);
     }

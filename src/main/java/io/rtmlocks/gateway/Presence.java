@@ -13,7 +13,7 @@ import io.rtmlocks.wire.CloseCode;
 import java.util.List;
 
 /**
- * Whether sessions are online, and what the gateway reports to the shards (PROTOCOL.md §2).
+ * Whether sessions are online, and what the gateway reports to the shards (protocol.md §2).
  *
  * <pre>
  * session   | input                                | next state | report to the shards

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the requests for channels, sends them to their shards, and fails those that get no reply in time.
  *
- * <p>Checks in the order of PROTOCOL.md §4, after login and shape: rate, names, other parameters, right. The shard checks the rest: whether
+ * <p>Checks in the order of protocol.md §4, after login and shape: rate, names, other parameters, right. The shard checks the rest: whether
  * the lock exists, and who owns it.
  *
  * <p>A request that no shard has taken fails as not applied; at once, while its shard has no leader. Any other fails with an unknown

@@ -27,7 +27,7 @@ import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Serves files from the jar: the demo at {@code /}, and the SDK under {@code /sdk} (PROTOCOL.md §7). Also serves the keys that verify
+ * Serves files from the jar: the demo at {@code /}, and the SDK under {@code /sdk} (protocol.md §7). Also serves the keys that verify
  * tickets, and whether the node is ready. Reads each file once and keeps it: they are few and small.
  */
 final class StaticFiles {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one {@code acquireLock}, for a lock or for a list of locks: the session gets all of them in one step, or none (PROTOCOL.md §4).
+ * Executes one {@code acquireLock}, for a lock or for a list of locks: the session gets all of them in one step, or none (protocol.md §4).
  *
  * <pre>
  * the locks                             | acquire                | effects, in order

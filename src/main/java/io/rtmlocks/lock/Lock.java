@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * A lock may stay with its owner after a release, a logout or an expiry: {@link Keep} says when.
  * </pre>
  *
- * A free lock never has an online waiter (PROTOCOL.md §4, rule 3): the next grant is the {@linkplain Settlement final step} of the command
+ * A free lock never has an online waiter (protocol.md §4, rule 3): the next grant is the {@linkplain Settlement final step} of the command
  * that frees the lock. While the table {@linkplain LockTable#holdGrantsUntil holds grants}, a free lock behaves like an owned one.
  */
 final class Lock {

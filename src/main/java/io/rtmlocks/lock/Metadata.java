@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage of one channel: strings by key, each with a revision, and a major revision for the whole (PROTOCOL.md
+ * The storage of one channel: strings by key, each with a revision, and a major revision for the whole (protocol.md
  * §6).
  *
  * <p>Every write that changes something increments the major revision and gives it to the items it wrote. So revisions

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Executes a request of an online session: finds the channel or the lock that it names, and starts the transition (PROTOCOL.md §4). */
+/** Executes a request of an online session: finds the channel or the lock that it names, and starts the transition (protocol.md §4). */
 final class RequestExecution {
 
     private final Session session;

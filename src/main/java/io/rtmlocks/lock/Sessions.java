@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a table, and what happens to their locks and waits when they go offline and come back (PROTOCOL.md §2).
+ * The sessions of a table, and what happens to their locks and waits when they go offline and come back (protocol.md §2).
  *
  * <pre>
  * session | input                           | next state | its locks               | its waits

@@ -2,7 +2,7 @@
 package io.rtmlocks.lock;
 
 /**
- * The table of times (TIMES.md): how long clients, nodes and locks wait for each other.
+ * The table of times (timeouts.md): how long clients, nodes and locks wait for each other.
  *
  * <p>An owner that can come back keeps its lock, and one that cannot gives it up soon: that holds only if these times fit each other. So
  * they are here together, and those that follow from others are derived. {@code TimesTest} has the sums, with the times of the clients.

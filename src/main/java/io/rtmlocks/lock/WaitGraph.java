@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Who waits for whom in a channel (PROTOCOL.md §4, crossed locks).
+ * Who waits for whom in a channel (protocol.md §4, crossed locks).
  *
  * <pre>
  * node   | needs

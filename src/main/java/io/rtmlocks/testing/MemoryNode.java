@@ -61,7 +61,7 @@ public final class MemoryNode implements AutoCloseable {
      * Refuses the next request of this kind. The client repeats by itself what may still succeed, such as after -14009.
      *
      * @param operation as on the wire, such as {@code acquireLock}
-     * @param errorCode one of PROTOCOL.md, such as -14010
+     * @param errorCode one of protocol.md, such as -14010
      */
     public void refuseNext(String operation, int errorCode) {
         ErrorCode error = Stream.of(ErrorCode.values())

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Fields as members of a JSON object, in ASCII: what is not is escaped.
  *
- * <p>A general JSON generator takes twice as long for these small ones, see PERFORMANCE.md.
+ * <p>A general JSON generator takes twice as long for these small ones, see performance.md.
  */
 final class JsonText implements Described.FieldWriter {
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The frame with one request of a client.
  *
  * <p>{@link #read} checks the shape (an object, {@code op}, {@code id}); the rest is checked when it is asked for, in the
- * order of PROTOCOL.md §4: channel type, channel, lock name, other parameters.
+ * order of protocol.md §4: channel type, channel, lock name, other parameters.
  */
 public final class RequestFrame {
 

@@ -23,7 +23,7 @@ class SpringExamplesTest {
 
     @Test
     void configuration_compiles() throws Exception {
-        String code = JavaExamples.code("src/docs/JAVA.md", "java", "class LocksConfiguration");
+        String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class LocksConfiguration");
         JavaExamples.compile(directory, "LocksConfiguration", code, System.getProperty("java.class.path"));
     }
 
@@ -35,7 +35,7 @@ class SpringExamplesTest {
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
             JdbcClient database = JdbcClient.create(
                     new DriverManagerDataSource(postgres.url("jdbc:postgresql"), PostgresServer.USER, ""));
-            for (String statement : JavaExamples.code("src/docs/APP.md", "sql", "create table")
+            for (String statement : JavaExamples.code("src/docs/guides/browser-apps.md", "sql", "create table")
                     .split(";\n")) {
                 database.sql(statement).update();
             }
@@ -67,7 +67,7 @@ class SpringExamplesTest {
     private Class<?> controller(RunningNode node, URLClassLoader classes) throws Exception {
         String classPath = System.getProperty("java.class.path") + ":" + directory;
         for (String name : new String[] {"Tickets", "DocumentController"}) {
-            String code = JavaExamples.code("src/docs/APP.md", "java", "class " + name + " ")
+            String code = JavaExamples.code("src/docs/guides/browser-apps.md", "java", "class " + name + " ")
                     .replace("localhost:8080", "127.0.0.1:" + node.port());
             JavaExamples.compile(directory, name, code, classPath);
         }

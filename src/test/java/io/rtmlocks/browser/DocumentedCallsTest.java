@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The calls in the documentation work in a page as written, in both styles of the API (PROTOCOL.md §8). */
+/** The calls in the documentation work in a page as written, in both styles of the API (protocol.md §8). */
 class DocumentedCallsTest {
 
     private final DemoPages pages = new DemoPages();

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example for React in APP.md, and the composables for Vue, as users see them in browser windows of their own. */
+/** The example for React in browser-apps.md, and the composables for Vue, as users see them in browser windows of their own. */
 class HooksTest {
     private static final String PAGE = """
             <!doctype html><div id="app"></div>

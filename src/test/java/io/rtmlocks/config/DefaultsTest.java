@@ -35,7 +35,7 @@ class DefaultsTest {
     @Test
     void protocol_hasEveryLimitOfClientsWithItsDefault() throws IOException {
         assertThat(defaultsIn(
-                        "src/docs/PROTOCOL.md",
+                        "src/docs/reference/protocol.md",
                         "\\| (?<value>[0-9]+) \\| `(?<path>(limits|session|lock|http)\\.\\w+)` \\|"))
                 .isEqualTo(defaults(CLIENT_SETTING.asMatchPredicate()));
     }

@@ -23,7 +23,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** asyncapi.yaml: the messages with their schemas and examples, and the scenarios that play them. */
 final class AsyncApi {
-    static final Path FILE = Path.of("src/docs/asyncapi.yaml");
+    static final Path FILE = Path.of("src/docs/reference/asyncapi.yaml");
 
     private static final JsonSchemaOptions OPTIONS = new JsonSchemaOptions()
             .setBaseUri("app://rtm-locks")

@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** CLI.md lists every exit code. ERRORS.md names only error and close codes that exist. */
+/** cli.md lists every exit code. errors.md names only error and close codes that exist. */
 class ErrorsPageTest {
 
     /** The exit code of Java with {@code -XX:+ExitOnOutOfMemoryError}. */
     private static final String OUT_OF_MEMORY = "3";
 
-    private static final MarkdownPage ERRORS = MarkdownPage.read("src/docs/ERRORS.md");
-    private static final MarkdownPage COMMAND_LINE = MarkdownPage.read("src/docs/CLI.md");
+    private static final MarkdownPage ERRORS = MarkdownPage.read("src/docs/reference/errors.md");
+    private static final MarkdownPage COMMAND_LINE = MarkdownPage.read("src/docs/reference/cli.md");
     private static final AsyncApi API = AsyncApi.read();
     private static final Pattern EXIT_STATUS = Pattern.compile("static final int \\w+ = (\\d+);");
 

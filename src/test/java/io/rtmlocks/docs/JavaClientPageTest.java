@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The examples of JAVA.md work. */
+/** The examples of java-client.md work. */
 class JavaClientPageTest {
     @TempDir
     private Path directory;
@@ -34,7 +34,7 @@ class JavaClientPageTest {
         try (RunningNode node = RunningNode.with();
                 URLClassLoader classes =
                         new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
-            String code = JavaExamples.code("src/docs/JAVA.md", "java", "class Backup")
+            String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class Backup")
                     .replace("localhost:8080", "127.0.0.1:" + node.port());
             JavaExamples.compile(directory, "Backup", code, System.getProperty("java.class.path"));
             TestClient watcher = node.login("watcher");
@@ -51,13 +51,13 @@ class JavaClientPageTest {
     @ParameterizedTest
     @ValueSource(strings = {"Orders", "LocksConfiguration"})
     void example_compiles(String className) throws Exception {
-        String code = JavaExamples.code("src/docs/JAVA.md", "java", "class " + className);
+        String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class " + className);
         JavaExamples.compile(directory, className, code, System.getProperty("java.class.path"));
     }
 
     /** Whoever copies the dependency gets the jar that is installed. */
     @ParameterizedTest
-    @CsvSource({"JAVA.md, rtm-locks-client", "TESTING.md, rtm-locks-testing"})
+    @CsvSource({"guides/java-client.md, rtm-locks-client", "guides/test-your-app.md, rtm-locks-testing"})
     void dependency_isThatOfThePom(String page, String artifact) throws Exception {
         String pom = Files.readString(Path.of("target/classes/META-INF/maven/io.rtmlocks", artifact, "pom.xml"));
         assertThat(pom).doesNotContain("${");
@@ -71,7 +71,7 @@ class JavaClientPageTest {
 
     @Test
     void ownersAndWaiters_talkToEachOther() throws Exception {
-        String code = JavaExamples.code("src/docs/JAVA.md", "java", "class Seats")
+        String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class Seats")
                 .replace("    static ", "    public static ");
         JavaExamples.compile(directory, "Seats", code, System.getProperty("java.class.path"));
         try (MemoryNode node = new MemoryNode();

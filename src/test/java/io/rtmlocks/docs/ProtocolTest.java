@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * PROTOCOL.md lists every operation, code, cause, event, field and limit. The vocabulary comes from asyncapi.yaml, which
+ * protocol.md lists every operation, code, cause, event, field and limit. The vocabulary comes from asyncapi.yaml, which
  * {@link AsyncApiTest} compares with the code.
  */
 class ProtocolTest {
-    private static final MarkdownPage PROTOCOL = MarkdownPage.read("src/docs/PROTOCOL.md");
+    private static final MarkdownPage PROTOCOL = MarkdownPage.read("src/docs/reference/protocol.md");
     private static final AsyncApi API = AsyncApi.read();
 
     /** Close codes of RFC 6455 that the WebSocket library sends. */

@@ -118,7 +118,7 @@ class ServiceInMemoryTest {
 
     @Test
     void testOfAJavaProgram_passes(@TempDir Path directory) throws Exception {
-        String code = JavaExamples.code("src/docs/TESTING.md", "java", "class SeatTest");
+        String code = JavaExamples.code("src/docs/guides/test-your-app.md", "java", "class SeatTest");
         JavaExamples.compile(directory, "SeatTest", code, System.getProperty("java.class.path"));
         try (URLClassLoader classes =
                 new URLClassLoader(new URL[] {directory.toUri().toURL()})) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The times of the service and of its clients fit each other, and TIMES.md has them. */
+/** The times of the service and of its clients fit each other, and timeouts.md has them. */
 class TimesTest {
 
     private static final int MILLIS_PER_SECOND = 1_000;
@@ -90,7 +90,7 @@ class TimesTest {
 
     @Test
     void page_hasTheTimesOfTheCode() {
-        assertThat(MarkdownPage.read("src/docs/TIMES.md").tableRows("The times").stream()
+        assertThat(MarkdownPage.read("src/docs/reference/timeouts.md").tableRows("The times").stream()
                         .map(row -> Integer.valueOf(row.get(1))))
                 .isEqualTo(List.of(
                         Times.HEARTBEAT_MILLIS,

@@ -8,7 +8,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which frames keep a session online, and what heartbeats say (PROTOCOL.md §2). */
+/** Which frames keep a session online, and what heartbeats say (protocol.md §2). */
 class HeartbeatTest {
 
     private static final int OFFLINE_AFTER_MS = 600;

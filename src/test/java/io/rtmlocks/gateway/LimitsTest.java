@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Each limit refuses the client that exceeds it, and no other (PROTOCOL.md §4). */
+/** Each limit refuses the client that exceeds it, and no other (protocol.md §4). */
 class LimitsTest {
 
     private RunningNode node;

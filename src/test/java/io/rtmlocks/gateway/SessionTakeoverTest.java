@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** A session moves between nodes: one node has it at a time, and its locks, losses and waits move with it (PROTOCOL.md §2). */
+/** A session moves between nodes: one node has it at a time, and its locks, losses and waits move with it (protocol.md §2). */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SessionTakeoverTest {
     private static final int NODES = 3;

@@ -7,7 +7,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client that reads slowly gets a snapshot for the events that it missed, and does not slow down others (PROTOCOL.md §5). */
+/** A client that reads slowly gets a snapshot for the events that it missed, and does not slow down others (protocol.md §5). */
 class SlowConsumerTest {
 
     private static final int VALUE_LENGTH = 15_000;

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Ids need not ascend. A request that is repeated at another node never fails as not applied (PROTOCOL.md §4). */
+/** Ids need not ascend. A request that is repeated at another node never fails as not applied (protocol.md §4). */
 class UnorderedRequestIdsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long HIGH = 1_000_000;

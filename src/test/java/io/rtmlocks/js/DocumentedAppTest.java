@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The code in the documentation works when it is pasted into an app that has the package. */
 class DocumentedAppTest {
     private static final List<String> PAGES =
-            List.of("README.md", "src/main/js/README.md", "src/docs/APP.md", "src/docs/TESTING.md");
+            List.of("README.md", "src/main/js/README.md", "src/docs/guides/browser-apps.md", "src/docs/guides/test-your-app.md");
     private static final Pattern CODE = Pattern.compile("(?s)```jsx?\n(.*?)```|<script[^>]*>(.*?)</script>");
     private static final Pattern FILE_NAME = Pattern.compile("^// ([\\w.]+\\.jsx?)\\b");
 

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The app in APP.md, as a browser without a bundler runs it, and the libraries that it takes from npm. */
+/** The app in browser-apps.md, as a browser without a bundler runs it, and the libraries that it takes from npm. */
 public final class ExampleApp {
     private static final Path LIBRARIES = Path.of("target/libraries");
     private static final Pattern BLOCK = Pattern.compile("(?s)```jsx?\n// (\\S+)\n(.*?)```");
@@ -36,7 +36,7 @@ public final class ExampleApp {
      * @return the modules by the names that a browser asks for
      */
     public static Map<String, String> compiledInto(Path directory, String name) throws Exception {
-        Matcher blocks = BLOCK.matcher(Files.readString(Path.of("src/docs/APP.md")));
+        Matcher blocks = BLOCK.matcher(Files.readString(Path.of("src/docs/guides/browser-apps.md")));
         while (blocks.find()) {
             Files.writeString(directory.resolve(blocks.group(1)), blocks.group(2));
         }

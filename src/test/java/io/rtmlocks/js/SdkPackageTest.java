@@ -77,7 +77,7 @@ class SdkPackageTest {
         assertThat(runOnNode(copyToApp(program)).output()).isEqualToIgnoringNewLines("true");
     }
 
-    /** MIGRATING-FROM-AGORA.md shows it. */
+    /** migrate-from-agora.md shows it. */
     @Test
     void appThatUsedAgora_compilesAndRuns() throws Exception {
         Path program = copyToApp("agora-after.ts");

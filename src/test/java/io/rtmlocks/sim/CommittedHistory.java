@@ -161,7 +161,7 @@ final class CommittedHistory {
     }
 
     /**
-     * Whether the request may take effect again (PROTOCOL.md §4, rule 6). The earlier release counts the age of a reply also while its
+     * Whether the request may take effect again (protocol.md §4, rule 6). The earlier release counts the age of a reply also while its
      * session cannot be reached.
      */
     boolean mayHaveForgotten(RequestKey request) {

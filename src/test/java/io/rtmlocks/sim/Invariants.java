@@ -223,7 +223,7 @@ final class Invariants {
 
     /**
      * A client that returns while its session is remembered gets its locks and queue places back, unless a late login without {@code
-     * attempt} has outdated its resume token (PROTOCOL.md §2).
+     * attempt} has outdated its resume token (protocol.md §2).
      */
     static final class SessionsAreResumed implements Invariant {
         private final Simulation simulation;

@@ -18,7 +18,7 @@ import org.yaml.snakeyaml.Yaml;
  */
 final class ProtocolFields {
 
-    private static final Path PROTOCOL = Path.of("src", "docs", "asyncapi.yaml");
+    private static final Path PROTOCOL = Path.of("src", "docs", "reference/asyncapi.yaml");
     private static final Set<String> FIELDS_WITH_WORDS = Set.of("mode", "ifExists", "channelType");
 
     private final Set<String> sentFields = new HashSet<>();

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection over HTTP requests, by the rules of PROTOCOL.md. A load balancer may send each request to another node, and a proxy cuts
+ * A connection over HTTP requests, by the rules of protocol.md. A load balancer may send each request to another node, and a proxy cuts
  * some responses.
  */
 final class SimulatedHttpConnection implements SimulatedConnection {

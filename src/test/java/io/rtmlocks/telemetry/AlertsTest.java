@@ -48,7 +48,7 @@ class AlertsTest {
 
     @Test
     void everyAlert_hasItsDocumentedSection() throws IOException {
-        List<String> page = Files.readAllLines(Path.of("src/docs/ALERTS.md"));
+        List<String> page = Files.readAllLines(Path.of("src/docs/operating/alerts.md"));
         assertThat(page.stream().filter(line -> line.startsWith("## ")).map(line -> line.substring(3)))
                 .isEqualTo(alertNames());
         assertThat(page.stream()

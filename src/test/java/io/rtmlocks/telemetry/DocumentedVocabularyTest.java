@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tables in METRICS.md and LOGS.md equal {@link Metric}, {@link Label} and {@link LogEvent}. {@code -Drtm.docs.rewrite=true} rewrites
+ * The tables in metrics.md and logs.md equal {@link Metric}, {@link Label} and {@link LogEvent}. {@code -Drtm.docs.rewrite=true} rewrites
  * the tables.
  */
 class DocumentedVocabularyTest {
@@ -23,7 +23,7 @@ class DocumentedVocabularyTest {
     @Test
     void metrics_matchDocumentation() throws IOException {
         compareTables(
-                "METRICS.md",
+                "reference/metrics.md",
                 Stream.of(Metric.values()).map(DocumentedVocabularyTest::row).toList(),
                 ProcessMetric.documented().stream().map(ProcessMetric::line).toList(),
                 Stream.of(Label.values()).map(DocumentedVocabularyTest::row).toList());
@@ -32,7 +32,7 @@ class DocumentedVocabularyTest {
     @Test
     void logEvents_matchDocumentation() throws IOException {
         compareTables(
-                "LOGS.md",
+                "reference/logs.md",
                 Stream.of(LogEvent.values())
                         .map(each ->
                                 row("`" + each.eventName() + "`", each.level().toString(), each.message()))

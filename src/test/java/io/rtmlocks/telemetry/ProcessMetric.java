@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A metric of the process, which Micrometer provides and METRICS.md lists. */
+/** A metric of the process, which Micrometer provides and metrics.md lists. */
 public record ProcessMetric(String prometheusName, String prometheusType, String line) {
 
     /** The type in Prometheus of a metric of the service. */
@@ -17,7 +17,7 @@ public record ProcessMetric(String prometheusName, String prometheusType, String
 
     public static List<ProcessMetric> documented() {
         try {
-            return Files.readAllLines(Path.of("src/docs/METRICS.md")).stream()
+            return Files.readAllLines(Path.of("src/docs/reference/metrics.md")).stream()
                     .filter(line -> line.matches("\\| `(jvm|process|system)_.*"))
                     .map(line -> new ProcessMetric(line.split("[ |`]+")[1], line.split("[ |`]+")[2], line))
                     .toList();

@@ -37,7 +37,7 @@ final class JavaRules {
             "Common", "Name what its parts have in common",
             "Service", "Name what it does");
 
-    /** Beginnings of words for what the section "Words" of ARCHITECTURE.md calls otherwise, each with the right word. */
+    /** Beginnings of words for what the section "Words" of architecture.md calls otherwise, each with the right word. */
     private static final Map<String, String> OTHER_WORDS = Map.of("answer", "reply", "holder", "owner");
 
     /** Names of the protocol and of settings, which programs use. */

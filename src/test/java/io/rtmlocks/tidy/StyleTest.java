@@ -56,7 +56,7 @@ class StyleTest {
         Set<String> types = TextRules.declaredTypes(JAVA_FILES);
         types.addAll(FOREIGN_NAMES);
         assertNoFindings(
-                Stream.of("ARCHITECTURE.md", "DATA.md", "DECISIONS.md")
+                Stream.of("internals/architecture.md", "operating/data.md", "internals/decisions.md")
                         .map(name -> TextFile.read(Path.of("src/docs", name))),
                 page -> TextRules.unknownTypes(page, types));
     }
@@ -64,7 +64,7 @@ class StyleTest {
     @Test
     void architecturePage_namesScriptsThatExist() {
         assertNoFindings(TextRules.unknownScripts(
-                TextFile.read(Path.of("src/docs/ARCHITECTURE.md")), TextFile.under("src", ".js", ".mjs")));
+                TextFile.read(Path.of("src/docs/internals/architecture.md")), TextFile.under("src", ".js", ".mjs")));
     }
 
     @Test

@@ -73,7 +73,7 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(frame instanceof CloseWebSocketFrame close ? noted(close) : frame);
     }
 
-    /** Notes how the client closes (PROTOCOL.md §2). Vert.x drops the frame when the connection ends while reading is paused. */
+    /** Notes how the client closes (protocol.md §2). Vert.x drops the frame when the connection ends while reading is paused. */
     private CloseWebSocketFrame noted(CloseWebSocketFrame close) {
         closure = ClientSocket.Closure.ofClientCode((short) close.statusCode());
         if (close.statusCode() <= CODE_MAX) {

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockEvent;
 
 /**
- * Each grant of a lock has a higher token than all earlier ones, also after the lock was removed (PROTOCOL.md §4, rule
+ * Each grant of a lock has a higher token than all earlier ones, also after the lock was removed (protocol.md §4, rule
  * 2).
  */
 final class FencingTokensIncrease implements Invariant {

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.Reply;
 
-/** ACQUIRED follows a reply to the owner with the same token, and the owner is online (PROTOCOL.md §4, rule 3). */
+/** ACQUIRED follows a reply to the owner with the same token, and the owner is online (protocol.md §4, rule 3). */
 final class OnlyOnlineSessionsAreGranted implements Invariant {
 
     @Override

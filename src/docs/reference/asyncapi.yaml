@@ -23,7 +23,7 @@ info:
     the highest number that the server has heard from you. If you sent heartbeat j at your local time t, and j is acked, no
     lock of yours can become anybody else's before t + ttl.
 
-    What each error and close code means, and what to do about it, stands in PROTOCOL.md.
+    What each error and close code means, and what to do about it, stands in protocol.md.
 
 defaultContentType: application/json
 
@@ -104,7 +104,7 @@ channels:
     address: /rtm
     servers: [{$ref: "#/servers/nodeOverHttp"}]
     description: |
-      The same messages in the bodies of POST requests and of the responses, a JSON object a line. PROTOCOL.md says when to send
+      The same messages in the bodies of POST requests and of the responses, a JSON object a line. protocol.md says when to send
       which request.
     x-lines:
       firstOfRequest: {$ref: "#/components/schemas/HttpRequestLine"}
@@ -1385,7 +1385,7 @@ components:
             act: {value: "2", revision: 2, updated: 1764100000000, authorUid: alice}}}
     failure:
       summary: The request had no effect, except perhaps where the code says that the outcome is unknown.
-      description: Without `id` when the frame had none that could be read. See PROTOCOL.md for each code.
+      description: Without `id` when the frame had none that could be read. See protocol.md for each code.
       payload:
         type: object
         required: [errorCode, timestamp, operation, reason, retryable]
