@@ -4,6 +4,7 @@ package io.rtmlocks.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import java.lang.reflect.Method;
@@ -11,6 +12,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.security.Principal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -28,6 +30,7 @@ class SpringExamplesTest {
     }
 
     @Test
+    @Tag(Tags.EXTERNAL)
     void controller_letsOnlyTheLatestOwnerSave(@TempDir Path data) throws Exception {
         try (PostgresServer postgres = new PostgresServer(data);
                 RunningNode node = RunningNode.with();

@@ -9,9 +9,11 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.rtmlocks.DevCluster;
+import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The demo is accessible in both themes, by keyboard alone, on a narrow screen, with reduced motion, and without
  * internet access.
  */
+@Tag(Tags.BROWSER)
 class AccessibilityTest {
 
     @ParameterizedTest

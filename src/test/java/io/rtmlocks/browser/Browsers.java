@@ -2,7 +2,6 @@
 package io.rtmlocks.browser;
 
 import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
@@ -16,10 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The installed Chromium, started once for all browser tests and closed with the JVM. Without Chromium the tests are
- * skipped; with {@code -Drtm.browser.required=true} they fail instead.
- */
+/** The installed Chromium, started once for all browser tests and closed with the JVM. */
 public final class Browsers {
 
     private static final List<String> WHOLE_BROWSERS = List.of("chromium", "chromium-browser", "google-chrome");
@@ -58,19 +54,18 @@ public final class Browsers {
 
     static synchronized Browser chromium() {
         if (chromium == null) {
-            chromium = start(executable(List.of(HEADLESS_SHELL))
-                    .or(() -> executable(WHOLE_BROWSERS))
-                    .orElseGet(() -> skipOrFail("no Chromium on the PATH: the browser tests did not run")));
+            chromium = start(executable(List.of(HEADLESS_SHELL)).orElseGet(Browsers::wholeChromium));
         }
         return chromium;
     }
 
     /** A browser with a back/forward cache, as users have it; the shared one has none. Closed with the JVM. */
     static Browser newChromiumWithPageCache() {
-        return start(
-                executable(WHOLE_BROWSERS)
-                        .orElseGet(() -> skipOrFail("no Chromium on the PATH: the browser tests did not run")),
-                "--disable-back-forward-cache");
+        return start(wholeChromium(), "--disable-back-forward-cache");
+    }
+
+    private static Path wholeChromium() {
+        return executable(WHOLE_BROWSERS).orElseGet(() -> required("chromium"));
     }
 
     private static Browser start(Path executable, String... ignoredDefaultArguments) {
@@ -92,9 +87,10 @@ public final class Browsers {
                 .findFirst();
     }
 
-    /** The program of this name on the PATH. Without it, the test is skipped or fails. */
+    /** The program of this name on the PATH. Without it, the test fails. */
     public static Path required(String program) {
-        return executable(List.of(program)).orElseGet(() -> skipOrFail("no " + program + " on the PATH"));
+        return executable(List.of(program))
+                .orElseGet(() -> fail(program + " is not on the PATH. Install it; .ci/run lists the packages."));
     }
 
     /** The arguments of a whole Chromium without a window. */
@@ -102,10 +98,5 @@ public final class Browsers {
         String unused = "--disable-features=" + String.join(",", UNUSED_FEATURES);
         return Stream.concat(Stream.of("--headless=new", "--window-size=500,400", unused), LAUNCH_ARGUMENTS.stream())
                 .toList();
-    }
-
-    /** Skips the test, or fails it where nothing may be missing. */
-    static Path skipOrFail(String message) {
-        return Boolean.getBoolean("rtm.browser.required") ? fail(message) : abort(message);
     }
 }

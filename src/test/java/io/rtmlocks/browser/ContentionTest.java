@@ -4,9 +4,12 @@ package io.rtmlocks.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.options.AriaRole;
+import io.rtmlocks.Tags;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pages in real browsers contend for a lock, and each sees what the others do. */
+@Tag(Tags.BROWSER)
 class ContentionTest {
 
     @Test

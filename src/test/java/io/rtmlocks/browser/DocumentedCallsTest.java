@@ -4,13 +4,16 @@ package io.rtmlocks.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import io.rtmlocks.Tags;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The calls in the documentation work in a page as written, in both styles of the API (protocol.md §8). */
+@Tag(Tags.BROWSER)
 class DocumentedCallsTest {
 
     private final DemoPages pages = new DemoPages();

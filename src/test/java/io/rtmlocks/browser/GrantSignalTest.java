@@ -4,10 +4,13 @@ package io.rtmlocks.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import io.rtmlocks.Tags;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The signal of a grant aborts when the lock may be lost, and the page reconnects after any failure. */
+@Tag(Tags.BROWSER)
 class GrantSignalTest {
 
     private static final String LOGIN_SCRIPT = """

@@ -8,13 +8,16 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
+import io.rtmlocks.Tags;
 import io.rtmlocks.js.ExampleApp;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example for React in browser-apps.md, and the composables for Vue, as users see them in browser windows of their own. */
+@Tag(Tags.BROWSER)
 class HooksTest {
     private static final String PAGE = """
             <!doctype html><div id="app"></div>

@@ -4,14 +4,17 @@ package io.rtmlocks.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import io.rtmlocks.Tags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With the default settings, a page can have a lock for each seat of a hall or each cell of a sheet. */
+@Tag(Tags.BROWSER)
 class ManyLocksTest {
 
     private static final int SEATS = 500;

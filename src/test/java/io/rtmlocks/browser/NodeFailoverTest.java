@@ -6,16 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser.NewContextOptions;
 import io.rtmlocks.DevCluster;
+import io.rtmlocks.Tags;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Users of the demo connect to several nodes, switch nodes with their locks, and reconnect elsewhere when their node
  * fails.
  */
+@Tag(Tags.BROWSER)
 class NodeFailoverTest {
 
     private static final String MOVE_BUTTON = "Move to another node";

@@ -7,13 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import io.rtmlocks.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a lock when its owner's page is reloaded, closed or duplicated, or loses the network. */
+@Tag(Tags.BROWSER)
 class PageLifecycleTest {
 
     private static final Duration TTL = Duration.ofSeconds(2);

@@ -7,6 +7,7 @@ import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.tls.TestCertificate;
 import java.io.IOException;
@@ -18,12 +19,15 @@ import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages and the SDK work through nginx as {@code conf/nginx.conf} configures it: with TLS, and under a path of their own. */
+@Tag(Tags.BROWSER)
+@Tag(Tags.EXTERNAL)
 class ProxyTest {
     private static final Path NGINX = Path.of("/usr/sbin/nginx");
     private static final String AROUND = """
@@ -48,7 +52,7 @@ class ProxyTest {
     @BeforeEach
     void start() throws Exception {
         if (!Files.isExecutable(NGINX)) {
-            Browsers.skipOrFail("nginx is not installed: the example in conf was not tried");
+            throw new AssertionError("This test needs " + NGINX + ". Install nginx.");
         }
         window = Browsers.chromium().newContext(new NewContextOptions().setIgnoreHTTPSErrors(true));
         node = RunningNode.with();

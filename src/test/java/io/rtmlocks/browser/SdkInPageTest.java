@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.Page;
+import io.rtmlocks.Tags;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The SDK in a page without a build: as a plain script, and as a module in a worker. */
+@Tag(Tags.BROWSER)
 class SdkInPageTest {
     private static final String TAKE_LOCK = """
             const rtm = new RTM({ url: new URL("/rtm", location.origin).href.replace("http", "ws"), userId: "alice" });

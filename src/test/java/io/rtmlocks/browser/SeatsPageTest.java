@@ -12,11 +12,14 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The front page: people in windows of their own want the same seat. */
+@Tag(Tags.BROWSER)
 class SeatsPageTest {
 
     private static Page openSeats(DemoPages pages, NewContextOptions options) {

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
+import io.rtmlocks.Tags;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A suspended page blocks nobody, neither in the back/forward cache nor frozen in the background. */
+@Tag(Tags.BROWSER)
 class SleepingPageTest {
 
     private static final String LOGIN_SCRIPT = """

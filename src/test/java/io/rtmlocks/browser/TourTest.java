@@ -8,9 +8,12 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import io.rtmlocks.DevCluster;
+import io.rtmlocks.Tags;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guided tour runs to its end on a real node, and ends when the user closes it. */
+@Tag(Tags.BROWSER)
 class TourTest {
 
     @Test

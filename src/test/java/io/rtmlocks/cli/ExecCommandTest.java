@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Main;
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
@@ -24,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,8 +247,11 @@ class ExecCommandTest {
 
     /** As with sudo, its variables do not tell where it comes from, and its parent has ended. */
     @Test
+    @Tag(Tags.ROOT)
     void processOfAnotherUser_endsBeforeTheRelease() throws Exception {
-        Assumptions.assumeTrue(System.getProperty("user.name").equals("root"), "only root can change its user");
+        assertThat(System.getProperty("user.name"))
+                .as("only root can change its user")
+                .isEqualTo("root");
         String asNobody = "env -i setpriv --reuid=65534 --clear-groups " + background("started") + "; sleep 0.2";
 
         assertThat(exec("--create", "c/l", "--", "sh", "-c", asNobody)).isZero();

@@ -2,11 +2,11 @@
 package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.Tags;
 import io.rtmlocks.version.FormatVersion;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -39,12 +39,14 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packaged program as a process: its output, its health checks and its exit status. */
+@Tag(Tags.PROCESS)
 class NodeProcessIT {
     private static final Pattern READY = Pattern.compile(
             "ready (http://127\\.0\\.0\\.1:\\d+/) \\(management (http://127\\.0\\.0\\.1:\\d+/health/ready)\\)");
@@ -67,11 +69,10 @@ class NodeProcessIT {
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "INT"})
     void devNode_servesAfterReadyAndExitsWith0OnSignal(String signal) throws Exception {
+        // A shell starts background processes with SIGINT ignored, and a JVM keeps it that way.
+        prefix = List.of("env", "--default-signal");
         Process node = start(Map.of(), "dev", "--port", "0");
         Matcher ready = awaitReady(node);
-        assumeThat(signal.equals("INT") && ignoresInterrupts(node))
-                .as("a shell starts background processes with SIGINT ignored, and a JVM keeps that")
-                .isFalse();
 
         assertThat(get(ready.group(1)).statusCode()).isLessThan(500);
         HttpResponse<String> health = get(ready.group(2));
@@ -86,14 +87,6 @@ class NodeProcessIT {
                 .isEmpty();
         assertThat(Files.readString(logFile())).contains("drained").doesNotContain("WARN", "ERROR", "\tat ");
         assertThat(temporaryFiles()).isEmpty();
-    }
-
-    /** Reads SIGINT's bit of the mask of ignored signals, on systems that have {@code /proc}. */
-    private static boolean ignoresInterrupts(Process process) throws IOException {
-        Path status = Path.of("/proc", Long.toString(process.pid()), "status");
-        return Files.exists(status)
-                && Files.readAllLines(status).stream()
-                        .anyMatch(line -> line.matches("SigIgn:\\s+\\p{XDigit}*[2367abefABEF]"));
     }
 
     @Test
@@ -292,8 +285,9 @@ class NodeProcessIT {
     }
 
     @Test
+    @Tag(Tags.ROOT)
     void folderOfAnotherUser_exitsWith2AndNamesTheCommand() throws Exception {
-        assumeThat(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))
+        assertThat(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))
                 .as("only root can change its user")
                 .isEqualTo(0);
         Path folder = Files.createDirectory(directory.resolve("foreign"));

@@ -2,9 +2,8 @@
 package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.node.Node;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster whose machine has no IPv4. Its nodes have names, and NAT translates the addresses of the names to those on which the nodes
  * listen. One of them returns with another address behind its name, as a new container does.
  */
+@Tag(Tags.ROOT)
 class AddressesIT {
 
     private static final int NODES = 3;
@@ -38,13 +39,7 @@ class AddressesIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void nodesBehindNamesAndNat_findEachOther() throws Exception {
-        String obstacle = Sandbox.unavailableReason();
-        if (obstacle != null) {
-            if (Boolean.getBoolean("rtm.netns.required")) {
-                fail(obstacle);
-            }
-            abort(obstacle);
-        }
+        Sandbox.checkAvailable();
         List<String> jvmArguments =
                 List.of("-Xmx600m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dsun.net.inetaddr.ttl=1");
 

@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -15,12 +16,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes form one service: clients use any node, and locks survive the loss of one node. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag(Tags.PROCESS)
 class ClusterIT {
 
     private static final int LOCKS = 12;

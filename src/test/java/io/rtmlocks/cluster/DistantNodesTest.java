@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
@@ -18,12 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /** Nodes that are 30 ms apart in each direction find leaders and serve. Proxies at their addresses delay the messages. */
-@EnabledOnOs(value = OS.LINUX, disabledReason = "needs 127.0.0.0/8 as addresses of this machine")
+@Tag(Tags.SLOW)
 class DistantNodesTest {
 
     private static final int NODES = 3;

@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node of a cluster that keeps everything in memory is killed within a second after it joined, again and again. It returns each time,
  * and a client keeps its lock. {@code -Drtm.deaths.rounds=20} gives a longer run.
  */
+@Tag(Tags.PROCESS)
 class DyingNodeIT {
 
     private static final int ROUNDS = Integer.getInteger("rtm.deaths.rounds", 2);

@@ -61,10 +61,6 @@ record FaultPlan(int kills, int killsOfAll, int pauses, int partitions, int roll
                 .collect(Collectors.joining(","));
     }
 
-    FaultPlan withoutPartitions() {
-        return new FaultPlan(kills, killsOfAll, pauses, 0, rollingRestarts, seed);
-    }
-
     List<Fault> faults() {
         List<Fault> faults = new ArrayList<>();
         faults.addAll(Collections.nCopies(kills, Fault.KILL));

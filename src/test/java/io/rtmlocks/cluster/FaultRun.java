@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -19,7 +18,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Runs three nodes under load, injects one fault after the other, and checks the recorded history. */
 final class FaultRun implements AutoCloseable {
@@ -34,7 +32,7 @@ final class FaultRun implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
     private final FaultPlan plan;
-    private final @Nullable NetworkNamespaces namespaces;
+    private final NetworkNamespaces namespaces;
     private final Path directory;
     private final ProcessCluster cluster;
     private final ClientNetwork network;
@@ -48,13 +46,8 @@ final class FaultRun implements AutoCloseable {
      * @param directory for logs
      * @param data for the folders of the nodes
      */
-    FaultRun(
-            FaultPlan plan,
-            List<NodeAddresses> addresses,
-            @Nullable NetworkNamespaces namespaces,
-            Path directory,
-            Path data)
-            throws Exception {
+    private FaultRun(FaultPlan plan, NetworkNamespaces namespaces, Path directory, Path data) throws Exception {
+        List<NodeAddresses> addresses = namespaces.addresses();
         this.plan = plan;
         this.namespaces = namespaces;
         this.directory = directory;
@@ -103,7 +96,7 @@ final class FaultRun implements AutoCloseable {
             FaultPlan plan = FaultPlan.parse(arguments[0]);
             Path logs = Path.of(arguments[1]);
             Path data = Path.of(arguments[2]);
-            try (FaultRun run = new FaultRun(plan, namespaces.addresses(), namespaces, logs, data)) {
+            try (FaultRun run = new FaultRun(plan, namespaces, logs, data)) {
                 status = run.findings().isEmpty() ? 0 : 1;
             }
         } catch (Exception | Error e) {
@@ -189,21 +182,17 @@ final class FaultRun implements AutoCloseable {
                 cluster.signal(node, "CONT");
             }
             case FULL_PARTITION ->
-                partitionAndMeasure(node, () -> requireNamespaces().partition(node));
+                partitionAndMeasure(node, () -> namespaces.partition(node));
             case OUTBOUND_PARTITION ->
-                partitionAndMeasure(node, () -> requireNamespaces().dropOutbound(node));
+                partitionAndMeasure(node, () -> namespaces.dropOutbound(node));
             case INBOUND_PARTITION ->
-                partitionAndMeasure(node, () -> requireNamespaces().dropInbound(node));
+                partitionAndMeasure(node, () -> namespaces.dropInbound(node));
             case INBOUND_PARTITION_FROM_ONE ->
-                partitionTemporarily(node, () -> requireNamespaces().dropInboundFrom(node, (node + 1) % NODES));
+                partitionTemporarily(node, () -> namespaces.dropInboundFrom(node, (node + 1) % NODES));
             case CLIENT_PARTITION ->
-                partitionTemporarily(node, () -> requireNamespaces().partitionFromClients(node));
+                partitionTemporarily(node, () -> namespaces.partitionFromClients(node));
             case ROLLING_RESTART -> rollingRestart();
         }
-    }
-
-    private NetworkNamespaces requireNamespaces() {
-        return Objects.requireNonNull(namespaces, "partitions need network namespaces");
     }
 
     private void kill(int node) throws Exception {
@@ -238,7 +227,7 @@ final class FaultRun implements AutoCloseable {
                         .isPresent());
         long remainingMillis = PARTITION_MILLIS_MIN - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - faultNanos);
         LoadClient.pause(Math.max(0, remainingMillis));
-        requireNamespaces().heal(node);
+        namespaces.heal(node);
         long timeoutMillis = TimeUnit.SECONDS.toMillis(SERVES_SECONDS_MAX);
         report.majorityServesAfterMillis.add(
                 outage(faultNanos).servesAfterMillis(majority, SHARDS).orElse(timeoutMillis));
@@ -253,7 +242,7 @@ final class FaultRun implements AutoCloseable {
     private void partitionTemporarily(int node, Runnable partition) throws InterruptedException {
         partition.run();
         LoadClient.pause(PARTITION_MILLIS_MIN);
-        requireNamespaces().heal(node);
+        namespaces.heal(node);
     }
 
     private void rollingRestart() throws Exception {

@@ -2,13 +2,13 @@
 package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.rtmlocks.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,10 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes with {@code data.dir} are killed, one and all at once, paused, restarted and partitioned under load: no acknowledged change is
  * lost, no lock has two owners, no subscriber misses an event, and guarded counters are exact.
  *
- * <p>Partitions need network namespaces. Without them the test injects only the other faults and counts as skipped; with
- * {@code -Drtm.netns.required=true} it fails instead. By default each fault is injected once, but for the rolling restart, which {@link
- * RollingUpgradeIT} has; {@code -Drtm.faults.rounds=50} gives a long run with all of them.
+ * <p>By default each fault is injected once, except for the rolling restart, which {@link RollingUpgradeIT} covers.
+ * {@code -Drtm.faults.rounds=50} gives a long run with all of them.
  */
+@Tag(Tags.ROOT)
+@Tag(Tags.PROCESS)
 class FaultsIT {
 
     private static final List<String> JVM_ARGUMENTS =
@@ -36,22 +37,11 @@ class FaultsIT {
     void nodesAndNetworkFail_historyIsCorrect() throws Exception {
         FaultPlan plan = FaultPlan.fromProperties();
         Path directory = Files.createTempDirectory(Files.createDirectories(LOGS), "run");
-        String obstacle = Sandbox.unavailableReason();
-        if (obstacle == null) {
-            int status = Sandbox.run(
-                    FaultRun.class, JVM_ARGUMENTS, List.of(plan.encode(), directory.toString(), data.toString()));
-            assertThat(status)
-                    .as("the exit status; the report is printed above")
-                    .isZero();
-            return;
-        }
-        if (Boolean.getBoolean("rtm.netns.required")) {
-            fail(obstacle);
-        }
-        try (FaultRun run =
-                new FaultRun(plan.withoutPartitions(), NodeAddresses.onLoopback(3), null, directory, data)) {
-            assertThat(run.findings()).isEmpty();
-        }
-        abort("passed without partitions: " + obstacle);
+        Sandbox.checkAvailable();
+
+        int status = Sandbox.run(
+                FaultRun.class, JVM_ARGUMENTS, List.of(plan.encode(), directory.toString(), data.toString()));
+
+        assertThat(status).as("the exit status; the report is printed above").isZero();
     }
 }

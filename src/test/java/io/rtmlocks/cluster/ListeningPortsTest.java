@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
@@ -17,12 +18,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /** A node listens only on the addresses and ports in its settings. */
-@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc, and 127.0.0.0/8 as addresses of this machine")
+@Tag(Tags.SLOW)
 class ListeningPortsTest {
 
     private static final String CLUSTER_HOST = "127.0.0.1";

@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
@@ -15,10 +16,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes become five, then three others, one at a time, while clients work: no lock is lost, and no change. */
+@Tag(Tags.PROCESS)
 class MembershipIT {
 
     private static final int LOCKS = 12;

@@ -27,7 +27,7 @@ class ReturnSearch {
         long seed = Long.getLong("rtm.seed", ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
         int seconds = Integer.getInteger("rtm.returns.seconds", 600);
         System.out.printf("-Drtm.seed=%d -Drtm.returns.seconds=%d%n", seed, seconds);
-        assertThat(Sandbox.unavailableReason()).isNull();
+        Sandbox.checkAvailable();
         Path directory = Files.createTempDirectory(Files.createDirectories(LOGS), "run");
 
         int status = Sandbox.run(

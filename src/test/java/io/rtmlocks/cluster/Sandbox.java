@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a program in new network, process and mount namespaces. They disappear when the program or the test ends. Needs Linux, root,
@@ -27,28 +28,18 @@ final class Sandbox {
             "sh");
     private static final List<String> CAPABILITY_CHECK =
             List.of("sh", "-c", "ip netns add trial && ip netns exec trial iptables -w -A INPUT -j DROP");
-    private static final long CAPABILITY_CHECK_SECONDS_MAX = 30;
 
     private Sandbox() {}
 
-    /** @return why this machine cannot run a sandbox, or null if it can */
-    static @Nullable String unavailableReason() {
-        try {
-            Process check = new ProcessBuilder(inSandbox(CAPABILITY_CHECK))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.PIPE)
-                    .start();
-            String output =
-                    new String(check.getInputStream().readAllBytes(), java.nio.charset.Charset.defaultCharset());
-            boolean hasExited = check.waitFor(CAPABILITY_CHECK_SECONDS_MAX, TimeUnit.SECONDS);
-            return hasExited && check.exitValue() == 0
-                    ? null
-                    : "no network namespaces here (root? iproute2? iptables?): " + output.strip();
-        } catch (IOException e) {
-            return "no network namespaces here: " + e.getMessage();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+    /** Fails the test if this machine cannot run a sandbox. */
+    static void checkAvailable() throws IOException, InterruptedException {
+        Process check = new ProcessBuilder(inSandbox(CAPABILITY_CHECK))
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(check.waitFor())
+                .as("network namespaces need root and the packages iproute2 and iptables: %s", output)
+                .isZero();
     }
 
     /** Runs a main class in a sandbox, with the class path of this process. Prints its output and returns its exit status. */

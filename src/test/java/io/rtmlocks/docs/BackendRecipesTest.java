@@ -3,6 +3,7 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.IOException;
@@ -10,14 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The recipes of browser-apps.md in JavaScript work together: a page saves documents through a backend with PostgreSQL. Runs with {@code
- * -Drtm.npm=true}, because it installs packages from npm.
+ * The recipes of browser-apps.md in JavaScript work together: a page saves documents through a backend with PostgreSQL. The test installs
+ * packages from npm.
  */
+@Tag(Tags.EXTERNAL)
 class BackendRecipesTest {
     /** File → a part of its code in browser-apps.md. */
     private static final Map<String, String> RECIPES = Map.of(
@@ -34,7 +36,6 @@ class BackendRecipesTest {
 
     @Test
     void page_savesThroughTheBackend(@TempDir Path data) throws Exception {
-        Assumptions.assumeTrue(Boolean.getBoolean("rtm.npm"), "needs -Drtm.npm=true");
         try (PostgresServer postgres = new PostgresServer(data);
                 RunningNode node = RunningNode.with();
                 RunningNode guarded = RunningNode.with("auth.mode", "jwt", "auth.hmacSecret", SECRET)) {

@@ -12,12 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 
-/**
- * A PostgreSQL of its own for a test, from the programs of this machine. Without them the test is skipped; with {@code
- * -Drtm.postgres.required=true} it fails instead.
- */
+/** A PostgreSQL server of its own for a test, run from the programs installed on this machine. */
 final class PostgresServer implements AutoCloseable {
     static final String USER = "postgres";
     private static final Path PACKAGES = Path.of("/usr/lib/postgresql");
@@ -30,11 +26,7 @@ final class PostgresServer implements AutoCloseable {
 
     /** @param directory a new one, which other users may enter */
     PostgresServer(Path directory) throws IOException, InterruptedException {
-        Optional<Path> found = programs();
-        if (!Boolean.getBoolean("rtm.postgres.required")) {
-            Assumptions.assumeTrue(found.isPresent(), "needs the package postgresql");
-        }
-        this.programs = found.orElseThrow();
+        this.programs = programs().orElseThrow(() -> new AssertionError("This test needs the package postgresql."));
         this.directory = directory;
         boolean isRoot = System.getProperty("user.name").equals("root");
         if (isRoot) {

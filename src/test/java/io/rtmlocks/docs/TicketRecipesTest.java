@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rtmlocks.Tags;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
@@ -24,11 +25,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -134,15 +134,17 @@ class TicketRecipesTest {
     }
 
     @Test
+    @Tag(Tags.EXTERNAL)
     void python_acceptsTheOwnersTicketOnly() throws Exception {
-        Optional<String> python =
-                Stream.of("python3", "/usr/bin/python3").filter(this::hasPyJwt).findFirst();
-        Assumptions.assumeTrue(python.isPresent(), "needs Python with PyJWT and cryptography");
+        String python = Stream.of("python3", "/usr/bin/python3")
+                .filter(this::hasPyJwt)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("This test needs python3-jwt and python3-cryptography."));
         Files.writeString(directory.resolve("tickets.py"), code("python", "PyJWKClient"));
         Path program = Files.writeString(directory.resolve("program.py"), CHECK_IN_PYTHON);
 
         List<String> lines = output(List.of(
-                python.get(),
+                python,
                 program.toString(),
                 LOCK,
                 ticket(Duration.ofMinutes(50)),

@@ -2,8 +2,8 @@
 package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
@@ -22,10 +22,12 @@ import java.nio.file.Path;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file system of its own becomes full, or read-only, under a node: nothing that was acknowledged is lost. Only root can mount one. */
+@Tag(Tags.ROOT)
 class MountedDiskNodeTest {
     private static final int SEGMENT_BYTES = 64 * 1024;
     private static final StorageSettings SETTINGS =
@@ -46,8 +48,8 @@ class MountedDiskNodeTest {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(IMAGE_BYTES);
         }
-        assumeThat(succeeds("mkfs.ext4", "-q", image.toString()) && mount())
-                .as("this user can mount a file system")
+        assertThat(succeeds("mkfs.ext4", "-q", image.toString()) && mount())
+                .as("this test needs root, a loop device and mkfs.ext4 (package e2fsprogs)")
                 .isTrue();
     }
 

@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonArray;
@@ -15,10 +16,12 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three disks are replaced: the cluster goes on from the third, and no lock gets a second owner. */
+@Tag(Tags.PROCESS)
 class ReplacedDisksIT {
     private static final int TTL_MAX_SECONDS = 60;
 

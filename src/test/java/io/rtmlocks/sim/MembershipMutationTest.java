@@ -3,13 +3,16 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation of replicas on nodes that come and go finds each of these planted faults within a few seeds. */
+@Tag(Tags.MUTATION)
 class MembershipMutationTest {
 
     private static final int SEEDS_MAX = 30;

@@ -3,13 +3,16 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@link PowerCutSimulationTest} would find these faults: a node promises something that a power cut takes from its disk. */
+@Tag(Tags.MUTATION)
 class PowerCutMutationTest {
 
     enum Mutation {

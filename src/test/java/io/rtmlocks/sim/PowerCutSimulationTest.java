@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -27,8 +25,6 @@ class PowerCutSimulationTest {
     static final long FIRST_SEED = 12;
 
     static final int SHARD_SEEDS = 6;
-
-    private static final int SHARD_RUNS_FOR_A_CLUSTER_RUN = 20;
 
     private enum Subject {
         /** The logs of one shard, without gateways and clients: a hundred power cuts in a moment. */
@@ -73,29 +69,26 @@ class PowerCutSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void fixedSeeds_allInvariantsHold(Subject subject) {
-        Long chosenSeed = Long.getLong("rtm.seed");
-        if (chosenSeed != null) {
-            subject.powerCuts(chosenSeed, new TreeMap<>());
-            return;
-        }
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + subject.fixedSeeds; seed++) {
-            assertThat(subject.powerCuts(seed, new TreeMap<>())).isPositive();
-        }
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "rtm.sim.seconds", matches = "\\d+")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void newSeeds_allInvariantsHold() {
+    void powerFails_allInvariantsHold(Subject subject) {
         Map<String, Long> totals = new TreeMap<>();
-        SplittableRandom seeds = new SplittableRandom();
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("rtm.sim.seconds"));
-        long runs = 0;
-        do {
-            Subject subject = runs++ % SHARD_RUNS_FOR_A_CLUSTER_RUN == 0 ? Subject.CLUSTER : Subject.SHARD;
-            subject.powerCuts(seeds.nextLong(), totals);
-        } while (System.nanoTime() < endNanos);
-        System.out.println(runs + " seeds, " + totals);
+        Long chosenSeed = Long.getLong("rtm.seed");
+        Long searchSeconds = Long.getLong("rtm.sim.seconds");
+        if (chosenSeed != null) {
+            subject.powerCuts(chosenSeed, totals);
+        } else if (searchSeconds != null) {
+            SplittableRandom seeds = new SplittableRandom();
+            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(searchSeconds) / Subject.values().length;
+            long runs = 0;
+            do {
+                subject.powerCuts(seeds.nextLong(), totals);
+                runs++;
+            } while (System.nanoTime() < endNanos);
+            System.out.println(subject + ": " + runs + " seeds, " + totals);
+        } else {
+            for (long seed = FIRST_SEED; seed < FIRST_SEED + subject.fixedSeeds; seed++) {
+                assertThat(subject.powerCuts(seed, totals)).isPositive();
+            }
+        }
     }
 }

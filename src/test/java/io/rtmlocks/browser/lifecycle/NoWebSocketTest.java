@@ -4,6 +4,7 @@ package io.rtmlocks.browser.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
@@ -22,6 +23,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,6 +34,7 @@ import org.openqa.selenium.remote.RemoteWebDriver;
  * Pages behind proxies that let no WebSocket through get their locks, keep them over a reload and over a restart of the node, and hand them
  * over: the same steps in each browser, one page behind each {@link ObstructingProxy}.
  */
+@Tag(Tags.BROWSER)
 class NoWebSocketTest {
 
     /** From the arrival of the SDK until the page has its lock, on a busy machine; an idle one takes half of it. */

@@ -3,6 +3,7 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -31,6 +33,7 @@ import org.openqa.selenium.remote.RemoteWebDriver;
  * each browser.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tags.BROWSER)
 abstract class ReturningPageTests {
 
     /** Only a test that fails waits for so long. */

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks;
+
+/**
+ * The JUnit tags of this project. {@code mvn verify} runs the tests without a tag, which need only a JDK, Maven and a POSIX shell.
+ * {@code mvn verify -Pall} runs every test, and needs Linux. No test skips itself: if something is missing, it fails and says what to
+ * install.
+ */
+public final class Tags {
+
+    /** Drives Chromium, Firefox or WebKit. */
+    public static final String BROWSER = "browser";
+
+    /** Needs root: it creates network namespaces, mounts a file system, or changes its user. */
+    public static final String ROOT = "root";
+
+    /** Runs an external program, such as PostgreSQL, nginx, Python or npm. */
+    public static final String EXTERNAL = "external";
+
+    /** Starts nodes as real processes, and signals, pauses or kills them. */
+    public static final String PROCESS = "process";
+
+    /** Plants a fault, and expects a simulation to detect it. */
+    public static final String MUTATION = "mutation";
+
+    /** Needs nothing special, but takes too long for every build: it waits in real time, or puts nodes under load. */
+    public static final String SLOW = "slow";
+
+    private Tags() {}
+}
