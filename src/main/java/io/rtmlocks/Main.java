@@ -3,6 +3,7 @@ package io.rtmlocks;
 
 import io.rtmlocks.cli.NativeText;
 import io.rtmlocks.cli.RootCommand;
+import io.rtmlocks.cli.UnsafeWarning;
 import io.rtmlocks.config.LogSettings;
 import java.io.FileDescriptor;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ public final class Main {
      */
     public static void main(String[] args) {
         LogSettings.initialize(System.getenv());
+        UnsafeWarning.suppress();
         ensureCommonPoolThreads();
         String[] arguments = NativeText.arguments(args);
         System.exit(new RootCommand(System.getenv(), System.in)

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,6 +48,9 @@ import picocli.CommandLine.Parameters;
         })
 final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int EXIT_STATUS_MAX = 255;
+
+    /** Java reports EACCES only in the message: as "error=13" in Java 17 and 21, and as "error: 13" in Java 25. */
+    private static final Pattern PERMISSION_DENIED = Pattern.compile("error(=|: )13\\b");
 
     /** With {@code --no-wait}: the time for a healthy service to answer. */
     private static final Duration NO_WAIT_TIMEOUT = Duration.ofSeconds(10);
@@ -222,7 +226,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             return ChildProcess.start(commandLine, variables, ExecVariable.RTM_LOGIN_TOKEN.name());
         } catch (IOException e) {
             String message = String.valueOf(e.getMessage());
-            boolean isDenied = message.contains("error=13");
+            boolean isDenied = PERMISSION_DENIED.matcher(message).find();
             throw new FailedException(
                     isDenied ? ExitStatus.COMMAND_NOT_EXECUTABLE : ExitStatus.COMMAND_NOT_FOUND, message);
         }

@@ -355,6 +355,15 @@ class ExecCommandTest {
         node.login("bob").awaitLock("l", view -> view.getString("owner").isEmpty());
     }
 
+    /** Java starts such a program itself, without {@code env}, and each version of Java words the failure differently. */
+    @Test
+    void unstartableCommandWithEqualsSignInName_hasTheSameStatuses() throws IOException {
+        Path file = Files.writeString(directory.resolve("a=b"), "text");
+
+        assertThat(exec("--create", "c/l", "--", "/no/such/a=b")).isEqualTo(ExitStatus.COMMAND_NOT_FOUND);
+        assertThat(exec("c/l", "--", file.toString())).isEqualTo(ExitStatus.COMMAND_NOT_EXECUTABLE);
+    }
+
     @Test
     void unreachableService_isReported() {
         assertThat(run(

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.vertx.core.json.JsonObject;
@@ -41,6 +42,16 @@ class LogIT {
                 .extracting(line -> line.getString("event"))
                 .containsExactly("data-in-memory", "node-serves", "draining", "drained");
         assertThat(log).allMatch(line -> line.fieldNames().containsAll(List.of("time", "level", "message", "logger")));
+    }
+
+    /** Newer versions of Java print warnings about native code and {@code sun.misc.Unsafe}, which Netty and Hazelcast use. */
+    @Test
+    void cluster_logsNothingButJson() throws Exception {
+        String port = String.valueOf(FreePorts.firstForDevNodes(2));
+
+        assertThat(logOfRun(Map.of(), "dev", "--nodes", "2", "--port", port))
+                .isNotEmpty()
+                .allMatch(line -> new JsonObject(line).containsKey("level"));
     }
 
     @Test
