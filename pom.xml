@@ -22,12 +22,7 @@
     <!-- Fixed, so that equal sources give an equal jar. -->
     <project.build.outputTimestamp>1980-01-01T00:00:02Z</project.build.outputTimestamp>
 
-    <!-- The Vert.x modules are not released in step: each is the newest that is available. -->
-    <vertx.version>5.1.10</vertx.version>
-    <vertx.web.version>5.1.6</vertx.web.version>
-    <!-- That of vertx-core, of which these are the native libraries. -->
-    <netty.version>4.2.19.Final</netty.version>
-    <vertx.hazelcast.version>5.1.5</vertx.hazelcast.version>
+    <vertx.version>5.2.3</vertx.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <jackson.version>2.21.7</jackson.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -71,6 +66,9 @@
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <palantir.version>2.101.0</palantir.version>
     <surefire.version>3.6.0</surefire.version>
+    <!-- Tests that carry any JUnit tag are left to the profile "all". -->
+    <excludedGroups>any()</excludedGroups>
+    <rtm.all>false</rtm.all>
     <!-- Test classes are spread over six JVMs, also on two cores: many wait for browsers or real time. FreePorts has a range for each. -->
     <test.jvm.count>6</test.jvm.count>
     <!-- Most integration tests start three processes or more. -->
@@ -100,15 +98,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Also sets the versions of Netty and Jackson. -->
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-core</artifactId>
+        <artifactId>vertx-stack-depchain</artifactId>
         <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-auth-common</artifactId>
-        <version>${vertx.web.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -138,24 +134,20 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
-      <version>${vertx.web.version}</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-hazelcast</artifactId>
-      <version>${vertx.hazelcast.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
-      <version>${netty.version}</version>
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
-      <version>${netty.version}</version>
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
     </dependency>
@@ -352,13 +344,11 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-junit5</artifactId>
-      <version>${vertx.web.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-json-schema</artifactId>
-      <version>${vertx.web.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -1038,7 +1028,11 @@
           <runOrder>random</runOrder>
           <runOrderRandomSeed>1</runOrderRandomSeed>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
+          <systemPropertyVariables>
+            <rtm.all>${rtm.all}</rtm.all>
+          </systemPropertyVariables>
           <environmentVariables>
+            <RTM_ALL>${rtm.all}</RTM_ALL>
             <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
           </environmentVariables>
         </configuration>
@@ -1067,7 +1061,11 @@
           <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
           <!-- Not the shaded jar: it would put every dependency on the class path twice. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <systemPropertyVariables>
+            <rtm.all>${rtm.all}</rtm.all>
+          </systemPropertyVariables>
           <environmentVariables>
+            <RTM_ALL>${rtm.all}</RTM_ALL>
             <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
           </environmentVariables>
         </configuration>
@@ -1176,6 +1174,14 @@
   </build>
 
   <profiles>
+    <!-- Every test, with the full number of seeds. A missing browser, network namespace or server is a failure. -->
+    <profile>
+      <id>all</id>
+      <properties>
+        <excludedGroups/>
+        <rtm.all>true</rtm.all>
+      </properties>
+    </profile>
     <!-- Gives the browser's driver to an IDE that runs tests by itself. IntelliJ IDEA switches it on. -->
     <profile>
       <id>ide</id>
