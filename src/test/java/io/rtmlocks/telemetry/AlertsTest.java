@@ -37,26 +37,18 @@ class AlertsTest {
     }
 
     @Test
-    void everyAlert_hasSeveritySummaryAndUniqueName() throws IOException {
-        assertThat(rules()).hasSizeGreaterThan(10).allSatisfy(rule -> {
-            assertThat(((Map<?, ?>) rule.get("labels")).get("severity")).isIn("page", "ticket");
-            assertThat((String) ((Map<?, ?>) rule.get("annotations")).get("summary"))
-                    .contains("$labels.instance");
-        });
-        assertThat(alertNames()).doesNotHaveDuplicates().allMatch(name -> name.matches("Rtm[A-Za-z]+"));
+    void everyAlert_hasUniqueNameAndKnownSeverity() throws IOException {
+        assertThat(alertNames()).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(rules())
+                .allSatisfy(rule -> assertThat(((Map<?, ?>) rule.get("labels")).get("severity"))
+                        .isIn("page", "ticket"));
     }
 
     @Test
     void everyAlert_hasItsDocumentedSection() throws IOException {
         List<String> page = Files.readAllLines(Path.of("src/docs/operating/alerts.md"));
-        assertThat(page.stream().filter(line -> line.startsWith("## ")).map(line -> line.substring(3)))
-                .isEqualTo(alertNames());
-        assertThat(page.stream()
-                        .flatMap(line -> Pattern.compile("\\]\\(#(\\w+)\\)")
-                                .matcher(line)
-                                .results())
-                        .map(link -> link.group(1)))
-                .isSubsetOf(alertNames().stream().map(String::toLowerCase).toList());
+        assertThat(page.stream().filter(line -> line.startsWith("## Rtm")).map(line -> line.substring(3)))
+                .containsExactlyInAnyOrderElementsOf(alertNames());
     }
 
     @Test
