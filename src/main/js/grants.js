@@ -81,6 +81,8 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
   const unsubscribed = new Map();
   let latestProof = 0;
   let checkedJumpAt = -Infinity;
+  /** No grant ends before this moment, for which the timer is set. */
+  let checkAt = Infinity;
   /** @type {any} */
   let timer;
 
@@ -131,18 +133,35 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
     return isLeaving(grant.lock) ? 0 : validMs;
   };
 
-  /** Ends the grants that are not valid any more. Runs before anything else that the SDK does. */
-  const check = () => {
-    let checkInMs = Infinity;
+  /** Ends those of the locks' grants that are not valid any more, and sets the timer for the first of the others that may end. */
+  const watch = (/** @type {import("./rtm-locks.js").LockRef[]} */ locks) => {
     const caps = pendingCaps();
-    for (const grant of held.values()) checkInMs = Math.min(checkInMs, review(grant, caps).checkInMs);
-    clearTimeout(timer);
-    if (checkInMs === Infinity) return;
-    timer = startTimer(check, Math.min(CHECK_MS, checkInMs));
+    let checkInMs = CHECK_MS;
+    for (const lock of locks) {
+      const grant = get(lock);
+      if (grant) checkInMs = Math.min(checkInMs, review(grant, caps).checkInMs);
+    }
+    if (!held.size) return;
+    if (now() + checkInMs < checkAt) {
+      checkAt = now() + checkInMs;
+      clearTimeout(timer);
+      timer = startTimer(checkAll, checkInMs);
+    }
     if (latestJump().at <= checkedJumpAt) return;
     checkedJumpAt = latestJump().at;
     const awakeAt = now();
     for (const lock of locksOf(() => true)) askShard(lock, awakeAt).catch(ignore);
+  };
+
+  const checkAll = () => {
+    clearTimeout(timer);
+    checkAt = Infinity;
+    if (held.size) watch(locksOf(() => true));
+  };
+
+  /** Ends the grants that are not valid any more. Runs before anything else that the SDK does, so it looks at them only when one is due. */
+  const check = () => {
+    if (now() >= checkAt || latestJump().at > checkedJumpAt || !held.size) checkAll();
   };
 
   /** The service has these locks for us at `base` or later. */
@@ -160,7 +179,7 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
   const confirm = (/** @type {any[]} */ locks, /** @type {number} */ base) => {
     for (const lock of locks) if (get(lock)?.lock.fencingToken === lock.fencingToken) ends.learn(lock, base);
     extend(locks, base);
-    check();
+    watch(locks);
   };
 
   /** A grant may outlive an upgrade of the service. */
@@ -210,14 +229,14 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
       noteStated(locks);
       for (const lock of locks) ends.learn(lock, sentAt && sentAt + VALID_PART * lock.waitedMs, sentAt);
       for (const lock of locks) if (get(lock)?.isStated && ends.isVague(lock)) askForEnd(lock);
-      check();
+      watch(locks);
     },
 
     /** `LOCK_ENDING` or `LOCK_KEPT`. Only the shard's answer to a question can move an end later. */
     onEndEvent(/** @type {any} */ event) {
       ends.onEvent(event);
       if (get(event)?.isStated && ends.isVague(event)) askForEnd(lockRefOf(event));
-      check();
+      watch([event]);
     },
 
     /**
@@ -238,12 +257,12 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
         if (event?.fencingToken === lock.fencingToken) onWanted(event);
       }
       extend([lock], Math.max(sentAt, latestProof));
-      check();
+      watch([lock]);
       const forApp = { ...reply, signal: askingSignal(grant.controller, () => !validForMs(grant)), validForMs: () => validForMs(grant) };
       if (!grant.isUnproven) return forApp;
       const onProof = () => {
         grant.isUnproven = false;
-        check();
+        watch([lock]);
         return forApp;
       };
       return askShard(lock, Math.max(sentAt, ends.learnedAt(lock))).then(onProof, onProof);

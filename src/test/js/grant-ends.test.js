@@ -178,15 +178,23 @@ test("smallJumpOfTheClock_delaysTheAbort_byNoMoreThanTheJump", loggedIn(async ({
   assert.equal(isTold, true);
 }));
 
-test("checkOfManyGrants_looksAtTheUnansweredAcquiresOnce", () => {
-  let looks = 0;
-  const acquires = () => (looks++, []);
+test("grantsAndFrames_doNotWalkTheOtherGrants", () => inWorld(async () => {
+  const COUNT = 200;
   const times = { heartbeatMs: () => 5000, roundTripMs: () => 0 };
-  const grants = createGrants({ ...times, askShard: async () => {}, isLeaving: () => false, acquires });
-  for (let i = 0; i < 20; i++) grants.add({ ...HELD, ...STATED, lockName: `cell ${i}` }, now());
-  looks = 0;
-  grants.check();
-  grants.loseAll("LOST");
-  grants.check();
-  assert.equal(looks, 2);
-});
+  const grants = createGrants({ ...times, askShard: async () => {}, isLeaving: () => false, acquires: () => [] });
+  const acquire = (lockName) => {
+    const reply = { ...HELD, ...STATED, lockName, waitedMs: 0 };
+    grants.check();
+    grants.onAcquired([reply], now());
+    grants.add(reply, now());
+  };
+  acquire("first");
+  const first = grants.get({ ...HELD, lockName: "first" });
+  const { base } = first;
+  let looks = 0;
+  Object.defineProperty(first, "base", { get: () => (looks++, base) });
+
+  for (let i = 0; i < COUNT; i++) acquire(`cell ${i}`);
+
+  assert.ok(looks <= 1, `${looks} looks at the first grant`);
+}));
