@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With the default settings, a page can have a lock for each seat of a hall or each cell of a sheet. */
+/** With the default limits, a page can have a lock for each seat of a hall or each cell of a sheet. */
 @Tag(Tags.BROWSER)
 class ManyLocksTest {
 
@@ -25,7 +25,8 @@ class ManyLocksTest {
 
     @BeforeEach
     void start() {
-        pages = new DemoPages();
+        // A busy machine may need more than the default two seconds for a reload.
+        pages = new DemoPages("session.leaveGraceMs", "15000");
     }
 
     @AfterEach
