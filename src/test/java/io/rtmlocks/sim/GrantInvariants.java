@@ -7,7 +7,6 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.Rejection;
-import io.rtmlocks.lock.Request;
 import io.rtmlocks.sim.CommittedHistory.RequestKey;
 import io.rtmlocks.sim.GrantLedger.Entry;
 import io.rtmlocks.sim.HeldLocks.Grant;
@@ -33,8 +32,10 @@ final class GrantInvariants {
     static final class OnlyOwnersTrust implements Invariant {
         private final Simulation simulation;
 
-        /** Grants whose longest time to hold a {@code setLock} has changed. */
+        /** Grants whose longest time to hold a {@code setLock} has shortened. */
         private final Set<Grant> limitedGrants = new HashSet<>();
+
+        private final Map<LockRef, Long> maxHoldSecondsByLock = new HashMap<>();
 
         OnlyOwnersTrust(Simulation simulation) {
             this.simulation = simulation;
@@ -42,11 +43,20 @@ final class GrantInvariants {
 
         @Override
         public void onApplied(int shard, Command command, List<Effect> effects) {
-            if (command instanceof Command.ClientRequest client
-                    && client.request() instanceof Request.SetLock set
-                    && set.updateExisting()
-                    && set.maxHoldSeconds() > 0) {
-                LockRef lock = new LockRef(set.channel(), set.lockName());
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.LockEventPublished published
+                        && published.event().type() == LockEvent.Type.SET) {
+                    onSet(published.event());
+                }
+            }
+        }
+
+        private void onSet(LockEvent event) {
+            LockRef lock = new LockRef(event.channel(), event.lockName());
+            long limitSeconds = event.limits() == null ? 0 : event.limits().maxHoldSeconds();
+            long seconds = limitSeconds == 0 ? Long.MAX_VALUE : limitSeconds;
+            Long secondsBefore = maxHoldSecondsByLock.put(lock, seconds);
+            if (secondsBefore != null && seconds < secondsBefore) {
                 simulation.grants().present(lock).forEach(entry -> limitedGrants.add(entry.grant));
             }
         }
