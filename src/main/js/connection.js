@@ -18,22 +18,12 @@
  * closes with `COMES_BACK`.
  */
 import { latestJump, now, since, startTimer } from "./clock.js";
+import {
+  BAD_FRAMES, COMES_BACK, GOING_AWAY, NORMAL, ORIGIN_REFUSED, OVERLOADED, PAGE_LEFT, RATE_IGNORED, TAKEN_OVER, TOKEN_EXPIRED,
+} from "./close-codes.js";
 import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "./errors.js";
 import { ignore } from "./promises.js";
 import { toHttp } from "./urls.js";
-
-/** Close codes (protocol.md §2). */
-const NORMAL = 1000;
-const GOING_AWAY = 1001;
-const OVERLOADED = 1013;
-const COMES_BACK = 4000;
-/** The locks are released after `leaveGraceMs`, unless the session is resumed before. */
-export const PAGE_LEFT = 4001;
-const BAD_FRAMES = 4400;
-const TOKEN_EXPIRED = 4401;
-const ORIGIN_REFUSED = 4403;
-export const TAKEN_OVER = 4409;
-const RATE_IGNORED = 4429;
 
 /** The `readyState` of a socket. */
 const OPEN = 1;

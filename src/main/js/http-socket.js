@@ -14,13 +14,11 @@
  * | `close` | tells the service the code, with the frames that wait |
  */
 import { now, since, startTimer } from "./clock.js";
+import { BROKEN, PAGE_LEFT, TOO_LARGE } from "./close-codes.js";
 import { ignore } from "./promises.js";
 import { toHttp } from "./urls.js";
 
 const CLOSED = 3;
-const BROKEN = 1006;
-const TOO_LARGE = 1009;
-const PAGE_LEFT = 4001;
 const REQUEST_TOO_LARGE = 413;
 const NO_NODE = "the response is not from a node";
 

@@ -14,7 +14,7 @@
  */
 import { startTimer } from "./clock.js";
 import { isNotWaiting } from "./errors.js";
-import { keyOf, lockRefOf, locksIn, modeOf } from "./lock-ref.js";
+import { keyOf, lockRefOf, locksIn, modeOf, repliesIn } from "./lock-ref.js";
 
 /** The ttl that a lock has by default: so long it would wait for a page that is offline. */
 const RELOAD_CLAIM_MS = 10_000;
@@ -122,7 +122,7 @@ export function createInheritedLocks({ requests, giveBack }) {
 
     /** Any reply. One to a request of the page before ends its wait. */
     onReply(/** @type {any} */ { id, errorCode, ...reply }) {
-      if (waits.has(id)) endWait(id, errorCode ? [] : (reply.locks ?? [reply]).map((/** @type {any} */ lock) => ({ ...reply, ...lock })));
+      if (waits.has(id)) endWait(id, errorCode ? [] : repliesIn(reply));
     },
 
     /** A later login of this page. The reply to a wait may have been lost with the connection, and nobody repeats its request. */

@@ -7,7 +7,7 @@ import { TIMER_MS_MAX, inItsZone } from "./clock.js";
 import { BUSY, LockLostError, NO_SUCH_LOCK, refusal, requireFunction } from "./errors.js";
 import { askingSignal } from "./grants.js";
 import { createLocalQueue } from "./local-queue.js";
-import { lockRefOf, locksIn, modeOf } from "./lock-ref.js";
+import { lockRefOf, locksIn, modeOf, repliesIn } from "./lock-ref.js";
 import { ignore, settleBy } from "./promises.js";
 
 /** @typedef {import("./requests.js").Request} Request */
@@ -60,8 +60,8 @@ export function createLockApi(session) {
   };
 
   /** @param {any} reply @param {Request} request @param {boolean} isList */
-  const onAcquired = ({ locks, ...reply }, request, isList) => {
-    const replies = (locks ?? [reply]).map((/** @type {any} */ lock) => ({ ...reply, ...lock }));
+  const onAcquired = (reply, request, isList) => {
+    const replies = repliesIn(reply);
     grants.onAcquired(replies, request.sentAt ?? 0);
     return isList ? acceptAll(reply, replies, request) : accept(replies[0], request);
   };

@@ -16,6 +16,13 @@ export const locksIn = ({ lockName, lockNames = [lockName], ...channel }) => {
   return [...new Set(lockNames)].map((name) => lockRefOf({ ...channel, lockName: name }));
 };
 
+/**
+ * The reply to an acquire, as one reply for each of its locks.
+ * @template {object} Lock
+ * @param {Lock & { locks?: Lock[] }} reply
+ */
+export const repliesIn = ({ locks, ...reply }) => (locks ?? [reply]).map((lock) => ({ ...reply, ...lock }));
+
 /** @param {{ mode?: string }} from */
 export const modeOf = ({ mode = "exclusive" }) => mode;
 

@@ -7,7 +7,8 @@
  * connection.js has the states of the connection, lifecycle.js those of the client in its page.
  */
 import { VALID_PART, isVisible, now, startTimer } from "./clock.js";
-import { PAGE_LEFT, TAKEN_OVER, createConnection } from "./connection.js";
+import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "./close-codes.js";
+import { createConnection } from "./connection.js";
 import { FAILED, NOT_LOGGED_IN, UNAVAILABLE, refusal } from "./errors.js";
 import { createGrants } from "./grants.js";
 import { createInheritedLocks } from "./inherited-locks.js";
@@ -23,7 +24,6 @@ const LOGOUT_MS = 2000;
 /** Answered heartbeats to remember; the service acknowledges the latest ones. */
 const HEARTBEATS_MAX = 64;
 const WITHOUT_QUORUM_MAX = 2;
-const MESSAGE_TOO_LARGE = 1009;
 /** The name of the event for a type on the wire: `lockLost` for `LOCK_LOST`. */
 const eventNameOf = (type = "") => type.toLowerCase().replace(/_./g, ([, letter]) => letter.toUpperCase());
 
@@ -191,7 +191,7 @@ export function createSession({ options, emit }) {
       grants.loseAll("TAKEN_OVER");
       forget();
     }
-    if (cause === MESSAGE_TOO_LARGE) refuseLongest(reason);
+    if (cause === TOO_LARGE) refuseLongest(reason);
     if (connection.isOff() || currentState === "SUSPENDED") {
       const isSessionOver = currentState === "IDLE" || isTakenOver;
       for (const request of requests.all())

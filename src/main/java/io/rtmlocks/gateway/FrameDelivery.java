@@ -170,8 +170,7 @@ final class FrameDelivery {
         queuedFrames.addAll(0, former.queuedFrames());
     }
 
-    /**
-     * By heartbeats the client knows until when its locks cannot expire (protocol.md §2). */
+    /** Heartbeats tell the client until when its locks cannot expire (protocol.md §2). */
     void sendHeartbeat(Standing standing) {
         sendHeartbeat(standing, acknowledgedHeartbeat, 0);
     }

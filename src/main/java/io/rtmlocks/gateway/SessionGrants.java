@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.LockView;
+import io.rtmlocks.wire.LoginOptions;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,15 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionGrants {
 
-    /** Keeps a heartbeat far below the bytes that may wait for a client. */
-    static final int LISTED_MAX = 500;
-
     private final Map<GrantRef, Integer> shardsByGrant = new HashMap<>();
 
     void onResumed(int shard, Effect.Resumed resumed) {
         shardsByGrant.values().removeIf(each -> each == shard);
         for (LockView.HeldLock held : resumed.heldLocks()) {
-            shardsByGrant.put(new GrantRef(held.channel(), held.lockName(), held.fencingToken()), shard);
+            shardsByGrant.put(held.grant(), shard);
         }
     }
 
@@ -38,6 +36,6 @@ final class SessionGrants {
     /** @return null when they are too many */
     @Nullable
     Collection<GrantRef> listed() {
-        return shardsByGrant.size() > LISTED_MAX ? null : shardsByGrant.keySet();
+        return shardsByGrant.size() > LoginOptions.HELD_MAX ? null : shardsByGrant.keySet();
     }
 }

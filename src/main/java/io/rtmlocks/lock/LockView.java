@@ -158,12 +158,15 @@ public record LockView(
             @Since(14) @Nullable Mode mode,
             @Since(14) long endsInMillis)
             implements Described {
+
+        public GrantRef grant() {
+            return new GrantRef(channel, lockName, fencingToken);
+        }
+
         @Override
         public void describe(FieldWriter out) {
-            out.channel(channel)
-                    .text("lockName", lockName)
-                    .number("fencingToken", fencingToken)
-                    .optionalNumber("keptMs", keptMillis);
+            grant().describe(out);
+            out.optionalNumber("keptMs", keptMillis);
             Mode.write(out, mode).optionalNumber("endsInMs", endsInMillis);
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -153,7 +152,7 @@ final class Sessions {
         session.eviction = null;
         context.deadlines.cancel(session.replyEnd);
         session.replyEnd = null;
-        if (context.knows(FormatVersion.EXPLICIT_GRANTS)) {
+        if (context.hasExplicitGrants()) {
             session.replyCache.renew(context.moment.monotonicMillis());
         }
     }

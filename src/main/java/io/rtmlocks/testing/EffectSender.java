@@ -3,7 +3,6 @@ package io.rtmlocks.testing;
 
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.LockView;
 import io.rtmlocks.lock.Operation;
@@ -92,9 +91,7 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         MemorySession session = sessions.get(effect.sessionId());
         if (session != null) {
             session.grants.clear();
-            effect.heldLocks()
-                    .forEach(held ->
-                            session.grants.add(new GrantRef(held.channel(), held.lockName(), held.fencingToken())));
+            effect.heldLocks().forEach(held -> session.grants.add(held.grant()));
         }
     }
 

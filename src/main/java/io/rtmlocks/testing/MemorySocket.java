@@ -4,6 +4,7 @@ package io.rtmlocks.testing;
 import io.rtmlocks.client.Transport;
 import io.rtmlocks.lock.Times;
 import io.rtmlocks.wire.FrameWriter;
+import io.rtmlocks.wire.LoginOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * methods that the client calls.
  */
 final class MemorySocket implements Transport.Socket {
-    /** A node lists no more grants in a heartbeat. */
-    private static final int HELD_MAX = 500;
 
     private final TestClock clock;
     private final MemoryGateway gateway;
@@ -90,7 +89,7 @@ final class MemorySocket implements Transport.Socket {
                         .number("n", number)
                         .number("acked", acknowledged)
                         .flag("quorum", present.isOnline);
-                if (present.isOnline && present.options.withHeld() && present.grants.size() <= HELD_MAX) {
+                if (present.isOnline && present.options.withHeld() && present.grants.size() <= LoginOptions.HELD_MAX) {
                     out.list("held", present.grants);
                 }
             }));

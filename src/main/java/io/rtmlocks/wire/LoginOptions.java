@@ -11,4 +11,7 @@ package io.rtmlocks.wire;
 public record LoginOptions(int reloadMillis, boolean announcesLeave, boolean withHeld) {
 
     public static final LoginOptions NONE = new LoginOptions(0, false, false);
+
+    /** The most grants that a heartbeat lists. It keeps a heartbeat far below the bytes that may wait for a client. */
+    public static final int HELD_MAX = 500;
 }

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Close codes (protocol.md §2). */
+
+export const NORMAL = 1000;
+export const GOING_AWAY = 1001;
+export const BROKEN = 1006;
+export const TOO_LARGE = 1009;
+export const OVERLOADED = 1013;
+export const COMES_BACK = 4000;
+/** The locks are released after `leaveGraceMs`, unless the session is resumed before. */
+export const PAGE_LEFT = 4001;
+export const BAD_FRAMES = 4400;
+export const TOKEN_EXPIRED = 4401;
+export const ORIGIN_REFUSED = 4403;
+export const TAKEN_OVER = 4409;
+export const RATE_IGNORED = 4429;
