@@ -117,10 +117,10 @@ END
   grep -q 'locked.*IDLE' .next/server/app/index.html
 }
 
-# A backend checks a ticket as browser-apps.md shows it.
+# A backend checks a ticket as backend.md shows it.
 ticket() {
   app jose@6
-  sed -n '/^\/\/ tickets.js/,/^```/p' "$programs/../../../docs/guides/browser-apps.md" | sed "\$d; s|http://localhost:8080|$node|" > tickets.mjs
+  sed -n '/^\/\/ tickets.js/,/^```/p' "$programs/../../../docs/guides/backend.md" | sed "\$d; s|http://localhost:8080|$node|" > tickets.mjs
   cp "$programs/ticket.mjs" . && takes_lock ticket.mjs
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A page and its backend in one program, from the recipes of browser-apps.md. Arguments: the URLs of a node, of a database,
+ * A page and its backend in one program, from the recipes of backend.md. Arguments: the URLs of a node, of a database,
  * and of a node that asks for login tokens; its secret.
  */
 import assert from "node:assert/strict";

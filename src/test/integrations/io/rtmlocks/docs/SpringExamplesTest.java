@@ -38,7 +38,7 @@ class SpringExamplesTest {
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
             JdbcClient database = JdbcClient.create(
                     new DriverManagerDataSource(postgres.url("jdbc:postgresql"), PostgresServer.USER, ""));
-            for (String statement : JavaExamples.code("src/docs/guides/browser-apps.md", "sql", "create table")
+            for (String statement : JavaExamples.code("src/docs/guides/backend.md", "sql", "create table")
                     .split(";\n")) {
                 database.sql(statement).update();
             }
@@ -70,7 +70,7 @@ class SpringExamplesTest {
     private Class<?> controller(RunningNode node, URLClassLoader classes) throws Exception {
         String classPath = System.getProperty("java.class.path") + ":" + directory;
         for (String name : new String[] {"Tickets", "DocumentController"}) {
-            String code = JavaExamples.code("src/docs/guides/browser-apps.md", "java", "class " + name + " ")
+            String code = JavaExamples.code("src/docs/guides/backend.md", "java", "class " + name + " ")
                     .replace("localhost:8080", "127.0.0.1:" + node.port());
             JavaExamples.compile(directory, name, code, classPath);
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The calls in the documentation work in a page as written, in both styles of the API (protocol.md §8). */
+/** The calls in the documentation work in a page as written, in both styles of the API (reference/sdk.md). */
 @Tag(Tags.BROWSER)
 class DocumentedCallsTest {
 

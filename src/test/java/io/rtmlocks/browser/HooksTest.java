@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example for React in browser-apps.md, and the composables for Vue, as users see them in browser windows of their own. */
+/** The example for React in react-and-vue.md, and the composables for Vue, as users see them in browser windows of their own. */
 @Tag(Tags.BROWSER)
 class HooksTest {
     private static final String PAGE = """

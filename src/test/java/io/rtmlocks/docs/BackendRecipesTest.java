@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The recipes of browser-apps.md in JavaScript work together: a page saves documents through a backend with PostgreSQL. The test installs
+ * The recipes of backend.md in JavaScript work together: a page saves documents through a backend with PostgreSQL. The test installs
  * packages from npm.
  */
 @Tag(Tags.EXTERNAL)
 class BackendRecipesTest {
-    /** File → a part of its code in browser-apps.md. */
+    /** File → a part of its code in backend.md. */
     private static final Map<String, String> RECIPES = Map.of(
             "save.js", "export function save(id, body)",
             "tickets.js", "createRemoteJWKSet",
@@ -40,11 +40,11 @@ class BackendRecipesTest {
                 RunningNode node = RunningNode.with();
                 RunningNode guarded = RunningNode.with("auth.mode", "jwt", "auth.hmacSecret", SECRET)) {
             for (Map.Entry<String, String> recipe : RECIPES.entrySet()) {
-                String code = JavaExamples.code("src/docs/guides/browser-apps.md", "js", recipe.getValue());
+                String code = JavaExamples.code("src/docs/guides/backend.md", "js", recipe.getValue());
                 Files.writeString(
                         app.resolve(recipe.getKey()), code.replace("localhost:8080", "127.0.0.1:" + node.port()));
             }
-            Files.writeString(app.resolve("table.sql"), JavaExamples.code("src/docs/guides/browser-apps.md", "sql", "create table"));
+            Files.writeString(app.resolve("table.sql"), JavaExamples.code("src/docs/guides/backend.md", "sql", "create table"));
             Path programs = Path.of("src/test/js/recipes");
             for (String program : List.of("locks.js", "program.js")) {
                 Files.copy(programs.resolve(program), app.resolve(program));

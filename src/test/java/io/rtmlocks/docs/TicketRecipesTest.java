@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The recipes of browser-apps.md that check tickets accept that of the owner only, also after a long upload or by a clock that differs, and name the
+ * The recipes of backend.md that check tickets accept that of the owner only, also after a long upload or by a clock that differs, and name the
  * clocks when they refuse it for its age.
  */
 class TicketRecipesTest {
@@ -78,7 +78,7 @@ class TicketRecipesTest {
     }
 
     private String code(String language, String text) {
-        return JavaExamples.code("src/docs/guides/browser-apps.md", language, text)
+        return JavaExamples.code("src/docs/guides/backend.md", language, text)
                 .replace("localhost:8080", "127.0.0.1:" + keys.getAddress().getPort());
     }
 

@@ -19,8 +19,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The code in the documentation works when it is pasted into an app that has the package. */
 class DocumentedAppTest {
-    private static final List<String> PAGES =
-            List.of("README.md", "src/main/js/README.md", "src/docs/guides/browser-apps.md", "src/docs/guides/test-your-app.md");
+    private static final List<String> READMES = List.of("README.md", "src/main/js/README.md");
+    private static final List<String> GUIDES = List.of(
+            "install-the-sdk.md",
+            "lock-a-document.md",
+            "react-and-vue.md",
+            "show-presence.md",
+            "hand-over-a-lock.md",
+            "hold-seats.md",
+            "shared-and-multiple-locks.md",
+            "channel-storage.md",
+            "backend.md",
+            "restricted-networks.md",
+            "test-your-app.md");
     private static final Pattern CODE = Pattern.compile("(?s)```jsx?\n(.*?)```|<script[^>]*>(.*?)</script>");
     private static final Pattern FILE_NAME = Pattern.compile("^// ([\\w.]+\\.jsx?)\\b");
 
@@ -31,8 +42,8 @@ class DocumentedAppTest {
             declare module "jose";
             declare module "react";
             declare namespace JSX { interface IntrinsicAttributes { key?: string } interface IntrinsicElements { [tag: string]: any } }
-            declare module "vue";
-            declare const Buffer: any, RTM: any;
+            declare module "vue" { export interface Ref<T> { value: T } }
+            declare const Buffer: any, RTM: any, defineProps: any;
             """;
 
     private static final String TYPESCRIPT_OPTIONS = """
@@ -139,6 +150,96 @@ class DocumentedAppTest {
             await service.stop();
             """;
 
+    private static final String DOCUMENT = """
+            const { openDocument } = await import("./document.js");
+            const { showEditor } = await import("./owners.js");
+            const bob = await service.login("bob");
+            const budget = { channel: "documents", lockName: "budget", create: true };
+            const [textarea, editors] = [{}, []];
+            await bob.lock.acquireLock(budget);
+            showEditor("budget", (label) => editors.push(label));
+            openDocument("budget", textarea, (status) => told.push(`${textarea.disabled}: ${status}`));
+            await service.advance(1000);
+            await bob.lock.releaseLock(budget);
+            await service.advance(1000);
+            assert.deepEqual(editors, ["bob is editing", "alice is editing"]);
+            await bob.lock.revokeLock(budget);
+            await service.advance(1);
+            assert.deepEqual(told, ["true: You are number 1 in line.", "false: You can edit.", "true: bob took the document from you."]);
+            await service.stop();
+            """;
+
+    private static final String PUBLISH = """
+            const { publish } = await import("./publish.js");
+            globalThis.fetch = async (url) => ({ ok: told.push(url) });
+            const bob = await service.login("bob");
+            const grant = await bob.lock.acquireLock({ channel: "documents", lockName: "7", create: true });
+            const first = publish("7");
+            await service.advance(6000);
+            assert.equal(await first, false);
+            await bob.lock.releaseLock(grant);
+            assert.equal(await publish("7"), true);
+            assert.deepEqual(told, ["/documents/7/publish"]);
+            await service.stop();
+            """;
+
+    private static final String ASK = """
+            const { ask, giveTo, openMinutes } = await import("./ask.js");
+            const [bob, carol] = [await service.login("bob"), await service.login("carol")];
+            const minutes = { channel: "documents", lockName: "minutes", retry: true };
+            openMinutes((text) => told.push(text));
+            await service.advance(1000);
+            bob.lock.acquireLock(minutes).catch(() => {});
+            await service.advance(1000);
+            const handedOver = carol.lock.acquireLock(minutes);
+            await carol.lock.askForLock({ ...minutes, message: "May I?" });
+            await service.advance(1000);
+            assert.equal(told.at(-1), "bob: waiting\\ncarol: May I?");
+            await giveTo("carol");
+            assert.equal((await handedOver).owner, "carol");
+            await service.advance(2000);
+            assert.equal(told.at(-1), "You are number 2 in line.");
+            await ask("And back, please.");
+            const { locks } = await carol.lock.getLock({ channel: "documents", withQueue: true });
+            assert.equal(locks[0].queue[1].message, "And back, please.");
+            await service.stop();
+            """;
+
+    private static final String SHARED = """
+            const { whileReading, whileWriting } = await import("./report.js");
+            const { takePlace } = await import("./licence.js");
+            const { bookTogether } = await import("./pair.js");
+            const bob = await service.login("bob");
+            const reading = await bob.lock.acquireLock({ channel: "documents", lockName: "report", create: true, mode: "shared" });
+            await whileReading(() => told.push("read"));
+            const writing = whileWriting(() => told.push("written"));
+            await service.advance(1000);
+            assert.deepEqual(told, ["read"]);
+            await bob.lock.releaseLock(reading);
+            await writing;
+            await bookTogether(["seat-1", "seat-2"], (lockName) => told.push(lockName));
+            takePlace((hasPlace) => told.push(hasPlace));
+            await service.advance(1000);
+            assert.deepEqual(told, ["read", "written", "seat-1", "seat-2", true]);
+            assert.equal((await bob.lock.getLock({ channel: "licences" })).locks[0].maxHolders, 3);
+            await service.stop();
+            """;
+
+    private static final String STORAGE = """
+            const { followSlides, goToSlide } = await import("./slides.js");
+            const { vote } = await import("./votes.js");
+            const presenter = { channel: "talk", lockName: "presenter", create: true };
+            await followSlides((slide) => told.push(slide));
+            const grant = await rtm.lock.acquireLock(presenter);
+            await goToSlide(2, grant);
+            await service.revoke(presenter);
+            await assert.rejects(goToSlide(3, grant), { errorCode: -12008 });
+            assert.deepEqual(told, [1, 2]);
+            await Promise.all([vote("poll"), vote("poll"), vote("poll")]);
+            assert.equal((await rtm.storage.getChannelMetadata({ channel: "poll" })).metadata.votes.value, "3");
+            await service.stop();
+            """;
+
     @TempDir
     private Path app;
 
@@ -157,8 +258,11 @@ class DocumentedAppTest {
             }
         }
         Files.writeString(app.resolve("package.json"), "{\"type\": \"module\"}");
-        for (String page : PAGES) {
-            pasteCode(Files.readString(Path.of(page)));
+        for (String readme : READMES) {
+            pasteCode(Files.readString(Path.of(readme)));
+        }
+        for (String guide : GUIDES) {
+            pasteCode(Files.readString(Path.of("src/docs/guides", guide)));
         }
     }
 
@@ -216,6 +320,31 @@ class DocumentedAppTest {
     @Test
     void page_showsWhoLooks_andWhoIsAway() throws Exception {
         assertPasses(PAGE + PRESENCE);
+    }
+
+    @Test
+    void document_isEditableOnlyForItsOwner() throws Exception {
+        assertPasses(PAGE + DOCUMENT);
+    }
+
+    @Test
+    void publish_givesUpWhileSomebodyElseHoldsTheLock() throws Exception {
+        assertPasses(PAGE + PUBLISH);
+    }
+
+    @Test
+    void owner_seesWhoAsks_andHandsTheLockOver() throws Exception {
+        assertPasses(PAGE + ASK);
+    }
+
+    @Test
+    void locks_areSharedByReaders_andTakenTogether() throws Exception {
+        assertPasses(PAGE + SHARED);
+    }
+
+    @Test
+    void storage_refusesAFormerOwner_andLosesNoVote() throws Exception {
+        assertPasses(PAGE + STORAGE);
     }
 
     private void assertPasses(String code) throws Exception {

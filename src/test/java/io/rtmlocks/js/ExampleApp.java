@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The app in browser-apps.md, as a browser without a bundler runs it, and the libraries that it takes from npm. */
+/** The app in react-and-vue.md, as a browser without a bundler runs it, and the libraries that it takes from npm. */
 public final class ExampleApp {
     private static final Path LIBRARIES = Path.of("target/libraries");
     private static final Pattern BLOCK = Pattern.compile("(?s)```jsx?\n// (\\S+)\n(.*?)```");
@@ -36,9 +36,11 @@ public final class ExampleApp {
      * @return the modules by the names that a browser asks for
      */
     public static Map<String, String> compiledInto(Path directory, String name) throws Exception {
-        Matcher blocks = BLOCK.matcher(Files.readString(Path.of("src/docs/guides/browser-apps.md")));
-        while (blocks.find()) {
-            Files.writeString(directory.resolve(blocks.group(1)), blocks.group(2));
+        for (String guide : List.of("install-the-sdk.md", "react-and-vue.md")) {
+            Matcher blocks = BLOCK.matcher(Files.readString(Path.of("src/docs/guides", guide)));
+            while (blocks.find()) {
+                Files.writeString(directory.resolve(blocks.group(1)), blocks.group(2));
+            }
         }
         Path output = directory.resolve("compiled");
         NodeRuntime.Outcome outcome = TypeScriptCompiler.unpackedInto(Path.of("target/typescript"))

@@ -219,7 +219,7 @@ abstract class ReturningPageTests {
         assertKeepsLock("one", state);
     }
 
-    /** Over HTTP, WebKit needs the longer ttl that browser-apps.md advises. */
+    /** Over HTTP, WebKit needs the longer ttl that lock-lifetime.md advises. */
     @Test
     void openDialog_keepsLock() throws Exception {
         boolean sendsNoPongs = kind == WebBrowser.WEBKIT && port != node.port();
