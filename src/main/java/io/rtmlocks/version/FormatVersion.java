@@ -11,7 +11,10 @@ import java.lang.reflect.AnnotatedElement;
  */
 public final class FormatVersion {
 
-    /** The version of this release: one more than that of the last release, as soon as something has {@link Since}. */
+    /**
+     * The format of this build. It equals the last released format, which is frozen, until a change opens the next one by adding 1 here.
+     * {@code src/test/resources/wire/released-formats.txt} lists the released formats; add-a-field.md explains the steps.
+     */
     public static final int CURRENT = 14;
 
     /**

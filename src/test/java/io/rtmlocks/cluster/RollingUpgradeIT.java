@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
@@ -8,11 +9,14 @@ import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,12 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Three processes are upgraded one after another while a client keeps its locks. Nodes of both releases serve every operation and lead
  * shards in turn.
  *
- * <p>The earlier release is this one with an earlier {@link FormatVersion}, or the jar that {@code -Drtm.earlier.jar=FILE} names:
- *
- * <pre>
- * git worktree add /tmp/earlier COMMIT
- * mvn -q -f /tmp/earlier -DskipTests package
- * </pre>
+ * <p>The earlier release is this one with an earlier {@link FormatVersion}, or the jar that {@code -Drtm.earlier.jar=FILE} names
+ * (releasing.md).
  */
 @Tag(Tags.PROCESS)
 class RollingUpgradeIT {
@@ -34,6 +34,7 @@ class RollingUpgradeIT {
     private static final int CHANNELS = 12;
     private static final int ATTEMPTS_MAX = 20;
     private static final int RETRY_MILLIS = 200;
+    private static final int FORMAT_THAT_IS_NOT_PRINTED = 12;
     private static final String OPTIONS = "JAVA_TOOL_OPTIONS";
 
     @TempDir
@@ -45,7 +46,7 @@ class RollingUpgradeIT {
                 Map.of("RTM_DATA_DIR", directory.resolve("data").toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
         String earlierJar = System.getProperty("rtm.earlier.jar");
         if (earlierJar == null) {
-            settings.put(OPTIONS, "-Drtm.format.version=" + Math.max(FormatVersion.OLDEST, FormatVersion.CURRENT - 1));
+            settings.put(OPTIONS, "-Drtm.format.version=" + formatOf(null));
         } else {
             settings.put(ProcessCluster.JAR, earlierJar);
         }
@@ -55,6 +56,7 @@ class RollingUpgradeIT {
             for (int i = 0; i < CHANNELS; i++) {
                 tokens.put("held" + i, acquire(alice, "held" + i));
             }
+            boolean earlierHasChangeWait = formatOf(earlierJar) >= FormatVersion.EXPLICIT_GRANTS;
             for (int node = 0; node < cluster.size(); node++) {
                 cluster.drain(node);
                 cluster.configure(node, OPTIONS, "");
@@ -63,7 +65,7 @@ class RollingUpgradeIT {
                 cluster.awaitReady(node);
 
                 alice = resume(cluster, node, alice, tokens);
-                checkChangeWait(alice, node == cluster.size() - 1);
+                checkChangeWait(alice, earlierHasChangeWait || node == cluster.size() - 1);
                 for (int other = 0; other < cluster.size(); other++) {
                     useEveryOperation(cluster.login(other, "u" + other), "after" + node + "at" + other);
                 }
@@ -72,6 +74,16 @@ class RollingUpgradeIT {
                 call(alice, "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
             }
         }
+    }
+
+    /** @param earlierJar null for this build with the format before the current one */
+    private static int formatOf(String earlierJar) throws IOException {
+        if (earlierJar == null) {
+            return FormatVersion.CURRENT - 1;
+        }
+        Process version = new ProcessBuilder("java", "-jar", earlierJar, "version").start();
+        Matcher format = Pattern.compile("format (\\d+)").matcher(new String(version.getInputStream().readAllBytes(), UTF_8));
+        return format.find() ? Integer.parseInt(format.group(1)) : FORMAT_THAT_IS_NOT_PRINTED;
     }
 
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */
@@ -91,14 +103,14 @@ class RollingUpgradeIT {
     }
 
     /** Changing a wait is new since version 14. The shards use it within a second after the upgrade. */
-    private static void checkChangeWait(TestClient client, boolean isUpgraded) throws InterruptedException {
+    private static void checkChangeWait(TestClient client, boolean allNodesHaveIt) throws InterruptedException {
         Object[] fields = {"channel", "held0", "lockName", "l"};
         JsonObject reply = client.call("changeWait", fields);
-        for (int i = 0; i < ATTEMPTS_MAX && isUpgraded && "UPGRADING".equals(causeOf(reply)); i++) {
+        for (int i = 0; i < ATTEMPTS_MAX && allNodesHaveIt && "UPGRADING".equals(causeOf(reply)); i++) {
             boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
             reply = client.call("changeWait", fields);
         }
-        assertThat(causeOf(reply)).as(reply.encode()).isEqualTo(isUpgraded ? "NOT_WAITING" : "UPGRADING");
+        assertThat(causeOf(reply)).as(reply.encode()).isEqualTo(allNodesHaveIt ? "NOT_WAITING" : "UPGRADING");
     }
 
     private static String causeOf(JsonObject reply) {

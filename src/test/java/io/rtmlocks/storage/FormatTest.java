@@ -11,20 +11,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Folders that earlier releases wrote open unchanged. Each format has one in the test resources; {@link #main} writes that
- * of the current format.
- */
-class FormatTest {
-    private static final Path FOLDERS = Path.of("src/test/resources/storage");
+/** Folders that earlier releases wrote still open. The test resources have one for each released version of the file format. */
+public class FormatTest {
+    public static final Path FOLDERS = Path.of("src/test/resources/storage");
     private static final StorageSettings TINY = new StorageSettings(2_048, 1_000, 64 * 1024, 0, 1_000);
 
-    @Test
-    void folderOfFormat1_opens(@TempDir Path temporary) throws Exception {
-        copy(FOLDERS.resolve("format-1"), temporary);
+    static List<Path> releasedFolders() throws IOException {
+        try (Stream<Path> folders = Files.list(FOLDERS)) {
+            return folders.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasedFolders")
+    void releasedFolder_opens(Path folder, @TempDir Path temporary) throws Exception {
+        copy(folder, temporary);
 
         try (DurableLog log =
                 DurableLog.open(Disk.ofFolder(temporary), TestLog.OWNER, TINY, new StorageListener() {})) {
@@ -37,7 +42,12 @@ class FormatTest {
         }
     }
 
-    public static void main(String[] arguments) throws Exception {
+    /** Writes the folder of the current file format, unless an earlier release has done so. */
+    public static void freeze(Path folders) throws Exception {
+        Path folder = folders.resolve("format-" + LogFile.FORMAT_VERSION);
+        if (Files.exists(folder)) {
+            return;
+        }
         SimulatedDisk disk = new SimulatedDisk();
         TestLog test = new TestLog(disk, TINY);
         ShardStorage first = test.shard(0);
@@ -56,7 +66,6 @@ class FormatTest {
         second.append(entry(2, "y"));
         test.threads.runAll();
         test.log.close();
-        Path folder = FOLDERS.resolve("format-" + LogFile.FORMAT_VERSION);
         Files.createDirectories(folder);
         for (String name : disk.list()) {
             Files.write(folder.resolve(name), disk.bytes(name));

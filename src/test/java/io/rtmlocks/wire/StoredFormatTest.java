@@ -3,120 +3,82 @@ package io.rtmlocks.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.bus.NodeMessages;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Moment;
-import io.rtmlocks.lock.Request;
-import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.version.FormatVersion;
 import java.io.IOException;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Field;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every release reads what earlier ones stored, and shares a cluster with the one before: types only get new components, constants and
- * numbers at their end, and each says since which version it exists.
- *
- * <p>{@code stored-format.txt} has the types of the last release. {@code -Drtm.format.write=true} writes it again, for the next release.
+ * Every release reads what earlier ones stored, and shares a cluster with them. So a released type only gets new parts at its end, and
+ * these belong to the format that has not been released yet.
  */
 class StoredFormatTest {
 
-    private static final String SINCE = " since ";
-    private static final Path FORMAT = Path.of("src/test/resources/wire/stored-format.txt");
+    private static final FrozenFormats FROZEN = FrozenFormats.OF_PROJECT;
 
-    /** What each type consists of. */
-    private final Map<String, List<String>> types = new TreeMap<>();
+    @TempDir
+    private Path folder;
 
     @Test
-    void types_growOnlyAtTheirEndAndSaySinceWhen() throws IOException {
-        Stream.of(Command.class, Moment.class, Snapshot.class, Effect.class).forEach(this::add);
-        types.put("NodeMessage", numbered(NodeMessages.types()));
-        if (Boolean.getBoolean("rtm.format.write")) {
-            Files.write(
-                    FORMAT,
-                    types.entrySet().stream()
-                            .map(type -> type.getKey() + ": " + String.join(", ", type.getValue()))
-                            .toList());
-        }
+    void currentFormat_isTheLastReleasedOneOrTheNext() {
+        assertThat(FormatVersion.CURRENT)
+                .as("FormatVersion.CURRENT is raised only once between two releases, see %s", FROZEN.releasesFile())
+                .isBetween(FROZEN.last(), FROZEN.next());
+    }
 
-        for (String line : Files.readAllLines(FORMAT)) {
-            String name = line.substring(0, line.indexOf(':'));
-            String released = line.substring(line.indexOf(':') + 2);
-            check(name, released, types.getOrDefault(name, List.of()));
+    @Test
+    void releasedTypes_growOnlyInTheNextFormat() throws IOException {
+        List<String> conflicts = StoredTypes.ofService().conflictsWith(FROZEN);
+
+        assertThat(conflicts).withFailMessage("%s", String.join("\n", conflicts)).isEmpty();
+    }
+
+    @Test
+    void newPartOfTheNextFormat_isAccepted() throws IOException {
+        assertThat(conflicts(12, "Command.SessionOffline: sessionId String, epoch long", "returnMillis long since 13"))
+                .isEmpty();
+    }
+
+    @Test
+    void newPartOfAReleasedFormat_isSentToTheNextOne() throws IOException {
+        int last = FormatVersion.CURRENT;
+
+        assertThat(conflicts(last, "Command.SessionOffline: sessionId String, epoch long", "returnMillis long since 13"))
+                .singleElement()
+                .asString()
+                .contains("@Since(" + (last + 1) + ")", "setting FormatVersion.CURRENT to " + (last + 1));
+    }
+
+    @Test
+    void newPartWithoutSince_isSentToTheOpenFormat() throws IOException {
+        assertThat(conflicts(FormatVersion.CURRENT - 1, "Moment: utcMillis long", "monotonicMillis long"))
+                .singleElement()
+                .asString()
+                .contains("@Since(" + FormatVersion.CURRENT + ")", "format " + FormatVersion.CURRENT + " is open");
+    }
+
+    @Test
+    void partThatMovedChangedOrWent_mustBeRestored() throws IOException {
+        for (String released : List.of(
+                "Moment: monotonicMillis long, utcMillis long",
+                "Moment: utcMillis int, monotonicMillis long",
+                "Moment: utcMillis long, monotonicMillis long since 13",
+                "Moment: utcMillis long, monotonicMillis long, zone String",
+                "Removed: name String")) {
+            assertThat(conflicts(13, released, "undo the change")).as(released).hasSize(1);
         }
     }
 
-    private static void check(String name, String released, List<String> parts) {
-        assertThat(String.join(", ", parts) + ", ").as(name).startsWith(released.isEmpty() ? "" : released + ", ");
-        int length = 0;
-        for (String part : parts) {
-            if (length >= released.length()) {
-                assertThat(part)
-                        .as("%s has something new: write @Since(%d) before it", name, FormatVersion.CURRENT)
-                        .endsWith(SINCE + FormatVersion.CURRENT);
-            }
-            length += part.length() + ", ".length();
-        }
-    }
-
-    private String add(Type type) {
-        if (type instanceof ParameterizedType generic) {
-            return Stream.of(generic.getActualTypeArguments())
-                    .map(this::add)
-                    .collect(Collectors.joining(", ", add(generic.getRawType()) + "<", ">"));
-        }
-        Class<?> plain = (Class<?>) type;
-        String name =
-                plain.getName().substring(plain.getName().lastIndexOf('.') + 1).replace('$', '.');
-        if ((plain.isRecord() || plain.isEnum() || plain.isSealed()) && types.putIfAbsent(name, List.of()) == null) {
-            types.put(name, describe(plain));
-        }
-        return name;
-    }
-
-    private List<String> describe(Class<?> type) {
-        if (type.isEnum()) {
-            return Stream.of(type.getFields())
-                    .filter(Field::isEnumConstant)
-                    .map(each -> each.getName() + sinceMark(each))
-                    .toList();
-        }
-        if (type.isRecord()) {
-            RecordLayout layout =
-                    Request.class.isAssignableFrom(type) ? RecordLayout.ofRequest(type) : RecordLayout.of(type);
-            return layout.components().stream().map(this::describe).toList();
-        }
-        return numbered(TypeNumbers.BY_INTERFACE.getOrDefault(type, Map.of()));
-    }
-
-    private String describe(RecordLayout.Component component) {
-        String name = component.name().substring(component.name().lastIndexOf('.') + 1);
-        return name + " " + add(component.type()) + (component.isNullable() ? "?" : "") + sinceMark(component.since());
-    }
-
-    private List<String> numbered(Map<Integer, ? extends Class<?>> numbers) {
-        return new TreeMap<>(numbers)
-                .entrySet().stream()
-                        .map(each -> each.getKey() + " " + add(each.getValue()) + sinceMark(each.getValue()))
-                        .toList();
-    }
-
-    private static String sinceMark(AnnotatedElement element) {
-        return sinceMark(FormatVersion.of(element));
-    }
-
-    private static String sinceMark(int version) {
-        return version == 0 ? "" : SINCE + version;
+    /** The conflicts that mention a text, if the last release had this format and only this type. */
+    private List<String> conflicts(int lastFormat, String releasedType, String text) throws IOException {
+        FrozenFormats frozen = new FrozenFormats(folder);
+        Files.writeString(frozen.releasesFile(), lastFormat + " 1.0.0\n");
+        Files.writeString(frozen.typesFile(), releasedType);
+        return StoredTypes.ofService().conflictsWith(frozen).stream()
+                .filter(conflict -> conflict.contains(text))
+                .toList();
     }
 }

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.wire;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+
+import io.rtmlocks.lock.RecordedCommands;
+import io.rtmlocks.storage.FormatTest;
+import io.rtmlocks.version.FormatVersion;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Freezes the current format for a release: {@code mvn -q test -Dtest=FormatFreezer -Drtm.release=VERSION}. It writes all fixtures of the
+ * format and records it as released. It changes nothing if the format is frozen already, or is not compatible with the last one.
+ *
+ * <p>The name of this class does not end in {@code Test}, so a build never runs it.
+ */
+class FormatFreezer {
+
+    @Test
+    void freezeCurrentFormat() throws Exception {
+        freeze(System.getProperty("rtm.release", ""), FrozenFormats.OF_PROJECT, FormatTest.FOLDERS);
+    }
+
+    static void freeze(String version, FrozenFormats frozen, Path dataFolders) throws Exception {
+        int format = FormatVersion.CURRENT;
+        require(version.matches("\\d+\\.\\d+\\.\\d+"), "Give the version of the release, for example -Drtm.release=1.2.0.");
+        require(
+                format > frozen.last(),
+                "Format %d is already frozen, and its fixtures are never written again. A release with the same format needs no freeze."
+                        .formatted(format));
+        require(format == frozen.next(), "Set FormatVersion.CURRENT to %d: formats have no gaps.".formatted(frozen.next()));
+        require(
+                frozen.releases().stream().noneMatch(release -> release.version().equals(version)),
+                "Version %s has been released already. Each release has a version of its own.".formatted(version));
+        StoredTypes types = StoredTypes.ofService();
+        List<String> conflicts = types.conflictsWith(frozen);
+        require(conflicts.isEmpty(), String.join("\n", conflicts));
+
+        Files.write(frozen.commandsFile(format), RecordedCommands.ofCurrentFormat());
+        FormatTest.freeze(dataFolders);
+        Files.writeString(frozen.typesFile(), String.join("\n", types.lines()) + "\n");
+        Files.writeString(frozen.releasesFile(), format + " " + version + "\n", APPEND);
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalStateException(message);
+        }
+    }
+}
