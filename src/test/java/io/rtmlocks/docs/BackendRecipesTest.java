@@ -44,7 +44,8 @@ class BackendRecipesTest {
                 Files.writeString(
                         app.resolve(recipe.getKey()), code.replace("localhost:8080", "127.0.0.1:" + node.port()));
             }
-            Files.writeString(app.resolve("table.sql"), JavaExamples.code("src/docs/guides/backend.md", "sql", "create table"));
+            Files.writeString(
+                    app.resolve("table.sql"), JavaExamples.code("src/docs/guides/backend.md", "sql", "create table"));
             Path programs = Path.of("src/test/js/recipes");
             for (String program : List.of("locks.js", "program.js")) {
                 Files.copy(programs.resolve(program), app.resolve(program));
