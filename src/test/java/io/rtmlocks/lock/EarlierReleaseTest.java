@@ -14,11 +14,13 @@ import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.FrozenFormats;
 import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.StoredTypes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,6 +33,12 @@ class EarlierReleaseTest {
     private static final FrozenFormats FROZEN = FrozenFormats.OF_PROJECT;
     private static final BinaryCodec<Snapshot> SNAPSHOT = BinaryCodec.of(Snapshot.class);
 
+    /** With incompatible types the recorded commands cannot even be decoded, and that error would not say what to do. */
+    @BeforeAll
+    static void checkTypes() throws IOException {
+        StoredTypes.ofService().assertCompatibleWith(FROZEN);
+    }
+
     static List<Integer> releasedFormats() {
         return FROZEN.formats();
     }
@@ -38,7 +46,7 @@ class EarlierReleaseTest {
     @ParameterizedTest
     @MethodSource("releasedFormats")
     void commandsOfEarlierRelease_giveTheSameState(int version) throws IOException, BadMessageException {
-        String advice = "Mark new fields with @Since(%1$d), and guard new behaviour and new values with context.knows(%1$d). %2$s"
+        String advice = "Guard new behaviour and new values with context.knows(%1$d). %2$s"
                 .formatted(FROZEN.next(), FROZEN.advice());
         byte[] content = read(version);
         BinaryReader in = new BinaryReader(content);

@@ -8,7 +8,6 @@ import io.rtmlocks.storage.FormatTest;
 import io.rtmlocks.version.FormatVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,8 +35,7 @@ class FormatFreezer {
                 frozen.releases().stream().noneMatch(release -> release.version().equals(version)),
                 "Version %s has been released already. Each release has a version of its own.".formatted(version));
         StoredTypes types = StoredTypes.ofService();
-        List<String> conflicts = types.conflictsWith(frozen);
-        require(conflicts.isEmpty(), String.join("\n", conflicts));
+        types.assertCompatibleWith(frozen);
 
         Files.write(frozen.commandsFile(format), RecordedCommands.ofCurrentFormat());
         FormatTest.freeze(dataFolders);

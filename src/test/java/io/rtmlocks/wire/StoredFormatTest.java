@@ -31,9 +31,7 @@ class StoredFormatTest {
 
     @Test
     void releasedTypes_growOnlyInTheNextFormat() throws IOException {
-        List<String> conflicts = StoredTypes.ofService().conflictsWith(FROZEN);
-
-        assertThat(conflicts).withFailMessage("%s", String.join("\n", conflicts)).isEmpty();
+        StoredTypes.ofService().assertCompatibleWith(FROZEN);
     }
 
     @Test

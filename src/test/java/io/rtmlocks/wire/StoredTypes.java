@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * Describes every type that nodes store or send to each other, by reflection. A type consists of parts, in the order in which they are
  * written: the components of a record, the constants of an enum, or the numbered records of a sealed interface.
  */
-final class StoredTypes {
+public final class StoredTypes {
 
     private static final Path SOURCES = Path.of("src/main/java");
     private static final String SINCE = " since ";
@@ -37,7 +37,7 @@ final class StoredTypes {
     private StoredTypes() {}
 
     /** The types for which a top-level class of the service has a {@link BinaryCodec} field, and all types that they contain. */
-    static StoredTypes ofService() throws IOException {
+    public static StoredTypes ofService() throws IOException {
         StoredTypes types = new StoredTypes();
         types.add(Snapshot.class);
         for (Class<?> owner : serviceClasses()) {
@@ -58,6 +58,14 @@ final class StoredTypes {
         return partsByType.entrySet().stream()
                 .map(type -> type.getKey() + ": " + String.join(", ", type.getValue()))
                 .toList();
+    }
+
+    /** Fails with all {@link #conflictsWith conflicts}. */
+    public void assertCompatibleWith(FrozenFormats frozen) throws IOException {
+        List<String> conflicts = conflictsWith(frozen);
+        if (!conflicts.isEmpty()) {
+            throw new AssertionError(String.join("\n", conflicts));
+        }
     }
 
     /** @return what would break the last released format, each with what to do about it; empty if these types are compatible */
