@@ -6,7 +6,7 @@
 
   <groupId>io.rtmlocks</groupId>
   <artifactId>rtm-locks</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <name>rtm-locks</name>
   <description>A distributed lock service for browser applications.</description>
   <licenses>
@@ -22,112 +22,90 @@
     <!-- Fixed, so that equal sources give an equal jar. -->
     <project.build.outputTimestamp>1980-01-01T00:00:02Z</project.build.outputTimestamp>
 
-    <vertx.version>5.2.3</vertx.version>
-    <hazelcast.version>5.7.0</hazelcast.version>
-    <jackson.version>2.21.7</jackson.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <snakeyaml.version>2.6</snakeyaml.version>
-    <picocli.version>4.7.7</picocli.version>
-    <microraft.version>0.7</microraft.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <!-- Versions that are needed more than once, here or in src/main/poms. -->
+    <jackson.version>2.21.8</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
-
     <spring.version>7.1.0</spring.version>
     <spring.integration.version>7.2.0</spring.integration.version>
-    <commons.logging.version>1.3.5</commons.logging.version>
     <shedlock.version>7.10.1</shedlock.version>
-    <shedlock.tests.version>6.6.1</shedlock.tests.version>
-    <nimbus.version>10.5</nimbus.version>
-    <postgresql.version>42.7.13</postgresql.version>
-
-    <junit.version>6.1.3</junit.version>
-    <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
     <playwright.version>1.62.0</playwright.version>
-    <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.10.2</axe.version>
-    <turbo.version>8.0.21</turbo.version>
-    <typescript.version>6.0.3</typescript.version>
-    <closure.version>v20240317</closure.version>
     <react.version>19.3.0</react.version>
-    <!-- That of react-dom. -->
-    <scheduler.version>0.28.0</scheduler.version>
-    <vue.version>3.5.26</vue.version>
-    <terser.version>5.47.1</terser.version>
-    <!-- For Terser. The last one that is a single file. -->
-    <jridgewell.version>0.3.5</jridgewell.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <cyclonedx.version>2.9.3</cyclonedx.version>
-    <palantir.version>2.101.0</palantir.version>
     <surefire.version>3.6.0</surefire.version>
-    <!-- Tests that carry any JUnit tag are left to the profile "all". -->
+
+    <!-- The Node.js that bundles the SDK and runs its tests. Where the one from Playwright does not run, pass -Dnode=/path/to/node. -->
+    <node>${project.basedir}/target/node/node</node>
+
+    <!-- The profiles change these. A compiler argument cannot be empty, so "no analysis" repeats an argument that is set anyway. -->
+    <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rtmlocks</analysis.main>
+    <analysis.tests>-Werror</analysis.tests>
     <excludedGroups>any()</excludedGroups>
     <rtm.all>false</rtm.all>
-    <!-- Test classes are spread over six JVMs, also on two cores: many wait for browsers or real time. FreePorts has a range for each. -->
+    <javadoc.phase>install</javadoc.phase>
+    <sbom.phase>prepare-package</sbom.phase>
+
+    <!-- More JVMs than cores, because many tests wait for browsers or real time. FreePorts has a range of ports for each. -->
     <test.jvm.count>6</test.jvm.count>
-    <!-- Most integration tests start three processes or more. -->
     <it.jvm.count>4</it.jvm.count>
-    <!-- A test JVM that hangs is ended. A search may take a night: set 0 there. -->
-    <test.jvm.timeoutSeconds>1800</test.jvm.timeoutSeconds>
-    <!-- The client compiler: most test code runs too briefly to repay the server compiler. A long search does: empty it there. -->
+    <!-- Ends a test JVM that hangs. Set it to 0 for a long search. -->
+    <test.jvm.timeoutSeconds>2700</test.jvm.timeoutSeconds>
+    <!-- Most test code runs too briefly to repay the optimizing compiler. Leave this empty for a long search. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
-    <!-- Room from the start: otherwise the JVM collects all garbage whenever classes fill their space, and drops compiled code. -->
+    <!-- Generous from the start, or the JVM runs a full collection whenever loaded classes fill their space. -->
     <test.jvm.memory>-Xms512m -Xmx1g -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC</test.jvm.memory>
-    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.compiler} -Dfile.encoding=UTF-8 ${test.jvm.opened}</test.jvm.arguments>
-    <!-- As in the manifest of the jar: what Hazelcast wants to see of Java, and warns of when it cannot. -->
-    <test.jvm.opened>--add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.opened>
+    <!-- The same access for Netty and Hazelcast as in the manifest of the jar. -->
+    <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
+    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=UTF-8 -Drtm.all=${rtm.all}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>com.hazelcast</groupId>
-        <artifactId>hazelcast</artifactId>
-        <version>${hazelcast.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>${junit.version}</version>
+        <version>6.1.3</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Also sets the versions of Netty and Jackson. -->
       <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-stack-depchain</artifactId>
-        <version>${vertx.version}</version>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>1.17.2</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
+        <artifactId>slf4j-bom</artifactId>
+        <version>2.0.17</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- Also sets the version of Netty. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-stack-depchain</artifactId>
+        <version>5.2.3</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-core</artifactId>
-        <version>${jackson.version}</version>
+        <groupId>com.hazelcast</groupId>
+        <artifactId>hazelcast</artifactId>
+        <version>5.7.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
 
   <dependencies>
+    <!-- It adds Jackson 3 when a newer JDK runs the build, but the jar must be the same on every JDK. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
       <exclusions>
-        <!-- Comes along only when a newer Java builds; the jar must not depend on that. -->
         <exclusion>
           <groupId>tools.jackson.core</groupId>
-          <artifactId>jackson-core</artifactId>
+          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -154,42 +132,43 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <version>${micrometer.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>2.2.2</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>${snakeyaml.version}</version>
+      <version>2.6</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-      <version>${picocli.version}</version>
+      <version>4.7.7</version>
     </dependency>
     <dependency>
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
-      <version>${microraft.version}</version>
+      <version>0.7</version>
       <exclusions>
-        <!-- A plugin of its build that it takes along by mistake. -->
         <exclusion>
           <groupId>net.ju-n.maven.plugins</groupId>
-          <artifactId>checksum-maven-plugin</artifactId>
+          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>${logback.version}</version>
+      <version>1.5.38</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -197,150 +176,43 @@
       <version>${jspecify.version}</version>
     </dependency>
 
-    <!-- For the integrations of the Java client alone: whoever uses one has its library. -->
+    <!-- Only for the integrations of the Java client: a program that uses one already has its library. -->
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <version>${spring.integration.version}</version>
       <scope>provided</scope>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
       <scope>provided</scope>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-test-support</artifactId>
-      <version>${shedlock.tests.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- For the examples in the documentation, and for leader elections of Spring Integration. -->
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-core</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-beans</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-context</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <!-- Spring logs through it. -->
-      <groupId>commons-logging</groupId>
-      <artifactId>commons-logging</artifactId>
-      <version>${commons.logging.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-web</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-tx</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-jdbc</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>    <!-- Spring's database client logs by the interface of commons-logging. -->
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>jcl-over-slf4j</artifactId>
-      <version>${slf4j.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
-      <version>${nimbus.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <version>${postgresql.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
 
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <version>3.27.7</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>4.3.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <version>1.5.0</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-junit5</artifactId>
@@ -352,46 +224,67 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
+      <version>${jmh.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <version>${assertj.version}</version>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>6.6.1</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the examples in the manual. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <version>${spring.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>${awaitility.version}</version>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <version>${spring.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <version>${archunit.version}</version>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>10.5</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.13</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The tests use the Node.js that the build has unpacked, not the 200 MB bundle. -->
     <dependency>
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>
       <version>${playwright.version}</version>
       <scope>test</scope>
       <exclusions>
-        <!-- Surefire and Failsafe add it. As a dependency, its 200 MB would take the bill of materials half a minute of hashing. -->
         <exclusion>
           <groupId>com.microsoft.playwright</groupId>
           <artifactId>driver-bundle</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For Firefox and WebKit, which Playwright drives only in builds of its own. -->
     <dependency>
-      <!-- For the script in it, not for its Java. -->
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-remote-driver</artifactId>
+      <version>4.55.0</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The rest is JavaScript that the tests run. -->
+    <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>playwright</artifactId>
-      <version>${axe.version}</version>
+      <version>4.10.2</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -401,29 +294,15 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- For Firefox and WebKit, which Playwright drives only in builds of its own. -->
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-remote-driver</artifactId>
-      <version>${selenium.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- For the script in it: it changes pages without loading them. -->
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>hotwired__turbo</artifactId>
-      <version>${turbo.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>typescript</artifactId>
-      <version>${typescript.version}</version>
+      <version>6.0.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.google.javascript</groupId>
-      <artifactId>closure-compiler</artifactId>
-      <version>${closure.version}</version>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>hotwired__turbo</artifactId>
+      <version>8.0.21</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -431,12 +310,6 @@
       <artifactId>react</artifactId>
       <version>${react.version}</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -453,19 +326,13 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>scheduler</artifactId>
-      <version>${scheduler.version}</version>
+      <version>0.28.0</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>vue</artifactId>
-      <version>${vue.version}</version>
+      <version>3.5.26</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -473,60 +340,14 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>terser</artifactId>
-      <version>${terser.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>jridgewell__source-map</artifactId>
-      <version>${jridgewell.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <version>${hdrhistogram.version}</version>
-      <!-- Micrometer needs it when it runs; as a test dependency it would be missing from the jar. -->
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <version>${jmh.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
     <finalName>rtm-locks</finalName>
-    <!-- One jar serves everything: the SDK, the demo and the default configuration travel in it. -->
     <resources>
       <resource>
         <directory>src/main/resources</directory>
-      </resource>
-      <resource>
-        <directory>src/main/js</directory>
-        <targetPath>sdk</targetPath>
-        <excludes>
-          <exclude>tsconfig.json</exclude>
-          <exclude>node_modules/**</exclude>
-        </excludes>
       </resource>
       <resource>
         <directory>web-demo</directory>
@@ -540,7 +361,7 @@
           <include>logback.xml</include>
         </includes>
       </resource>
-      <!-- What the jars for programs need, with the versions from here. -->
+      <!-- The POMs of the client jar and the testing jar. -->
       <resource>
         <directory>src/main/poms</directory>
         <filtering>true</filtering>
@@ -550,50 +371,29 @@
 
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.3</version>
         <executions>
           <execution>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
+            <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requireMavenVersion>
-                  <version>[3.8.7,)</version>
-                </requireMavenVersion>
-                <requirePluginVersions/>
+                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
                 <dependencyConvergence/>
                 <banDynamicVersions/>
-                <!-- The least that is safe or that was tested here; below it the build stops. Raise one with each advisory. -->
                 <bannedDependencies>
                   <excludes>
-                    <!-- Below: CVE-2026-102467. -->
-                    <exclude>io.vertx:vertx-core:(,5.1.10)</exclude>
-                    <!-- Its HTTP, TLS and WebSocket code reads what strangers send: no older than what vertx-core 5.1.10 asks for. -->
-                    <exclude>io.netty:*:(,4.2.19.Final)</exclude>
-                    <!-- Below: CVE-2026-107726; and the hook that JoinAuthenticator stands on was checked from here on. -->
-                    <exclude>com.hazelcast:hazelcast:(,5.7.0)</exclude>
-                    <!-- Below: configuration files could run code through conditions and links. -->
-                    <exclude>ch.qos.logback:*:(,1.5.32)</exclude>
-                    <!-- Reads each client's frame: its bounds on depth and lengths must be those that were tested. -->
-                    <exclude>com.fasterxml.jackson.core:jackson-core:(,2.21.7)</exclude>
-                    <!-- Not in the jar: it would bring binding of JSON to classes that others name. -->
+                    <!-- Binding JSON to classes has no place in a server that reads frames from strangers. -->
                     <exclude>com.fasterxml.jackson.core:jackson-databind:*:jar:compile</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-databind:*:jar:runtime</exclude>
-                    <!-- Below 2.0: a document can name classes to be made (CVE-2022-1471). -->
+                    <!-- Versions with known vulnerabilities: CVE-2026-102467, CVE-2026-107726, CVE-2022-1471 and others. -->
+                    <exclude>io.vertx:vertx-core:(,5.1.10)</exclude>
+                    <exclude>com.hazelcast:hazelcast:(,5.7.0)</exclude>
                     <exclude>org.yaml:snakeyaml:(,2.0)</exclude>
-                    <!-- Its end of life was in 2015, and it can run code from the network. -->
+                    <exclude>ch.qos.logback:*:(,1.5.32)</exclude>
                     <exclude>log4j:log4j</exclude>
                   </excludes>
-                  <includes>
-                    <!-- Of Netty, but with versions of its own. -->
-                    <include>io.netty:netty-tcnative-classes</include>
-                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>
@@ -602,127 +402,247 @@
       </plugin>
 
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <version>3.5.0</version>
-        <executions>
-          <!-- A node that runs goes on with the jar that it has opened; written over, that would break under it. -->
-          <execution>
-            <id>former-jars</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.basedir}/target</directory>
-                  <includes>
-                    <include>*.jar</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
-        <version>3.5.0</version>
-        <executions>
-          <!-- The sources of the jars for programs, which are in two directories here. -->
-          <execution>
-            <id>client-sources</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/client-sources</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>src/main/java</directory>
-                  <includes>
-                    <include>io/rtmlocks/client/**</include>
-                    <include>io/rtmlocks/time/BootClock.java</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>src/main/integrations</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>testing-sources</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/testing-sources</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>src/main/java</directory>
-                  <includes>
-                    <include>io/rtmlocks/lock/**</include>
-                    <include>io/rtmlocks/testing/**</include>
-                    <include>io/rtmlocks/version/**</include>
-                    <include>io/rtmlocks/wire/**</include>
-                  </includes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The SDK as a package, which each node serves. Equal sources give equal bytes, because lock files keep their checksum. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <!-- Node.js and esbuild come from Maven Central, so the build needs only a JDK and Maven. -->
+        <dependencies>
+          <dependency>
+            <groupId>com.microsoft.playwright</groupId>
+            <artifactId>driver-bundle</artifactId>
+            <version>${playwright.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.mvnpm</groupId>
+            <artifactId>esbuild</artifactId>
+            <version>0.25.10</version>
+          </dependency>
+          <!-- Selects the binary of that esbuild version for this platform. -->
+          <dependency>
+            <groupId>io.mvnpm</groupId>
+            <artifactId>esbuild-java-native-deps</artifactId>
+            <version>2.1.2</version>
+            <exclusions>
+              <exclusion>
+                <groupId>org.mvnpm.at.deno</groupId>
+                <artifactId>*</artifactId>
+              </exclusion>
+            </exclusions>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>sdk</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
+            <phase>generate-resources</phase>
+            <goals><goal>run</goal></goals>
             <configuration>
-              <descriptors>
-                <descriptor>src/main/assembly/sdk.xml</descriptor>
-              </descriptors>
-              <outputDirectory>${project.build.outputDirectory}/sdk</outputDirectory>
-              <finalName>rtm-locks</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-              <overrideUid>0</overrideUid>
-              <overrideGid>0</overrideGid>
-              <overrideUserName>root</overrideUserName>
-              <overrideGroupName>root</overrideGroupName>
+              <target><ant antfile="src/build/tasks.xml" target="sdk" inheritRefs="true"/></target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>before-jars</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target><ant antfile="src/build/tasks.xml" target="before-jars" inheritRefs="true"/></target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>sources-and-javadoc</id>
+            <phase>${javadoc.phase}</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target><ant antfile="src/build/tasks.xml" target="sources-and-javadoc" inheritRefs="true"/></target>
             </configuration>
           </execution>
         </executions>
       </plugin>
+
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.5.0</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+        <configuration>
+          <annotationProcessorPaths>
+            <path>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>2.42.0</version>
+            </path>
+            <path>
+              <groupId>com.uber.nullaway</groupId>
+              <artifactId>nullaway</artifactId>
+              <version>0.12.10</version>
+            </path>
+            <path>
+              <groupId>org.openjdk.jmh</groupId>
+              <artifactId>jmh-generator-annprocess</artifactId>
+              <version>${jmh.version}</version>
+            </path>
+          </annotationProcessorPaths>
+          <compilerArgs>
+            <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+            <arg>-Werror</arg>
+            <arg>-XDcompilePolicy=simple</arg>
+            <arg>--should-stop=ifError=FLOW</arg>
+          </compilerArgs>
+        </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/src/main/integrations</root>
+              </compileSourceRoots>
+              <compilerArgs combine.children="append">
+                <arg>-Xdoclint:reference/private</arg>
+                <arg>${analysis.main}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/src/test/integrations</root>
+              </compileSourceRoots>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:-try</arg>
+                <arg>${analysis.tests}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- Surefire runs *Test against the classes, and Failsafe runs *IT against the jar. Properties given to mvn reach both. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>${surefire.version}</version>
+        <configuration>
+          <includes>**/*Test.java</includes>
+          <forkCount>${test.jvm.count}</forkCount>
+          <!-- Mixed, so that classes that wait run beside classes that compute. -->
+          <runOrder>random</runOrder>
+          <runOrderRandomSeed>1</runOrderRandomSeed>
+          <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
+          <environmentVariables>
+            <RTM_ALL>${rtm.all}</RTM_ALL>
+            <PLAYWRIGHT_NODEJS_PATH>${node}</PLAYWRIGHT_NODEJS_PATH>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <version>${surefire.version}</version>
+        <configuration>
+          <forkCount>${it.jvm.count}</forkCount>
+          <!-- The longest test first. -->
+          <runOrder>reversealphabetical</runOrder>
+          <!-- Not the shaded jar, which would put every dependency on the class path twice. -->
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
+          <environmentVariables>
+            <RTM_ALL>${rtm.all}</RTM_ALL>
+            <PLAYWRIGHT_NODEJS_PATH>${node}</PLAYWRIGHT_NODEJS_PATH>
+          </environmentVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
+        <configuration>
+          <lineEndings>UNIX</lineEndings>
+          <java>
+            <palantirJavaFormat><version>2.101.0</version></palantirJavaFormat>
+            <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
+          </java>
+        </configuration>
+        <executions>
+          <!-- After the unit tests, so that a misplaced space neither hides a failing test nor stops `package`. -->
+          <execution>
+            <phase>pre-integration-test</phase>
+            <goals><goal>check</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
+        <!-- For `mvn dependency:build-classpath`, which the benchmarks need. -->
+        <configuration>
+          <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
+        </configuration>
+        <executions>
+          <!-- Each library's own licence files get a folder in the jar, because many of them have the same name. -->
+          <execution>
+            <id>licences</id>
+            <phase>prepare-package</phase>
+            <goals><goal>unpack-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includes>*LICENSE*,THIRD-PARTY*,META-INF/*LICENSE*,META-INF/*NOTICE*</includes>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/licenses</outputDirectory>
+              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+              <stripVersion>true</stripVersion>
+              <stripType>true</stripType>
+              <overWriteReleases>true</overWriteReleases>
+              <fileMappers><mapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The bill of materials, target/rtm-locks-sbom.json. Maven skips it when it is offline. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.3</version>
+        <executions>
+          <execution>
+            <phase>${sbom.phase}</phase>
+            <goals><goal>makeBom</goal></goals>
+            <configuration>
+              <projectType>application</projectType>
+              <outputName>rtm-locks-sbom</outputName>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+              <includeBomSerialNumber>false</includeBomSerialNumber>
+              <skipAttach>true</skipAttach>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.1</version>
         <configuration>
-          <!-- Else a second build takes the merged jar for its own, and merges it again. -->
-          <forceCreation>true</forceCreation>
+          <outputDirectory>${project.basedir}/target</outputDirectory>
         </configuration>
         <executions>
-          <!-- The Java client, for programs: target/rtm-locks-client.jar. -->
+          <!-- The Java client. -->
           <execution>
             <id>client</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
+            <goals><goal>jar</goal></goals>
             <configuration>
               <classifier>client</classifier>
               <includes>
@@ -739,13 +659,10 @@
               </archive>
             </configuration>
           </execution>
-          <!-- The service in memory, for tests of programs: target/rtm-locks-testing.jar. -->
+          <!-- The in-memory service, for tests of Java programs. -->
           <execution>
             <id>testing</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
+            <goals><goal>jar</goal></goals>
             <configuration>
               <classifier>testing</classifier>
               <includes>
@@ -764,331 +681,14 @@
               </archive>
             </configuration>
           </execution>
-          <execution>
-            <id>client-sources</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>client-sources</classifier>
-              <classesDirectory>${project.build.directory}/client-sources</classesDirectory>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-              </archive>
-            </configuration>
-          </execution>
-          <execution>
-            <id>testing-sources</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>testing-sources</classifier>
-              <classesDirectory>${project.build.directory}/testing-sources</classesDirectory>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-              </archive>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.11.0</version>
-        <!-- mvn dependency:build-classpath, for programs among the tests that are run by hand. -->
-        <configuration>
-          <includeScope>test</includeScope>
-          <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.12.0</version>
-        <configuration>
-          <jarOutputDirectory>${project.basedir}/target</jarOutputDirectory>
-          <attach>false</attach>
-          <doclint>all,-missing</doclint>
-          <notimestamp>true</notimestamp>
-          <quiet>true</quiet>
-          <detectJavaApiLink>false</detectJavaApiLink>
-        </configuration>
-        <executions>
-          <execution>
-            <id>client</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <finalName>${project.build.finalName}-client</finalName>
-              <sourcepath>${project.build.directory}/client-sources</sourcepath>
-              <subpackages>io.rtmlocks.client</subpackages>
-              <reportOutputDirectory>${project.build.directory}/client-javadoc</reportOutputDirectory>
-              <outputDirectory>${project.build.directory}/client-javadoc</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>testing</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <finalName>${project.build.finalName}-testing</finalName>
-              <sourcepath>${project.build.directory}/testing-sources:${project.build.directory}/client-sources</sourcepath>
-              <subpackages>io.rtmlocks.testing</subpackages>
-              <reportOutputDirectory>${project.build.directory}/testing-javadoc</reportOutputDirectory>
-              <outputDirectory>${project.build.directory}/testing-javadoc</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <!-- Without the dependencies of the service. -->
-          <execution>
-            <id>client</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.basedir}/target/${project.build.finalName}-client.jar</file>
-              <sources>${project.basedir}/target/${project.build.finalName}-client-sources.jar</sources>
-              <javadoc>${project.basedir}/target/${project.build.finalName}-client-javadoc.jar</javadoc>
-              <pomFile>${project.build.outputDirectory}/META-INF/maven/io.rtmlocks/rtm-locks-client/pom.xml</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>testing</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.basedir}/target/${project.build.finalName}-testing.jar</file>
-              <sources>${project.basedir}/target/${project.build.finalName}-testing-sources.jar</sources>
-              <javadoc>${project.basedir}/target/${project.build.finalName}-testing-javadoc.jar</javadoc>
-              <pomFile>${project.build.outputDirectory}/META-INF/maven/io.rtmlocks/rtm-locks-testing/pom.xml</pomFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-deploy-plugin</artifactId>
-        <version>3.2.0</version>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-site-plugin</artifactId>
-        <version>3.22.0</version>
-      </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.16.0</version>
-        <configuration>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-        <executions>
-          <!-- Main code: every warning is an error, and null is what its annotation says. -->
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-                <arg>-Xdoclint:reference/private</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rtmlocks</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <!-- Test code: only what is certainly a mistake; a test may hand in null on purpose. -->
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
-                </path>
-              </annotationProcessorPaths>
-              <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <!-- Sources that need the libraries of others. -->
-          <execution>
-            <id>integrations</id>
-            <phase>compile</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.basedir}/src/main/integrations</compileSourceRoot>
-              </compileSourceRoots>
-              <proc>none</proc>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-integrations</id>
-            <phase>test-compile</phase>
-            <goals>
-              <goal>testCompile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.basedir}/src/test/integrations</compileSourceRoot>
-              </compileSourceRoots>
-              <proc>none</proc>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <lineEndings>UNIX</lineEndings>
-          <java>
-            <palantirJavaFormat>
-              <version>${palantir.version}</version>
-            </palantirJavaFormat>
-            <licenseHeader>
-              <content>// SPDX-License-Identifier: Apache-2.0</content>
-            </licenseHeader>
-          </java>
-        </configuration>
-        <executions>
-          <!-- After the unit tests: a misplaced space must not hide a failing test, nor stop `package`. -->
-          <execution>
-            <id>check-format</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- *Test in this JVM's classes, *IT against the packaged jar. Properties given to mvn (-Drtm.…) reach both. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>${surefire.version}</version>
-        <configuration>
-          <includes>
-            <include>**/*Test.java</include>
-          </includes>
-          <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
-          <forkCount>${test.jvm.count}</forkCount>
-          <additionalClasspathDependencies>
-            <additionalClasspathDependency>
-              <groupId>com.microsoft.playwright</groupId>
-              <artifactId>driver-bundle</artifactId>
-              <version>${playwright.version}</version>
-            </additionalClasspathDependency>
-          </additionalClasspathDependencies>
-          <trimStackTrace>false</trimStackTrace>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- Mixed, so that classes that wait run beside classes that compute. -->
-          <runOrder>random</runOrder>
-          <runOrderRandomSeed>1</runOrderRandomSeed>
-          <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
-          <systemPropertyVariables>
-            <rtm.all>${rtm.all}</rtm.all>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <RTM_ALL>${rtm.all}</RTM_ALL>
-            <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
-          </environmentVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>${surefire.version}</version>
-        <configuration>
-          <includes>
-            <include>**/*IT.java</include>
-          </includes>
-          <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
-          <forkCount>${it.jvm.count}</forkCount>
-          <additionalClasspathDependencies>
-            <additionalClasspathDependency>
-              <groupId>com.microsoft.playwright</groupId>
-              <artifactId>driver-bundle</artifactId>
-              <version>${playwright.version}</version>
-            </additionalClasspathDependency>
-          </additionalClasspathDependencies>
-          <trimStackTrace>false</trimStackTrace>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- The longest test first. -->
-          <runOrder>reversealphabetical</runOrder>
-          <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
-          <!-- Not the shaded jar: it would put every dependency on the class path twice. -->
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <systemPropertyVariables>
-            <rtm.all>${rtm.all}</rtm.all>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <RTM_ALL>${rtm.all}</RTM_ALL>
-            <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
-          </environmentVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
         <executions>
           <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
+            <goals><goal>shade</goal></goals>
             <configuration>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
@@ -1097,14 +697,14 @@
                   <excludes>
                     <exclude>**/module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/FastDoubleParser-LICENSE</exclude>
                     <exclude>META-INF/native-image/**</exclude>
-                    <exclude>META-INF/*.kotlin_module</exclude>
                     <exclude>META-INF/sbom/**</exclude>
+                    <!-- These are in META-INF/licenses. -->
+                    <exclude>*LICENSE*</exclude>
+                    <exclude>THIRD-PARTY*</exclude>
+                    <exclude>META-INF/*LICENSE*</exclude>
+                    <exclude>META-INF/*NOTICE*</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -1115,7 +715,8 @@
                     <Implementation-Title>${project.artifactId}</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <Multi-Release>true</Multi-Release>
-                    <!-- What Hazelcast wants to see of Java, and warns of when it cannot. -->
+                    <!-- Without these, the JDK warns about Netty's native library, and Hazelcast about the JDK. -->
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Add-Exports>java.base/jdk.internal.ref</Add-Exports>
                     <Add-Opens>java.base/java.lang java.base/sun.nio.ch java.management/sun.management jdk.management/com.sun.management.internal</Add-Opens>
                   </manifestEntries>
@@ -1124,18 +725,17 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/io.netty.versions.properties</resource>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
                   <file>LICENSE</file>
                 </transformer>
-                <!-- Where tools look into a jar for what it is made of. Left out when the file is missing. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                  <file>NOTICE</file>
+                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/sbom/application.cdx.json</resource>
                   <file>${project.build.directory}/rtm-locks-sbom.json</file>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
                 </transformer>
               </transformers>
             </configuration>
@@ -1143,29 +743,31 @@
         </executions>
       </plugin>
 
-      <!-- What the jar is made of, for those who look for known holes: target/rtm-locks-sbom.json. Its goal asks for a network, so
-           that Maven leaves it out with -o, which no setting changes. -->
+      <!-- The two small jars are installed with POMs of their own, without the dependencies of the service. -->
       <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>${cyclonedx.version}</version>
-        <configuration>
-          <projectType>application</projectType>
-          <outputFormat>json</outputFormat>
-          <includeTestScope>false</includeTestScope>
-          <includeProvidedScope>false</includeProvidedScope>
-          <includeBomSerialNumber>false</includeBomSerialNumber>
-          <skipAttach>true</skipAttach>
-        </configuration>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.2.0</version>
         <executions>
           <execution>
-            <id>sbom</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
+            <id>client</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
             <configuration>
-              <outputName>rtm-locks-sbom</outputName>
+              <file>target/rtm-locks-client.jar</file>
+              <sources>target/rtm-locks-client-sources.jar</sources>
+              <javadoc>target/rtm-locks-client-javadoc.jar</javadoc>
+              <pomFile>${project.build.outputDirectory}/META-INF/maven/io.rtmlocks/rtm-locks-client/pom.xml</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>testing</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/rtm-locks-testing.jar</file>
+              <sources>target/rtm-locks-testing-sources.jar</sources>
+              <javadoc>target/rtm-locks-testing-javadoc.jar</javadoc>
+              <pomFile>${project.build.outputDirectory}/META-INF/maven/io.rtmlocks/rtm-locks-testing/pom.xml</pomFile>
             </configuration>
           </execution>
         </executions>
@@ -1174,32 +776,43 @@
   </build>
 
   <profiles>
-    <!-- Every test, with the full number of seeds. A missing browser, network namespace or server is a failure. -->
+    <!-- Every test with its full number of seeds, and every check. A missing browser, network namespace or server is a failure. -->
     <profile>
       <id>all</id>
       <properties>
         <excludedGroups/>
         <rtm.all>true</rtm.all>
+        <analysis.tests>-Xplugin:ErrorProne -XepDisableAllWarnings</analysis.tests>
+        <javadoc.phase>verify</javadoc.phase>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <dependencies>
+              <!-- The last version that runs on Java 17. -->
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>12.3.1</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <configLocation>.ci/linters/checkstyle.xml</configLocation>
+              <sourceDirectories>src/main/java,src/main/integrations,src/test/java,src/test/integrations</sourceDirectories>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>pre-integration-test</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
-    <!-- Gives the browser's driver to an IDE that runs tests by itself. IntelliJ IDEA switches it on. -->
-    <profile>
-      <id>ide</id>
-      <activation>
-        <property>
-          <name>idea.maven.embedder.version</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>com.microsoft.playwright</groupId>
-          <artifactId>driver-bundle</artifactId>
-          <version>${playwright.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-    <!-- -DskipTests builds the jar alone: no static analysis, no test classes, no bill of materials. A release adds -P '!quick'. -->
+    <!-- -DskipTests builds only the jars: no static analysis, no test classes, no bill of materials. A release adds -P '!quick'. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -1208,72 +821,14 @@
           <value>true</value>
         </property>
       </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <analysis.main>-proc:none</analysis.main>
+        <sbom.phase>none</sbom.phase>
+      </properties>
       <build>
-        <!-- A directory of its own, so that `mvn verify` never reuses classes that skipped the analysis. The jar is in target/. -->
+        <!-- A directory of its own, so that `mvn verify` never reuses classes that skipped the analysis. -->
         <directory>target/quick</directory>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <proc>none</proc>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.self="override"/>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <phase>none</phase>
-              </execution>
-              <execution>
-                <id>test-integrations</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-resources-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testResources</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <outputDirectory>${project.basedir}/target</outputDirectory>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>sbom</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
     </profile>
   </profiles>

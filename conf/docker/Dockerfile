@@ -10,7 +10,7 @@ COPY .mvn .mvn
 COPY src src
 COPY conf conf
 COPY web-demo web-demo
-COPY LICENSE ./
+COPY LICENSE NOTICE package.json ./
 RUN mvn --no-transfer-progress -DskipTests -P '!quick' package
 
 FROM eclipse-temurin:17-jre

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,19 +35,20 @@ class JarIT {
     }
 
     @Test
-    void manifest_hasVersionAndIsMultiRelease() throws Exception {
+    void manifest_hasTheVersionOfTheSdkAndIsMultiRelease() throws Exception {
         try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
             Attributes manifest = jar.getManifest().getMainAttributes();
             assertThat(manifest.getValue(Attributes.Name.IMPLEMENTATION_VERSION))
-                    .isNotBlank();
+                    .as("the version in pom.xml, which must be that in package.json")
+                    .isEqualTo(new JsonObject(Files.readString(Path.of("package.json"))).getString("version"));
             assertThat(manifest.getValue(Attributes.Name.MULTI_RELEASE)).isEqualTo("true");
         }
     }
 
-    /** The bill of materials is inside the jar and beside it. Only a build with network access creates it. */
+    /** The bill of materials is inside the jar and beside it. An offline build does not create it. */
     @Test
+    @Tag(Tags.EXTERNAL)
     void sbom_listsRuntimeLibraries() throws Exception {
-        Assumptions.assumeTrue(Files.exists(Path.of("target/rtm-locks-sbom.json")), "built without a network");
         try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
             JsonObject packagedSbom =
                     new JsonObject(Buffer.buffer(jar.getInputStream(jar.getEntry("META-INF/sbom/application.cdx.json"))

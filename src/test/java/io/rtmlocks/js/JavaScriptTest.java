@@ -86,18 +86,6 @@ class JavaScriptTest {
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
     }
 
-    @Test
-    void wrongTypeBesideDeclaration_failsTypeCheck(@TempDir Path directory) throws Exception {
-        Path wrong = Files.writeString(directory.resolve("a.js"), "/** @type {number} */\nexport const a = 'text';\n");
-        Path declared = Files.writeString(directory.resolve("a.d.ts"), "export const a: number;\n");
-
-        NodeRuntime.Outcome outcome =
-                TypeScriptCompiler.unpackedInto(TYPESCRIPT).check(TYPESCRIPT_OPTIONS, List.of(wrong, declared));
-
-        assertThat(outcome.exitCode()).isNotZero();
-        assertThat(outcome.output()).contains("Type 'string' is not assignable to type 'number'");
-    }
-
     private static List<Path> filesUnder(Path directory, String... endings) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))

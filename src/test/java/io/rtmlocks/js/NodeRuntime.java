@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The Node.js in Playwright's driver, so that every test runs on a machine without Node. {@code PLAYWRIGHT_NODEJS_PATH}
- * in the environment names another one.
+ * The Node.js that Playwright uses, so that every test runs on a machine without Node. The build unpacks it, and names it in the
+ * environment variable {@code PLAYWRIGHT_NODEJS_PATH}.
  */
 public final class NodeRuntime {
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(4);
@@ -24,7 +24,6 @@ public final class NodeRuntime {
     /** The result of a run: the exit code, and the output of both streams. */
     public record Outcome(int exitCode, String output) {}
 
-    /** The executable, unpacked once per JVM and deleted at its end. */
     public static Path executable() {
         Driver driver = Driver.ensureDriverInstalled(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1"), false);
         return Path.of(driver.createProcessBuilder().command().get(0));

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 
 /** The TypeScript compiler as a type checker for JavaScript with JSDoc types. */
 final class TypeScriptCompiler {
-    private static final Pattern NEEDED = Pattern.compile("lib/[^/]*([.]d[.]ts|tsc[.]js)");
+    /** Without its package.json, Node would take the compiler for an ES module, like the scripts of this repository. */
+    private static final Pattern NEEDED = Pattern.compile("package[.]json|lib/[^/]*([.]d[.]ts|tsc[.]js)");
 
     private final Path directory;
 

@@ -21,7 +21,7 @@ final class Webjar {
     /**
      * Unpacks files of a package, unless they are there already.
      *
-     * @param name as in its jar, such as {@code jridgewell__source-map}
+     * @param name as in its jar, such as {@code react-dom}
      * @param needed the paths that are needed, as in the package
      * @return the directory
      */

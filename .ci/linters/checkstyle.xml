@@ -1,0 +1,47 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
+<!-- Layout is the formatter's job, and likely bugs are Error Prone's. A rule with the id "main" or "tests" applies only there. -->
+<module name="Checker">
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="main"/>
+    <property name="files" value="src.test."/>
+  </module>
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="tests"/>
+    <property name="files" value="src.main."/>
+  </module>
+
+  <module name="LineLength">
+    <property name="max" value="140"/>
+  </module>
+  <module name="FileLength">
+    <property name="id" value="main"/>
+    <property name="max" value="400"/>
+  </module>
+  <module name="JavadocPackage">
+    <property name="id" value="main"/>
+  </module>
+
+  <module name="TreeWalker">
+    <module name="MethodLength">
+      <property name="max" value="60"/>
+    </module>
+    <module name="MissingJavadocType">
+      <property name="id" value="main"/>
+      <property name="tokens" value="INTERFACE_DEF, CLASS_DEF, ENUM_DEF, RECORD_DEF"/>
+    </module>
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="MissingJavadocType"/>
+      <property name="query" value="//OBJBLOCK//*"/>
+    </module>
+    <module name="TodoComment">
+      <property name="format" value="\b(TODO|FIXME|XXX)\b"/>
+    </module>
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="tests"/>
+      <property name="format" value="(\.|::)(sleep|parkNanos|waitForTimeout)\b|@Disabled\b"/>
+      <property name="ignoreComments" value="true"/>
+      <property name="message" value="A test neither sleeps nor is disabled. Use virtual time, or wait for a condition."/>
+    </module>
+  </module>
+</module>

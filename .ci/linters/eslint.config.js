@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import js from "@eslint/js";
+import globals from "globals";
+
+export default [
+  { ignores: ["target/", "src/main/js/dist/"] },
+  js.configs.recommended,
+  {
+    languageOptions: { globals: globals.browser },
+    rules: {
+      eqeqeq: ["error", "smart"],
+      "max-len": ["error", 140],
+      "no-unused-vars": ["error", { argsIgnorePattern: "^_", ignoreRestSiblings: true }],
+      "no-var": "error",
+      "no-warning-comments": ["error", { terms: ["todo", "fixme", "xxx"] }],
+    },
+  },
+  { files: ["src/main/js/**"], rules: { "max-lines": ["error", 400] } },
+  { files: ["src/test/**", "src/build/**"], languageOptions: { globals: globals.node } },
+];

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Turns src/main/js into a complete npm package. It writes the bundles and their type declarations to dist/, and adds the licence and a
+ * package.json derived from the top-level one. Maven runs it in every build, and npm runs it when it installs the SDK from a Git URL.
+ * The output depends only on the sources and on the version of esbuild.
+ */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join, posix } from "node:path";
+import { fileURLToPath } from "node:url";
+
+// Unlike `import`, `require` follows NODE_PATH, which is how Maven supplies esbuild.
+const esbuild = createRequire(import.meta.url)("esbuild");
+
+const SDK = fileURLToPath(new URL("../main/js/", import.meta.url));
+const LICENCE = "// SPDX-License-Identifier: Apache-2.0\n";
+
+/** The core bundle is both a CommonJS module and a plain script. Its value is the class, with the named exports as properties. */
+const CORE_ENTRY = `
+  import RTM, { LockLostError, RtmError } from "./rtm-locks.js";
+  Object.assign(RTM, { default: RTM, RTM, LockLostError, RtmError });
+  Object.defineProperty(RTM, "__esModule", { value: true });
+  if (typeof module === "object" && module.exports) module.exports = RTM;
+  else globalThis.RTM = RTM;
+`;
+
+/**
+ * Imports that refer to another bundle instead of being copied in. The fallback to HTTP is loaded only when it is needed, and
+ * `rtm-locks/testing` must use the same classes as the app under test.
+ */
+const SEPARATE = { "./no-websocket.js": "./no-websocket.min.mjs", "../rtm-locks.js": "./rtm-locks.min.js" };
+
+const read = (/** @type {string} */ path) => readFileSync(join(SDK, path), "utf8");
+const write = (/** @type {string} */ path, /** @type {string} */ text) => writeFileSync(join(SDK, path), text);
+const toJson = (/** @type {object} */ value) => `${JSON.stringify(value, null, 2)}\n`;
+
+/** @param {string} outfile @param {import("esbuild").BuildOptions} options */
+const bundle = (outfile, options) =>
+  esbuild.build({
+    absWorkingDir: SDK,
+    outfile,
+    bundle: true,
+    minify: true,
+    target: "es2022",
+    sourcemap: true,
+    sourcesContent: false,
+    tsconfigRaw: {},
+    packages: "external",
+    ...options,
+  });
+
+/**
+ * Bundles a module for `require`. A function around the code keeps its variables out of the global scope of a page.
+ * @param {string} source @param {string} outfile @param {string} entry code that imports the module and exports it
+ */
+function bundleForRequire(source, outfile, entry) {
+  // React looks for this directive at the top of a file, and esbuild keeps only those of the entry.
+  const directive = read(source).match(/^"use client";\n/m) ?? "";
+  return bundle(outfile, {
+    stdin: { contents: entry, resolveDir: SDK },
+    format: "cjs",
+    plugins: [{
+      name: "separate",
+      setup: (build) => build.onResolve({ filter: /^\./ }, ({ path }) => SEPARATE[path] && { path: SEPARATE[path], external: true }),
+    }],
+    banner: { js: `${LICENCE}${directive}(()=>{"use strict";` },
+    footer: { js: "})();" },
+  });
+}
+
+/**
+ * The declarations of a module as CommonJS sees them. They refer to those of the ES module, so both describe the same types.
+ * @param {string} source @param {string} types the file with its declarations @param {boolean} isCore
+ */
+function typesForRequire(source, types, isCore) {
+  const namesOf = (/** @type {string} */ kinds) =>
+    [...new Set([...read(types).matchAll(new RegExp(`^export (?:default )?(?:${kinds}) (\\w+)`, "gm"))].map(([, name]) => name))];
+  const from = `from "${posix.join("..", source)}" with { "resolution-mode": "import" };`;
+  const aliasOf = (/** @type {string} */ name) => `export type ${name} = Module.${name};`;
+  const values = namesOf("class|function").map((name) => `${name}: typeof Module.${name};`);
+  const lines = isCore
+    ? [
+      `declare const RTM: typeof Module.RTM & { default: typeof Module.RTM; ${values.join(" ")} };`,
+      "type RTM = Module.RTM;",
+      "declare namespace RTM {",
+      ...namesOf("class|interface|type").map((name) => `  ${aliasOf(name)}`),
+      "}",
+      "export = RTM;",
+    ]
+    : [`export type * ${from}`, ...values.map((value) => `export declare const ${value}`), ...namesOf("class").map(aliasOf)];
+  return `${LICENCE}import type * as Module ${from}\n\n${lines.join("\n")}\n`;
+}
+
+const { scripts: _scripts, devDependencies, ...manifest } = JSON.parse(read("../../../package.json").replaceAll("./src/main/js/", "./"));
+if (esbuild.version !== devDependencies.esbuild) {
+  throw new Error(`Found esbuild ${esbuild.version}, but package.json asks for ${devDependencies.esbuild}. pom.xml must supply the same.`);
+}
+
+rmSync(join(SDK, "dist"), { recursive: true, force: true });
+mkdirSync(join(SDK, "dist"));
+write("package.json", toJson({ ...manifest, files: ["*.js", "*.d.ts", "dist", "testing"] }));
+write("dist/package.json", toJson({ type: "commonjs" }));
+write("LICENSE", read("../../../LICENSE"));
+
+for (const [name, { default: source, types, require: forRequire }] of Object.entries(manifest.exports)) {
+  if (!forRequire) continue;
+  const isCore = name === ".";
+  const entry = isCore ? CORE_ENTRY : `import * as part from "${source}"; Object.assign(exports, part);`;
+  await bundleForRequire(source, forRequire.default, entry);
+  write(forRequire.types, typesForRequire(source, types, isCore));
+}
+await bundle("dist/no-websocket.min.mjs", { entryPoints: ["no-websocket.js"], format: "esm", banner: { js: LICENCE.trim() } });
