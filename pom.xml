@@ -42,7 +42,6 @@
     <excludedGroups>any()</excludedGroups>
     <rtm.all>false</rtm.all>
     <javadoc.phase>install</javadoc.phase>
-    <sbom.phase>prepare-package</sbom.phase>
 
     <!-- More JVMs than cores, because many tests wait for browsers or real time. FreePorts has a range of ports for each. -->
     <test.jvm.count>6</test.jvm.count>
@@ -611,26 +610,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The bill of materials, target/rtm-locks-sbom.json. Maven skips it when it is offline. -->
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.3</version>
-        <executions>
-          <execution>
-            <phase>${sbom.phase}</phase>
-            <goals><goal>makeBom</goal></goals>
-            <configuration>
-              <projectType>application</projectType>
-              <outputName>rtm-locks-sbom</outputName>
-              <outputFormat>json</outputFormat>
-              <includeProvidedScope>false</includeProvidedScope>
-              <includeBomSerialNumber>false</includeBomSerialNumber>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
 
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -809,10 +788,30 @@
               </execution>
             </executions>
           </plugin>
+          <!-- The bill of materials, target/rtm-locks-sbom.json. Maven skips it when it is offline. -->
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputName>rtm-locks-sbom</outputName>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeBomSerialNumber>false</includeBomSerialNumber>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- -DskipTests builds only the jars: no static analysis, no test classes, no bill of materials. A release adds -P '!quick'. -->
+    <!-- -DskipTests builds only the jars: no static analysis and no test classes. A release adds -P 'all,!quick'. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -824,7 +823,6 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <analysis.main>-proc:none</analysis.main>
-        <sbom.phase>none</sbom.phase>
       </properties>
       <build>
         <!-- A directory of its own, so that `mvn verify` never reuses classes that skipped the analysis. -->

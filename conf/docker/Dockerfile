@@ -11,7 +11,7 @@ COPY src src
 COPY conf conf
 COPY web-demo web-demo
 COPY LICENSE NOTICE package.json ./
-RUN mvn --no-transfer-progress -DskipTests -P '!quick' package
+RUN mvn --no-transfer-progress -DskipTests -P 'all,!quick' package
 
 FROM eclipse-temurin:17-jre
 RUN useradd --system --uid 10001 --no-create-home --shell /usr/sbin/nologin rtm-locks \
