@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { ReturnSimulation } from "./simulated-returns.js";
 import { loadSdk } from "./simulated-tab.js";
 import { freshSeed } from "./simulation.js";
+import { IS_FULL, testSize } from "./test-size.js";
 
 /**
  * Owners keep their locks over slow reloads, visits to other pages, restarts of the service and failing tokens, though others wait for
@@ -13,7 +14,7 @@ import { freshSeed } from "./simulation.js";
 const { RTM_JS_SEED, RTM_JS_SECONDS, RTM_JS_TRACE } = process.env;
 
 /** So many run in every build, and find each of the faults. */
-const SEEDS = 20;
+const SEEDS = testSize(3, 20);
 
 const LOST = "ownersThatReturnKeepTheirLocks";
 
@@ -43,7 +44,7 @@ else {
     while (performance.now() < end) await run(freshSeed(), Sdk);
   });
 
-  for (const [name, [right, wrong, promise]] of Object.entries(FAULTS))
+  for (const [name, [right, wrong, promise]] of Object.entries(IS_FULL ? FAULTS : {}))
     test(`fault_${name}_isFound`, async () => {
       const Sdk = loadSdk((text) => {
         assert.equal(text.split(right).length, 2, `once in the SDK: ${right}`);

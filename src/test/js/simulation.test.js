@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { loadSdk } from "./simulated-tab.js";
 import { Simulation, freshSeed } from "./simulation.js";
+import { IS_FULL, testSize } from "./test-size.js";
 
 /**
  * Whatever the network, the machines, the service and the users do, the SDK keeps its promises. Every build runs the same seeds.
@@ -33,7 +34,7 @@ const FAULTS = {
 };
 
 /** So many run in every build on each transport. */
-const SEEDS = 25;
+const SEEDS = testSize(4, 25);
 /** Within so many, each of the faults is found. */
 const FAULT_SEEDS_MAX = 150;
 
@@ -81,7 +82,7 @@ else {
       for (const part of Object.keys(fields.takeOver ?? {})) unsent.delete(`${op}.takeOver.${part}`);
     };
     for (let seed = -SEEDS; seed <= SEEDS; seed++) await run(seed, Sdk, { onRequest });
-    assert.deepEqual([...unsent], NEVER_SENT);
+    if (IS_FULL) assert.deepEqual([...unsent], NEVER_SENT);
   });
 
   /** Otherwise a seed would say nothing. */
@@ -92,7 +93,7 @@ else {
     assert.deepEqual(told[0], told[1]);
   });
 
-  for (const [name, [right, wrong, promise, firstSeed = 1]] of Object.entries(FAULTS))
+  for (const [name, [right, wrong, promise, firstSeed = 1]] of Object.entries(IS_FULL ? FAULTS : {}))
     test(`fault_${name}_isFound`, async () => {
       const Sdk = loadSdk((text) => {
         assert.equal(text.split(right).length, 2, `once in the SDK: ${right}`);

@@ -25,8 +25,6 @@
     <!-- One Netty for all four: each asks for another. -->
     <netty.version>4.2.19.Final</netty.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <junit.version>6.1.3</junit.version>
-    <assertj.version>3.27.7</assertj.version>
   </properties>
 
   <dependencyManagement>
@@ -89,18 +87,6 @@
       <version>${slf4j.version}</version>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <version>${junit.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <version>${assertj.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -159,14 +145,6 @@
             <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
             <arg>-Werror</arg>
           </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.0</version>
-        <configuration>
-          <disableXmlReport>true</disableXmlReport>
         </configuration>
       </plugin>
       <plugin>

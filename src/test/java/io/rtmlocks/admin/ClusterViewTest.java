@@ -4,6 +4,7 @@ package io.rtmlocks.admin;
 import static io.rtmlocks.admin.AdminTest.fieldValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
@@ -26,9 +27,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every node shows the whole cluster, also after a failover and while a node does not answer. */
+@Tag(Tags.SLOW)
 class ClusterViewTest {
 
     @Test

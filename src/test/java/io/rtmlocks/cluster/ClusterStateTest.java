@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.TestSize;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.log.ReplicaGroup;
@@ -427,7 +428,7 @@ class ClusterStateTest {
 
     @Test
     void reportsLostAndNodesRestarted_convergesToOneBootstrap() {
-        for (long seed = 0; seed < 60; seed++) {
+        for (long seed = 0; seed < TestSize.of(6, 60); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             nodes.clear();
             NAMES.forEach(this::start);

@@ -12,6 +12,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.tls.Credentials;
 import io.rtmlocks.tls.DerivedCredentials;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Without the secret of the cluster, a process can neither join it nor send messages to its nodes. */
+@Tag(Tags.SLOW)
 class MemberAuthenticationTest {
 
     private static final String HOST = "127.0.0.1";

@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.TestSize;
 import io.rtmlocks.cluster.ClusterMap.ClusterNode;
 import io.rtmlocks.log.ReplicaGroup;
 import java.util.ArrayList;
@@ -203,7 +204,7 @@ class PlacementPlanTest {
 
     @Test
     void randomChanges_planComesToRestWithAllReplicas() {
-        for (long seed = 0; seed < 40; seed++) {
+        for (long seed = 0; seed < TestSize.of(8, 40); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             begin(3 + random.nextInt(3));
             for (int i = 0; i < 40; i++) {

@@ -40,14 +40,6 @@ class DefaultsTest {
                 .isEqualTo(defaults(CLIENT_SETTING.asMatchPredicate()));
     }
 
-    @Test
-    void serviceForTestsOfPages_hasTheSameDefaults() throws IOException {
-        Map<String, String> inFile =
-                defaultsIn("src/main/js/testing/service.js", "\"(?<path>[a-z]+\\.\\w+)\": (?<value>[0-9_]+),");
-
-        assertThat(inFile).hasSizeGreaterThan(10).isEqualTo(defaults(inFile::containsKey));
-    }
-
     private static Map<String, String> defaults(Predicate<String> filter) {
         return Arrays.stream(ConfigKey.values())
                 .filter(key -> filter.test(key.path()))

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.TestSize;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.wire.BadFrameException;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 class FuzzTest {
 
-    private static final int FRAMES = Integer.getInteger("rtm.fuzz.frames", 40_000);
+    private static final int FRAMES = Integer.getInteger("rtm.fuzz.frames", TestSize.of(8_000, 40_000));
     private static final long SEED = Long.getLong("rtm.fuzz.seed", FirstSeed.of("rtm.fuzz.frames"));
     private static final int SOCKET_FRAMES_ONE_IN = 5;
     private static final int RAW_CONNECTIONS_ONE_IN = 40;

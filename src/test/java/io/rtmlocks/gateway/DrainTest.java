@@ -4,11 +4,14 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.ops.Scrape;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A draining node hands over all shards that it leads, and leads none until it is started again. */
+@Tag(Tags.SLOW)
 class DrainTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ShardMap;
@@ -12,9 +13,11 @@ import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An idle connection is closed when its session expires. One that becomes active again stays open. */
+@Tag(Tags.SLOW)
 class IdleConnectionTest {
 
     private static final int HEARTBEAT_MS = 100;

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients learn the URLs of the nodes that are up, if the operator has set them. */
@@ -48,6 +50,7 @@ class PublicUrlsTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void nodeOfTheClusterStops_clientsOfTheOthersHearIt() throws Exception {
         try (RunningCluster cluster = RunningCluster.of(3, "http.publicUrl", URL)) {
             TestClient alice = cluster.login(0, "alice");

@@ -3,12 +3,15 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a thousand clients have left, in every way, the node keeps nothing of them. */
+@Tag(Tags.SLOW)
 class SessionCleanupTest {
 
     private static final int CYCLES = 1_000;

@@ -3,11 +3,14 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client that reads slowly gets a snapshot for the events that it missed, and does not slow down others (protocol.md §5). */
+@Tag(Tags.SLOW)
 class SlowConsumerTest {
 
     private static final int VALUE_LENGTH = 15_000;

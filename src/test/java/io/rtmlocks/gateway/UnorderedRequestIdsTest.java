@@ -3,12 +3,15 @@ package io.rtmlocks.gateway;
 
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.Tags;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ids need not ascend. A request that is repeated at another node never fails as not applied (protocol.md §4). */
+@Tag(Tags.SLOW)
 class UnorderedRequestIdsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long HIGH = 1_000_000;

@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.TestSize;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class CrossedLocksPropertyTest {
 
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
-    private static final int RUNS = 3_000;
+    private static final int RUNS = TestSize.of(500, 3_000);
     private static final int SESSIONS = 6;
     private static final int LOCKS = 6;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.lock.RandomRun.Check;
 import io.rtmlocks.lock.RandomRun.Failure;
 import io.rtmlocks.lock.RandomRun.TestSubject;
@@ -11,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The property test finds planted faults. The invariant that a fault breaks finds it alone, and so does the oracle,
  * within the number of commands that {@link LockTablePropertyTest} runs in every build.
  */
+@Tag(Tags.MUTATION)
 class FaultInjectionTest {
 
     enum Fault {
@@ -228,7 +231,7 @@ class FaultInjectionTest {
     private static void findFailure(Fault fault, Set<Check> checks, String invariant) {
         List<String> found = new ArrayList<>();
         SplittableRandom seeds = new SplittableRandom(fault.ordinal());
-        for (int i = 0; i < LockTablePropertyTest.RUNS; i++) {
+        for (int i = 0; i < LockTablePropertyTest.FULL_RUNS; i++) {
             RunConfig config = RunConfig.of(seeds.nextLong());
             Failure failure = RandomRun.run(config, LockTablePropertyTest.COMMANDS_PER_RUN, fault.subject, checks);
             if (failure != null && failure.invariant().equals(invariant)) {

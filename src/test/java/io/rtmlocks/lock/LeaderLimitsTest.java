@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.TestSize;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
  */
 class LeaderLimitsTest {
 
-    private static final int RUNS = 100;
+    private static final int RUNS = TestSize.of(25, 100);
     private static final int COMMANDS = 500;
     private static final Moment NOW = new Moment(1_800_000_000_000L, 1_000);
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");

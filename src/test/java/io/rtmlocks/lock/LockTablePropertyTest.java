@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.TestSize;
 import io.rtmlocks.version.FormatVersion;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,9 +26,12 @@ import org.junit.jupiter.api.Timeout;
 class LockTablePropertyTest {
 
     static final int COMMANDS_PER_RUN = 500;
-    static final int RUNS = 400;
-    private static final int UNCHECKED_COMMANDS = 300_000;
+    static final int FULL_RUNS = 400;
+    private static final int RUNS = TestSize.of(40, FULL_RUNS);
+    private static final int UNCHECKED_COMMANDS = TestSize.of(30_000, 300_000);
 
+    private static final int REQUEST_COVERAGE_RUNS = 20;
+    private static final int EFFECT_COVERAGE_RUNS = 100;
     private static final Set<RandomRun.Check> ALL_CHECKS = EnumSet.allOf(RandomRun.Check.class);
 
     @Test
@@ -64,7 +68,7 @@ class LockTablePropertyTest {
     void randomCommands_drawEveryRequestAndEveryField() {
         CommandCoverage kinds = new CommandCoverage();
         FieldCoverage fields = new FieldCoverage();
-        for (long seed = 0; seed < RUNS / 20; seed++) {
+        for (long seed = 0; seed < REQUEST_COVERAGE_RUNS; seed++) {
             RandomCommands commands = new RandomCommands(RunConfig.of(seed));
             LockTable table = new LockTable(TableLimits.STANDARD);
             table.raiseVersion(FormatVersion.CURRENT);
@@ -85,7 +89,7 @@ class LockTablePropertyTest {
     void randomCommands_produceEveryEffect() {
         CommandCoverage coverage = new CommandCoverage();
         RandomRun.TestSubject subject = new RandomRun.TestSubject(LockRules::new, () -> coverage::markUsed);
-        for (long seed = 0; seed < RUNS / 4; seed++) {
+        for (long seed = 0; seed < EFFECT_COVERAGE_RUNS; seed++) {
             RandomRun.run(RunConfig.of(seed), COMMANDS_PER_RUN, subject, Set.of());
         }
 

@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningCluster;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,6 +98,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void cluster_isRestoredFromTheBackupOfOneNode() throws StorageException {
         Numbers lost;
         try (RunningCluster cluster = startCluster(3, "data")) {
@@ -116,6 +119,7 @@ class BackupTest {
 
     /** Each of the five has a part of the shards, so a backup of all five is needed. */
     @Test
+    @Tag(Tags.SLOW)
     void singleNode_becomesClusterOfFive() throws StorageException {
         try (RunningNode node = startNode("data")) {
             write(node.login("alice"), "c", "saved");
@@ -139,6 +143,7 @@ class BackupTest {
 
     /** A node that starts first, and has no replica of a shard, must not begin it anew. */
     @Test
+    @Tag(Tags.SLOW)
     void nodeOfRestoredCluster_knowsTheBootstrapOfEveryShard() throws StorageException {
         startNode("data").close();
         FolderBackup.create(path("data"), path("backup"));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.rtmlocks.Main;
+import io.rtmlocks.Tags;
 import io.rtmlocks.admin.AdminClient;
 import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
@@ -16,9 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes join and leave a running cluster, and no lock is lost. */
+@Tag(Tags.SLOW)
 class MembershipTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
@@ -23,10 +24,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose disk hangs without an error says so, keeps its process, and goes on when the disk answers. */
+@Tag(Tags.SLOW)
 class StalledDiskNodeTest {
     /** A busy machine needs longer than the 10 s that a user sees. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

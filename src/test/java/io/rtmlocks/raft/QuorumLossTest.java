@@ -3,6 +3,7 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
@@ -14,12 +15,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * After most replicas have lost a shard's state, the shard starts empty and serves on every node; other shards keep
  * their locks.
  */
+@Tag(Tags.SLOW)
 class QuorumLossTest {
 
     private static final int SHARDS = 2;

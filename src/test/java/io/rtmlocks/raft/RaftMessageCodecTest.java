@@ -4,6 +4,7 @@ package io.rtmlocks.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.microraft.model.message.RaftMessage;
+import io.rtmlocks.TestSize;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.DecoderFuzzer;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Every Raft message survives encoding and decoding; invalid bytes are rejected. */
 class RaftMessageCodecTest {
 
-    private static final int ROUNDS = 2_000;
+    private static final int ROUNDS = TestSize.of(400, 2_000);
     private static final int KINDS = 10;
 
     @Test

@@ -3,6 +3,7 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.ops.Scrape;
@@ -10,9 +11,11 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The replication metrics change when a replica is partitioned, returns, or restarts. */
+@Tag(Tags.SLOW)
 class ReplicaMetricsTest {
     private static final String BEHIND = "rtm_replicas_behind";
     private static final String LAG = "rtm_replica_lag_entries";

@@ -4,6 +4,7 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.TestSize;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FailingCommandSimulationTest {
 
     private static final String SEARCH = "rtm.sim.failures";
-    private static final int SEEDS = Integer.getInteger(SEARCH, 4);
+    private static final int SEEDS = Integer.getInteger(SEARCH, TestSize.of(1, 4));
 
     private enum Subject {
         POWER_CUTS,

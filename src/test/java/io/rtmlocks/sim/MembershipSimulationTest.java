@@ -4,6 +4,7 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.TestSize;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MembershipSimulationTest {
 
     private static final String SEARCH = "rtm.sim.elastic";
-    private static final int SEEDS = Integer.getInteger(SEARCH, 4);
+    private static final int SEEDS = Integer.getInteger(SEARCH, TestSize.of(1, 4));
     private static final int REPLICA_SEEDS_FACTOR = 5;
 
     private enum Subject {
@@ -66,7 +67,7 @@ class MembershipSimulationTest {
         }
         System.out.println(subject + ": " + search + System.lineSeparator() + counts);
         search.check("mvn -q test -Dtest=MembershipSimulationTest -Drtm.seed=");
-        if (chosenSeed == null) {
+        if (chosenSeed == null && TestSize.IS_FULL) {
             assertThat(counts).containsKeys("joins", "nodes removed", "deaths");
         }
     }

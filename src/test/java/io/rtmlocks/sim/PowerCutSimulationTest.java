@@ -4,6 +4,7 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.rtmlocks.TestSize;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -24,7 +25,7 @@ class PowerCutSimulationTest {
     /** {@link PowerCutMutationTest} finds most faults with the first one. */
     static final long FIRST_SEED = 12;
 
-    static final int SHARD_SEEDS = 6;
+    static final int SHARD_SEEDS = TestSize.of(3, 6);
 
     private enum Subject {
         /** The logs of one shard, without gateways and clients: a hundred power cuts in a moment. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.Tags;
+import io.rtmlocks.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,7 +30,7 @@ class SimulationTest {
     /** In this run a client returns to several channels, so the order of its requests matters. */
     private static final long SEED_OF_MANY_SUBSCRIPTIONS = 12;
 
-    private static final int SEEDS_OF_EVERY_BUILD = 16;
+    private static final int SEEDS = TestSize.of(4, 16);
     private static final String SEARCH_SECONDS = "rtm.sim.seconds";
     private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong(SEARCH_SECONDS, 0));
 
@@ -57,14 +60,16 @@ class SimulationTest {
             unsentFields.removeAll(simulation.fields().sent());
             millis += simulation.nowMillis();
             runs++;
-        } while (SEARCH_NANOS == 0 ? runs < SEEDS_OF_EVERY_BUILD : System.nanoTime() - start < SEARCH_NANOS);
+        } while (SEARCH_NANOS == 0 ? runs < SEEDS : System.nanoTime() - start < SEARCH_NANOS);
         double seconds = (System.nanoTime() - start) / 1e9;
         System.out.printf(
                 "simulation: %d seeds in %.1f s (%.1f a second), %.2f simulated hours, %s%n",
                 runs, seconds, runs / seconds, millis / 3.6e6, counts);
-        assertThat(unsentFields)
-                .as("fields of asyncapi.yaml that no client has sent")
-                .isEmpty();
+        if (TestSize.IS_FULL || SEARCH_NANOS > 0) {
+            assertThat(unsentFields)
+                    .as("fields of asyncapi.yaml that no client has sent")
+                    .isEmpty();
+        }
     }
 
     private static Simulation run(long seed) {
@@ -79,6 +84,7 @@ class SimulationTest {
 
     /** Otherwise a seed would say nothing. Objects without a hash of their own have other ones there: serial numbers. */
     @Test
+    @Tag(Tags.SLOW)
     void sameSeedInOtherProcess_sameTrace() throws IOException {
         assertThat(traceHashInProcess("-XX:hashCode=3"))
                 .isEqualTo(run(SEED_OF_MANY_SUBSCRIPTIONS).traceHash());

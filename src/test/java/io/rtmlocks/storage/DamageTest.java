@@ -5,6 +5,7 @@ import static io.rtmlocks.storage.TestLog.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.TestSize;
 import io.rtmlocks.storage.Segment.SegmentScan;
 import io.rtmlocks.storage.StorageException.DamagedShardException;
 import java.nio.ByteBuffer;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Test;
 /** A damaged log never opens to wrong data: each shard is whole, or refused. */
 class DamageTest {
     private static final StorageSettings TINY = new StorageSettings(2_000, 1_000, 64 * 1024, 0, 1_000);
+
+    private static final int POSITION_STEP = TestSize.of(13, 1);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final List<ShardModel> shards = List.of(new ShardModel(0), new ShardModel(1), new ShardModel(2));
@@ -46,12 +49,13 @@ class DamageTest {
         return disk.list().stream().filter(name -> name.startsWith("s"));
     }
 
-    /** Every byte, but few of the zeros in a file's header and behind its last record. */
+    /** In the full run every byte, but few of the zeros in a file's header and behind its last record. */
     private int[] positions(String name) {
         byte[] bytes = disk.bytes(name);
         int end = SegmentScan.usedBytes(ByteBuffer.wrap(bytes));
         return IntStream.range(0, bytes.length)
                 .filter(at -> at % 97 == 0 || at < 60 || at > 1_015 && at < end + 5)
+                .filter(at -> at % POSITION_STEP == 0)
                 .toArray();
     }
 

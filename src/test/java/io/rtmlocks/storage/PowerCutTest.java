@@ -3,6 +3,7 @@ package io.rtmlocks.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.TestSize;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import java.util.List;
 import java.util.Random;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * was removed comes back.
  */
 class PowerCutTest {
-    private static final int SEEDS = Integer.getInteger("rtm.storage.seeds", 100);
+    private static final int SEEDS = Integer.getInteger("rtm.storage.seeds", TestSize.of(20, 100));
     private static final int CUTS = 4;
 
     @Test

@@ -4,6 +4,7 @@ package io.rtmlocks.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +19,14 @@ import org.junit.jupiter.api.Timeout;
  */
 class ClientSimulationTest {
     private static final String SEARCH = "rtm.client.seeds";
-    private static final int SEEDS_OF_EVERY_BUILD = 40;
+    private static final int SEEDS = TestSize.of(10, 40);
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void clientsKeepTheirPromises() {
         Long only = Long.getLong("rtm.seed");
         long first = only == null ? FirstSeed.of(SEARCH) : only;
-        int count = only == null ? Integer.getInteger(SEARCH, SEEDS_OF_EVERY_BUILD) : 1;
+        int count = only == null ? Integer.getInteger(SEARCH, SEEDS) : 1;
         Map<String, Long> counts = new TreeMap<>();
         List<String> failures = new ArrayList<>();
         for (long seed = first; seed != first + count; seed++) {
@@ -39,7 +40,7 @@ class ClientSimulationTest {
         System.out.println("client simulation: " + count + " seeds, " + counts);
 
         assertThat(failures).isEmpty();
-        if (only == null) {
+        if (only == null && TestSize.IS_FULL) {
             assertThat(counts)
                     .as("calls that have succeeded, and causes of losses")
                     .containsKeys("acquire", "tryAcquire", "acquireAll", "renew", "release", "handOver", "close")

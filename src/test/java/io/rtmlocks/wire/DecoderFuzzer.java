@@ -4,6 +4,7 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FirstSeed;
+import io.rtmlocks.TestSize;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class DecoderFuzzer {
 
-    private static final int ROUNDS = Integer.getInteger("rtm.fuzz.rounds", 20_000);
+    private static final int ROUNDS = Integer.getInteger("rtm.fuzz.rounds", TestSize.of(1_000, 20_000));
     private static final int CORRUPTIONS_MAX = 4;
     private static final int RANDOM_BYTES_MAX = 64;
     private static final long MILLIS_MAX = 1_000;

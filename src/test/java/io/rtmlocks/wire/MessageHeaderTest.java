@@ -4,6 +4,7 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.TestSize;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A message is decoded as it was encoded; another version, another kind and damaged bytes are rejected. */
 class MessageHeaderTest {
 
-    private static final int ROUNDS = 3_000;
+    private static final int ROUNDS = TestSize.of(500, 3_000);
     private static final int KIND = 1;
     private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
 
