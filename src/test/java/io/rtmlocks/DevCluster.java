@@ -16,7 +16,7 @@ import java.util.Map;
 /** The cluster of {@code dev --nodes 3}, in this process and on free ports. */
 public final class DevCluster implements AutoCloseable {
 
-    private static final int NODES = 3;
+    public static final int NODES = 3;
 
     private final int firstPort = FreePorts.firstForDevNodes(NODES);
     private final List<Node> nodes;

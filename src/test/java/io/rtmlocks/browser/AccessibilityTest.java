@@ -45,11 +45,10 @@ class AccessibilityTest {
         Browsers.chromium();
         try (DevCluster cluster = new DevCluster();
                 DemoPages pages = new DemoPages(cluster)) {
-            DemoPage demo = pages.openDemo("alice", "bob", "carol");
+            DemoPage demo = pages.openClusterDemo("alice", "bob", "carol");
             assertThat(demo.page().locator("#nodes")).isVisible();
             tabTo(demo.page(), "Move to another node");
-            demo.page().keyboard().press("Enter");
-            demo.expectText("alice", "online at node-2");
+            demo.reachNode("alice", "node-2", () -> demo.page().keyboard().press("Enter"));
             assertThat(demo.page().evaluate("document.activeElement.textContent"))
                     .isEqualTo("Move to another node");
             showEveryLockState(demo);

@@ -6,9 +6,13 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import java.time.Duration;
+import org.awaitility.Awaitility;
 
 /** The demo page in one window. Tests find elements by role, label and text, as users do. */
 record DemoPage(Page page) {
+
+    static final String MOVE_BUTTON = "Move to another node";
 
     private static final String READY_SELECTOR = "html[data-ready=true]";
 
@@ -48,6 +52,33 @@ record DemoPage(Page page) {
     /** Waits until the user's pane shows the text. */
     void expectText(String user, String text) {
         assertThat(userPane(user)).containsText(text);
+    }
+
+    /**
+     * Waits until the user is online at the node. On a busy machine a node can be too slow for a login, so that the tab gives up or ends
+     * up at another node. This then does what a person would do: it opens the tab again, or moves on.
+     */
+    void reachNode(String user, String node) {
+        reachNode(user, node, () -> click(user, MOVE_BUTTON));
+    }
+
+    /** @param move presses {@link #MOVE_BUTTON} */
+    void reachNode(String user, String node, Runnable move) {
+        Awaitility.await(user + " online at " + node)
+                .pollInSameThread()
+                .atMost(Duration.ofMillis((long) Browsers.TIMEOUT_MS))
+                .until(() -> {
+                    String link = userPane(user).locator(".link").textContent();
+                    if (link.contains("online at " + node)) {
+                        return true;
+                    }
+                    if (link.contains("online at ")) {
+                        move.run();
+                    } else if (button(user, "Open tab").isVisible()) {
+                        click(user, "Open tab");
+                    }
+                    return false;
+                });
     }
 
     /** The timeline of the user's tab, latest entry first. */

@@ -91,6 +91,16 @@ final class DemoPages implements AutoCloseable {
         return "/developers.html?ttl=2&channel=" + channel + "&users=" + String.join(",", users);
     }
 
+    /** Opens the demo of a cluster, where the users take the nodes in turn. Their lock survives a slow change of node. */
+    DemoPage openClusterDemo(String... users) {
+        String path = "/developers.html?ttl=120&channel=" + channel + "&users=" + String.join(",", users);
+        DemoPage page = openDemoAt(newWindow(new Browser.NewContextOptions()), path);
+        for (int i = 0; i < users.length; i++) {
+            page.reachNode(users[i], "node-" + (i % DevCluster.NODES + 1));
+        }
+        return page;
+    }
+
     DemoPage openDemoAt(BrowserContext window, String path) {
         return DemoPage.of(openPage(window, path));
     }

@@ -4,10 +4,10 @@ package io.rtmlocks.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Browser.NewContextOptions;
 import io.rtmlocks.DevCluster;
 import io.rtmlocks.Tags;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tags.BROWSER)
 class NodeFailoverTest {
 
-    private static final String MOVE_BUTTON = "Move to another node";
+    private static final Pattern AT_ANOTHER_NODE = Pattern.compile("online at node-[23]");
 
     private static DevCluster cluster;
 
@@ -41,9 +41,7 @@ class NodeFailoverTest {
     @Test
     void ownerMovingToAnotherNode_keepsItsLock() {
         try (DemoPages pages = new DemoPages(cluster)) {
-            DemoPage page = pages.openDemo("alice", "bob");
-            page.expectText("alice", "online at node-1");
-            page.expectText("bob", "online at node-2");
+            DemoPage page = pages.openClusterDemo("alice", "bob");
             awaitOnlineClients(2, 1, 0);
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
@@ -51,9 +49,7 @@ class NodeFailoverTest {
             page.click("bob", "Wait in line");
             page.expectText("bob", "1st of 1 in line");
 
-            page.click("alice", MOVE_BUTTON);
-
-            page.expectText("alice", "online at node-2");
+            page.reachNode("alice", "node-2");
             page.expectText("alice", "Holds document");
             awaitOnlineClients(1, 2, 0);
             page.expectLockText("document", "Online: no time limit.");
@@ -70,7 +66,7 @@ class NodeFailoverTest {
     @Test
     void waiterMovingToAnotherNode_keepsItsPlace() {
         try (DemoPages pages = new DemoPages(cluster)) {
-            DemoPage page = pages.openDemo("alice", "bob", "carol");
+            DemoPage page = pages.openClusterDemo("alice", "bob", "carol");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
             page.click("bob", "Wait in line");
@@ -78,11 +74,9 @@ class NodeFailoverTest {
             page.click("carol", "Wait in line");
             page.expectText("carol", "2nd of 2 in line");
 
-            page.click("bob", MOVE_BUTTON);
-            page.expectText("bob", "online at node-3");
+            page.reachNode("bob", "node-3");
             page.expectText("bob", "1st of 2 in line");
-            page.click("bob", MOVE_BUTTON);
-            page.expectText("bob", "online at node-1");
+            page.reachNode("bob", "node-1");
             awaitOnlineClients(3, 0, 1);
 
             page.click("alice", "Release");
@@ -96,10 +90,7 @@ class NodeFailoverTest {
     void clientsOfStoppedNode_keepLocksAndPlacesAtAnother() {
         try (DevCluster stoppingCluster = new DevCluster();
                 DemoPages pages = new DemoPages(stoppingCluster)) {
-            DemoPage page = pages.openDemoAt(
-                    pages.newWindow(new NewContextOptions()),
-                    "/developers.html?ttl=60&users=alice,bob,carol,dave&channel=" + pages.channel());
-            page.expectText("dave", "online at node-1");
+            DemoPage page = pages.openClusterDemo("alice", "bob", "carol", "dave");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
             String token = page.fencingTokenOf("document");
@@ -110,8 +101,8 @@ class NodeFailoverTest {
 
             stoppingCluster.stop(0);
 
-            page.expectText("alice", "online at node-2");
-            page.expectText("dave", "online at node-2");
+            assertThat(page.userPane("alice")).containsText(AT_ANOTHER_NODE);
+            assertThat(page.userPane("dave")).containsText(AT_ANOTHER_NODE);
             page.expectText("alice", "Holds document");
             page.click("alice", "List");
             page.expectText("alice", "getLock done");

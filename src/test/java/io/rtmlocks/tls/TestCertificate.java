@@ -7,11 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** A self-signed certificate and its key in PEM files, created with the JDK's keytool. */
 public final class TestCertificate {
 
     private static final String PASSWORD = "changeit";
+    private static final Map<List<Object>, KeyStore> KEY_STORES = new HashMap<>();
 
     private final Path certificate;
     private final Path privateKey;
@@ -26,7 +30,30 @@ public final class TestCertificate {
      * @param validityDays the length of its validity
      */
     public TestCertificate(Path directory, String name, String validFrom, int validityDays) throws Exception {
-        Path storeFile = directory.resolve(name + ".p12");
+        KeyStore keyStore = keyStore(directory, name, validFrom, validityDays);
+        byte[] keyBytes = keyStore.getKey(name, PASSWORD.toCharArray()).getEncoded();
+        certificate = writePem(
+                directory.resolve(name + ".pem"),
+                "CERTIFICATE",
+                keyStore.getCertificate(name).getEncoded());
+        privateKey = writePem(directory.resolve(name + ".key"), "PRIVATE KEY", keyBytes);
+    }
+
+    /** Starting keytool is slow, so the same arguments give the same certificate within a JVM. */
+    private static synchronized KeyStore keyStore(Path directory, String name, String validFrom, int validityDays)
+            throws Exception {
+        List<Object> arguments = List.of(name, validFrom, validityDays);
+        KeyStore keyStore = KEY_STORES.get(arguments);
+        if (keyStore == null) {
+            keyStore = runKeytool(directory, name, validFrom, validityDays);
+            KEY_STORES.put(arguments, keyStore);
+        }
+        return keyStore;
+    }
+
+    private static KeyStore runKeytool(Path directory, String name, String validFrom, int validityDays)
+            throws Exception {
+        Path storeFile = directory.resolve(name + ".jks");
         Process tool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
@@ -44,9 +71,11 @@ public final class TestCertificate {
                         "-validity",
                         String.valueOf(validityDays),
                         "-storetype",
-                        "PKCS12",
+                        "JKS",
                         "-keystore",
                         storeFile.toString(),
+                        "-keypass",
+                        PASSWORD,
                         "-storepass",
                         PASSWORD)
                 .redirectErrorStream(true)
@@ -55,16 +84,11 @@ public final class TestCertificate {
         if (tool.waitFor() != 0) {
             throw new IOException(toolOutput);
         }
-        KeyStore keyStore = KeyStore.getInstance("PKCS12");
+        KeyStore keyStore = KeyStore.getInstance("JKS");
         try (InputStream in = Files.newInputStream(storeFile)) {
             keyStore.load(in, PASSWORD.toCharArray());
         }
-        byte[] keyBytes = keyStore.getKey(name, PASSWORD.toCharArray()).getEncoded();
-        certificate = writePem(
-                directory.resolve(name + ".pem"),
-                "CERTIFICATE",
-                keyStore.getCertificate(name).getEncoded());
-        privateKey = writePem(directory.resolve(name + ".key"), "PRIVATE KEY", keyBytes);
+        return keyStore;
     }
 
     private static Path writePem(Path file, String label, byte[] bytes) throws IOException {
