@@ -9,19 +9,17 @@ import { SimulatedProxy } from "./simulated-proxy.js";
  * whoever looks at a signal finds it aborted.
  */
 const QUESTION_MS = 2600;
-const GLOBALS = ["globalThis", "setTimeout", "clearTimeout", "performance", "Date", "Math", "sessionStorage", "localStorage", "console"];
-const NETWORK = ["fetch", "WebSocket"];
-const INTERVALS = ["setInterval", "clearInterval"];
+const GLOBALS = [
+  "globalThis", "setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date", "Math",
+  "sessionStorage", "localStorage", "console", "fetch", "WebSocket",
+];
 /** The modules that an app imports. */
 const ENTRIES = ["rtm-locks.js", "several.js", "using.js", "lock-stores.js", "http.js"];
-const IMPORT = /^import (\{.*\}) from "\.\/(.*)";$/gm;
+const IMPORT = /^import (\{[^}]*\}) from "\.\/(.*)";$/gm;
 const EXPORT = /^export (?:default )?((?:async )?(?:const|class|function) (\w+))/gm;
 
-/**
- * The SDK as one function of what a browser gives it; each call is a page with modules of its own.
- * @param {(text: string) => string} change what is done to its source first: plants a fault
- */
-export function loadSdk(change = (text) => text) {
+/** The SDK as one function of an object with the `GLOBALS` of a browser; each call is a page with modules of its own. */
+export function loadSdk() {
   const scripts = readdirSync(SDK).filter((name) => name.endsWith(".js"));
   const texts = new Map(scripts.map((name) => [name, readFileSync(join(SDK, name), "utf8")]));
   const seen = new Set();
@@ -39,7 +37,7 @@ export function loadSdk(change = (text) => text) {
     .join("")
     .replace('import("./no-websocket.js")', 'Promise.resolve(modules["no-websocket.js"])');
   const result = `Object.assign(modules["rtm-locks.js"].RTM, ${ENTRIES.map((name) => `modules["${name}"]`)})`;
-  return new Function(...GLOBALS, ...NETWORK, ...INTERVALS, `const modules = {};\n${change(whole)}\nreturn ${result};`);
+  return new Function(`{ ${GLOBALS} }`, `const modules = {};\n${whole}\nreturn ${result};`);
 }
 
 /** One connection: what the SDK sees of it, the two directions between, and what the service sees of it. */
@@ -202,14 +200,24 @@ export class SimulatedPage {
       removeEventListener: window.removeEventListener.bind(window),
       document,
     };
-    const clocks = [{ now: () => this.mono() }, { now: () => Math.floor(1.7e12 + world.now * world.clockRate) }];
     const tell = (what) => world.trace(`${name} console: ${what?.stack ?? what}`);
-    const console = { error: tell, warn: tell, info: tell };
-    const timers = [(...args) => this.#setTimeout(...args), (id) => void this.#timers.delete(id)];
-    const intervals = [(run, ms) => this.#setInterval(run, ms), (interval) => void this.#timers.delete(interval.id)];
     const proxy = new SimulatedProxy(this);
     Object.assign(global, { navigator: { sendBeacon: proxy.sendBeacon } }, world.isOverHttp && proxy.globals);
-    this.RTM = Sdk(global, ...timers, ...clocks, math, storage, world.localStorage, console, proxy.fetch, global.WebSocket, ...intervals);
+    this.RTM = Sdk({
+      globalThis: global,
+      setTimeout: (...args) => this.#setTimeout(...args),
+      clearTimeout: (id) => void this.#timers.delete(id),
+      setInterval: (run, ms) => this.#setInterval(run, ms),
+      clearInterval: (interval) => void this.#timers.delete(interval.id),
+      performance: { now: () => this.mono() },
+      Date: { now: () => Math.floor(1.7e12 + world.now * world.clockRate) },
+      Math: math,
+      sessionStorage: storage,
+      localStorage: world.localStorage,
+      console: { error: tell, warn: tell, info: tell },
+      fetch: proxy.fetch,
+      WebSocket: global.WebSocket,
+    });
     const page = this;
     this.WebSocket = class extends Connection {
       constructor(url) {

@@ -13,30 +13,8 @@ import { IS_FULL, testSize } from "./test-size.js";
  */
 const { RTM_JS_SEED, RTM_JS_SECONDS, RTM_JS_TRACE } = process.env;
 
-/** Each a mistake that was made in the SDK, what is broken by it, and the first seed that finds it soon, if that is not 1. */
-const FAULTS = {
-  aValidityThatNeverEnds: ["Math.max(grant.base + grant.validMs, grant.awayUntil)", "now() + 1000", "everyTrustedGrantIsOurs"],
-  aGrantHasNoLatestEnd: ["if (!isStated) return Infinity;", "return Infinity;", "everyTrustedGrantIsOurs"],
-  aNoticeIsNotCounted: ['if (type === "LOCK_ENDING" ||', "if (", "everyTrustedGrantIsOurs", 25],
-  aProxyMaySayGoodbye: ["announcesLeave: true", "announcesLeave: false", "everyTrustedGrantIsOurs"],
-  loginsAreNotCounted: ["attempt: storedSession.nextAttempt()", "attempt: 1", "aSessionHasOnePage"],
-  theModeIsNotLookedAt: ["message = JSON.parse(data)", "message = JSON.parse(data.replace(/.mode.:.\\w+.,/g, ''))", "aGrantHasItsMode", 13],
-  lossesAreNotHeard: ['if (type === "LOCK_LOST")', 'if (type === "")', "aLossThatIsHeardAborts"],
-  whatNobodyWaitsForAnyMoreIsKept: ["if (isAbandoned) return giveBack(reply);", "if (isAbandoned) return;", "nothingIsLeftBehind", 11],
-  unsubscribedIsAsGoodAsOnline: ["lock.ownerOnline ?? !unsubscribed.has(channelKeyOf(lock))", "true", "everyTrustedGrantIsOurs", 54],
-  whatWasUnansweredIsForgotten: ["unanswered.forEach(requests.transmit);", "", "everyPromiseSettles"],
-  theEndLeavesATimer: ["clearTimeout(timer);\n    socket = undefined;", "socket = undefined;", "noTimerIsLeft"],
-  aReloadUsesIdsAgain: ["nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);", "", "noIdIsUsedAgain"],
-  aCopiedTabTakesTheSessionToo: ["if (redeemed.includes(ticket)) return false;", "", "aSessionHasOnePage", 7],
-  attemptsDoNotWait: ["return since(failingSince) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;", "return 0;", "nothingSpins"],
-  subscriptionsAreNotRenewed: ["subscriptions.renewAll();", "", "everySubscriberIsUpToDate"],
-  aProofNeedsNoMajority: ["if (quorum && acknowledgedAt", "if (acknowledgedAt", "everyTrustedGrantIsOurs", 61],
-};
-
-/** So many run in every build on each transport. */
+/** For each transport. */
 const SEEDS = testSize(4, 25);
-/** Within so many, each of the faults is found. */
-const FAULT_SEEDS_MAX = 150;
 
 /** The SDK releases the locks of a list one by one. */
 const NEVER_SENT = ["releaseLock.lockNames"];
@@ -92,16 +70,4 @@ else {
     assert.ok(told[0].length > 500);
     assert.deepEqual(told[0], told[1]);
   });
-
-  for (const [name, [right, wrong, promise, firstSeed = 1]] of Object.entries(IS_FULL ? FAULTS : {}))
-    test(`fault_${name}_isFound`, async () => {
-      const Sdk = loadSdk((text) => {
-        assert.equal(text.split(right).length, 2, `once in the SDK: ${right}`);
-        return text.replace(right, wrong);
-      });
-      const found = [];
-      for (let seed = firstSeed; seed < firstSeed + FAULT_SEEDS_MAX && !found.includes(promise); seed++)
-        await run(seed, Sdk).catch((error) => found.push(error.promise ?? error.stack));
-      assert.ok(found.includes(promise), `found only ${found}`);
-    });
 }

@@ -14,8 +14,6 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The tests start every server: only when asked for, with -DskipTests=false. -->
-    <skipTests>true</skipTests>
 
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <redisson.version>4.3.1</redisson.version>

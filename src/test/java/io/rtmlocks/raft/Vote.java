@@ -6,6 +6,7 @@ import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.wire.BadMessageException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A vote as other replicas hear of it: a granted one, or that of a candidate for itself. */
@@ -31,5 +32,14 @@ public record Vote(int shard, ReplicaEndpoint voter, int term, ReplicaEndpoint c
         } catch (BadMessageException e) {
             throw new IllegalArgumentException(e);
         }
+    }
+
+    /** The same message with its sender as the receiver. A granted vote becomes one for a second candidate. */
+    public static ReplicaMessage readdressedToSender(ReplicaMessage message) {
+        ReplicaEnvelope envelope = Objects.requireNonNull(ReplicaEnvelope.decode(message.bytes()));
+        ReplicaEndpoint sender = envelope.sender();
+        return new ReplicaMessage(
+                message.shard(),
+                new ReplicaEnvelope(envelope.bootstrapId(), sender, sender, envelope.content()).encode());
     }
 }

@@ -166,7 +166,8 @@ final class Client implements SimulatedConnection.ClientHandler {
     }
 
     private SimulatedConnection openWebSocket(SimulatedNode node, SimulatedConnection.ClientHandler handler) {
-        SimulatedWebSocket webSocket = new SimulatedWebSocket(scheduler, node.process(), random.split(), handler);
+        SimulatedWebSocket webSocket =
+                new SimulatedWebSocket(scheduler, node.process(), random.split(), handler, name, simulation.defect());
         node.process().run(() -> node.platform().accept(webSocket.serverSocket()));
         return webSocket;
     }

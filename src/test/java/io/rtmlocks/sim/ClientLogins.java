@@ -19,7 +19,7 @@ final class ClientLogins {
     /** A login token of the simulation is one line of rights, without a signature. */
     static final Authenticator AUTHENTICATOR = (user, token) -> new Access(rightsOf(token), Access.NEVER);
 
-    private static final String ALL_RIGHTS = "*=*";
+    static final String ALL_RIGHTS = "*=*";
     private static final String RIGHTS_TO_READ_AND_WRITE = "*=subscribe,get,storage.read,storage.write";
     private static final int RELOAD_MILLIS_MAX = 60_000;
 

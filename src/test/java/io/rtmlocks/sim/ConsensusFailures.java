@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds failed assertions and exceptions of MicroRaft in the log: it catches and logs what its handlers throw.
  *
- * <p>The first one is kept in the context of the logger, which a {@link Mutant} shares with the test.
+ * <p>The first one is kept in the context of the logger.
  */
 public final class ConsensusFailures extends AppenderBase<ILoggingEvent> {
 

@@ -14,6 +14,7 @@ import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.version.FormatVersion;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node of {@link GroupSimulation}: a replica, and what the node knows of the others. */
@@ -78,7 +79,8 @@ final class GroupNode {
                     new ReplicaStatus(log().bootstrapId(), log().isVoter(), log().isLeader() ? 1 : 0, group())));
             log().onMembershipChange(membership.stateIds());
             ClusterMap map = membership.cluster().map();
-            log().onPlan(map.groupOf(ReplicaNode.SHARD), map.nextNodesOf(ReplicaNode.SHARD));
+            Set<String> planned = simulation.defect().plan(map.nextNodesOf(ReplicaNode.SHARD));
+            log().onPlan(map.groupOf(ReplicaNode.SHARD), planned);
         });
     }
 

@@ -39,6 +39,7 @@ final class GroupSimulation {
     private final SimulatedShard shard;
     private final Map<String, GroupNode> nodes = new TreeMap<>();
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
+    private Defect defect = Defect.NONE;
     private long lastRequestId;
     private @Nullable Command lastCommand;
     private boolean isLastCommandApplied;
@@ -54,14 +55,13 @@ final class GroupSimulation {
         this.shard = new SimulatedShard(random, (node, command) -> isLastCommandApplied |= command.equals(lastCommand));
     }
 
-    /** @return how a run fails, or null; called by {@link Mutant} */
-    static @Nullable String findViolation(long seed) {
-        try {
-            new GroupSimulation(seed, Math.floorMod(seed, 2) == 1).run();
-            return null;
-        } catch (RuntimeException | AssertionError failure) {
-            return failure.toString();
-        }
+    /** Plants a defect, before {@link #run}. */
+    void plant(Defect planted) {
+        defect = planted;
+    }
+
+    Defect defect() {
+        return defect;
     }
 
     /** @throws InvariantViolation if the replicas differ, lose an entry, or do not recover from the faults */
@@ -204,7 +204,7 @@ final class GroupSimulation {
                 this,
                 shard,
                 process,
-                (hasDisks ? "i1~" : "i") + process.startNumber(),
+                (hasDisks ? "i1~" : "i") + defect.startNumber(process.startNumber()),
                 hasDisks ? openStorage(process) : null,
                 new Random(random.nextLong()));
         nodes.put(name, node);

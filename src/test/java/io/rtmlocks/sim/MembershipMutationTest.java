@@ -1,55 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.rtmlocks.Tags;
-import java.nio.file.Path;
-import java.util.SplittableRandom;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
-/** The simulation of replicas on nodes that come and go finds each of these planted faults within a few seeds. */
+/** {@link GroupSimulation} detects a group that does not follow its nodes as they come and go. */
 @Tag(Tags.MUTATION)
 class MembershipMutationTest {
 
-    private static final int SEEDS_MAX = 30;
+    @Test
+    void replicasAreNeverRemoved_isDetected() {
+        assertDetected(() -> new Defect() {
+            private final Set<String> everPlanned = new TreeSet<>();
 
-    enum Mutation {
-        REMOVED_REPLICA_DOES_NOT_RESTART(
-                1, "raft/ReplicaSupervisor.java", "if (removedSightings >= REMOVED_SIGHTINGS_MIN) {", "if (false) {"),
-
-        REPLICA_WITHOUT_STATE_KEEPS_ITS_ENDPOINT(5, "raft/ReplicaSupervisor.java", "        restarts++;\n", ""),
-
-        REPLICAS_ARE_NEVER_REMOVED(
-                1,
-                "raft/MembershipRepair.java",
-                "!planned.contains(each.node()) && isMajorityUpWithout(each)",
-                "false"),
-
-        /** The node that dies again and again cannot return: a group has room for two learners. */
-        DEAD_LEARNERS_STAY(2, "raft/MembershipRepair.java", "removeUselessLearner() || addMissing()", "addMissing()");
-
-        private final int firstSeed;
-        private final Mutant.SourceChange change;
-
-        /** @param firstSeed with it the first run finds the fault, so that a build takes no longer than needed */
-        Mutation(int firstSeed, String file, String original, String replacement) {
-            this.firstSeed = firstSeed;
-            change = new Mutant.SourceChange(file, original, replacement);
-        }
+            @Override
+            public Set<String> plan(Set<String> nodes) {
+                everPlanned.addAll(nodes);
+                return new TreeSet<>(everPlanned);
+            }
+        });
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void mutation_isFound(Mutation mutation, @TempDir Path directory) throws Exception {
-        try (Mutant mutant = Mutant.compile(directory, mutation.change)) {
-            String violation = mutant.findViolation(
-                    GroupSimulation.class, new SplittableRandom(mutation.firstSeed).longs(SEEDS_MAX));
-            System.out.printf("%s: %.80s%n", mutation, violation);
-            assertThat(violation).as("%s breaks", mutation).isNotNull();
-        }
+    @Test
+    void newNodesGetNoReplica_isDetected() {
+        assertDetected(() -> new Defect() {
+            @Override
+            public Set<String> plan(Set<String> nodes) {
+                Set<String> founders = new TreeSet<>(nodes);
+                founders.retainAll(Simulation.NODES);
+                return founders;
+            }
+        });
+    }
+
+    @Test
+    void nodeWithoutItsStateKeepsItsVote_isDetected() {
+        assertDetected(() -> new Defect() {
+            @Override
+            public int startNumber(int number) {
+                return 1;
+            }
+        });
+    }
+
+    private static void assertDetected(Supplier<Defect> defect) {
+        DefectSearch.assertViolates("ReplicasAgree", seed -> {
+            GroupSimulation simulation = new GroupSimulation(seed, false);
+            simulation.plant(defect.get());
+            simulation.run();
+        });
     }
 }

@@ -1,63 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.rtmlocks.Tags;
-import java.nio.file.Path;
-import java.util.stream.LongStream;
+import io.rtmlocks.bus.NodeMessages;
+import io.rtmlocks.bus.ReplicaMessage;
+import io.rtmlocks.raft.Vote;
+import io.rtmlocks.storage.Disk;
+import io.rtmlocks.storage.LyingDisk;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@link PowerCutSimulationTest} would find these faults: a node promises something that a power cut takes from its disk. */
+/** {@link ReplicaSimulation} detects a node that promises something which a power cut takes from its disk, or that votes twice. */
 @Tag(Tags.MUTATION)
 class PowerCutMutationTest {
 
-    enum Mutation {
-        SYNC_LEFT_OUT("storage/Segment.java", "            file.sync();\n", ""),
-
-        READ_TAIL_NOT_WRITTEN_AGAIN(
-                "storage/LogOpening.java",
-                "file.write(content.position(synced), synced);",
-                "file.write(content.position(position), position);"),
-
-        SINGLE_NODE_ANSWERS_BEFORE_SYNC(
-                "log/DurableShardLog.java",
-                "storage.whenDurable(() -> onDurable(index, entry, payload.length));",
-                "executor.execute(() -> onDurable(index, entry, payload.length));"),
-
-        REPLICA_ANSWERS_BEFORE_SYNC("raft/ReplicaStorage.java", "if (writes == durableWrites) {", "if (writes >= 0) {"),
-
-        LEADER_COUNTS_ITS_COPY_BEFORE_SYNC(
-                "raft/ReplicatedLog.java",
-                "        whenDurable(() -> {\n            if (node.state()",
-                "        executor.execute(() -> {\n            if (node.state()"),
-
-        VOTE_NOT_STORED(
-                "raft/RaftStateStore.java", "        saveState(TERM_KEY, new BinaryWriter().value(term, TERM));\n", ""),
-
-        VOTE_BEFORE_SYNC("raft/DurableTransport.java", "            VoteResponse.class,\n", ""),
-
-        SNAPSHOT_WITHOUT_RENAME("storage/SnapshotSaver.java", "log.disk.rename(snapshot.unfinishedName(), name);", "");
-
-        private final Mutant.SourceChange change;
-
-        Mutation(String file, String original, String replacement) {
-            this.change = new Mutant.SourceChange(file, original, replacement);
-        }
+    @ParameterizedTest
+    @CsvSource({
+        "SYNC_IS_IGNORED, 1, DiskIsReadable",
+        "SYNC_RETURNS_EARLY, 1, ReplicasAgree",
+        "SYNC_RETURNS_EARLY, 3, ReplicasAgree",
+        "FAILED_SYNC_IS_HIDDEN, 1, DiskIsReadable",
+        "FOLDER_SYNC_IS_IGNORED, 1, DiskIsReadable",
+        "RENAME_IS_IGNORED, 1, DiskIsReadable"
+    })
+    void lyingDisk_violatesItsInvariant(LyingDisk.Lie lie, int nodes, String invariant) {
+        assertViolates(invariant, nodes, new Defect() {
+            @Override
+            public Disk disk(Disk disk) {
+                return new LyingDisk(disk, lie);
+            }
+        });
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void mutation_isFound(Mutation mutation, @TempDir Path directory) throws Exception {
-        try (Mutant mutant = Mutant.compile(directory, mutation.change)) {
-            String violation = mutant.findViolation(
-                    ReplicaSimulation.class,
-                    LongStream.range(0, PowerCutSimulationTest.SHARD_SEEDS)
-                            .map(i -> PowerCutSimulationTest.FIRST_SEED + i));
-            assertThat(violation).as("%s breaks", mutation).isNotNull();
-        }
+    @Test
+    void voteForASecondCandidate_violatesOneVotePerTerm() {
+        assertViolates("OneVotePerTerm", 3, new Defect() {
+            @Override
+            public List<byte[]> fromReplica(byte[] bytes) {
+                ReplicaMessage message = (ReplicaMessage) NodeMessages.decode(bytes).get(0);
+                return List.of(bytes, NodeMessages.encode(Vote.readdressedToSender(message)));
+            }
+        });
+    }
+
+    private static void assertViolates(String invariant, int nodes, Defect defect) {
+        DefectSearch.assertViolates(invariant, seed -> {
+            ReplicaSimulation simulation = new ReplicaSimulation(seed);
+            if (simulation.nodeNames().size() == nodes) {
+                simulation.plant(defect);
+                simulation.run();
+            }
+        });
     }
 }

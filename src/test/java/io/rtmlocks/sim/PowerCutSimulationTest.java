@@ -22,10 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class PowerCutSimulationTest {
 
-    /** {@link PowerCutMutationTest} finds most faults with the first one. */
-    static final long FIRST_SEED = 12;
-
-    static final int SHARD_SEEDS = TestSize.of(3, 6);
+    private static final long FIRST_SEED = 12;
+    private static final int SHARD_SEEDS = TestSize.of(3, 6);
 
     private enum Subject {
         /** The logs of one shard, without gateways and clients: a hundred power cuts in a moment. */

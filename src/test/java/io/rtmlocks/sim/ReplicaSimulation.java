@@ -27,7 +27,6 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One shard on three nodes with disks, without gateways and clients: its power fails hundreds of times in a second of real time. The real
@@ -59,6 +58,7 @@ final class ReplicaSimulation {
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
     private final long[] epochs = new long[SESSIONS];
     private final PowerCuts powerCuts;
+    private Defect defect = Defect.NONE;
     private long lastRequestId;
 
     ReplicaSimulation(long seed) {
@@ -73,14 +73,9 @@ final class ReplicaSimulation {
         powerCuts = new PowerCuts(this, shard.scheduler(), shard.network(), random.split());
     }
 
-    /** @return the invariant that a run breaks, or null; called by {@link Mutant} */
-    static @Nullable String findViolation(long seed) {
-        try {
-            new ReplicaSimulation(seed).run();
-            return null;
-        } catch (InvariantViolation violation) {
-            return violation.getMessage();
-        }
+    /** Plants a defect, before {@link #run}. */
+    void plant(Defect planted) {
+        defect = planted;
     }
 
     /**
@@ -146,7 +141,7 @@ final class ReplicaSimulation {
         ReplicaNode node;
         try {
             SimulatedDataFolder folder = new SimulatedDataFolder(
-                    process, disk, new Random(random.nextLong()), () -> cutPower(name), () -> restart(name));
+                    process, defect.disk(disk), new Random(random.nextLong()), () -> cutPower(name), () -> restart(name));
             node = start(process, folder, new Random(random.nextLong()));
         } catch (SimulatedDisk.PowerCut e) {
             process.kill();
@@ -259,8 +254,11 @@ final class ReplicaSimulation {
     }
 
     void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
-        String from = sender.process().name();
         String to = address.substring(address.indexOf('.') + 1);
+        defect.fromReplica(message).forEach(each -> send(sender.process().name(), to, each));
+    }
+
+    private void send(String from, String to, byte[] message) {
         Vote vote = shard.voteIn(message);
         shard.network().sendDatagram(from, to, () -> node(to).process().run(() -> node(to).receive(message)));
         if (vote != null) {

@@ -2,6 +2,7 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.storage.Disk;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.LogThreads;
 import io.rtmlocks.storage.SimulatedDisk;
@@ -44,7 +45,7 @@ final class SimulatedDataFolder implements LogThreads, StorageListener {
      * @throws FailedStart if a sync fails meanwhile
      */
     SimulatedDataFolder(
-            SimulatedProcess process, SimulatedDisk disk, Random random, Runnable onPowerCut, Runnable onFailedSync) {
+            SimulatedProcess process, Disk disk, Random random, Runnable onPowerCut, Runnable onFailedSync) {
         this.process = process;
         this.random = random;
         this.onPowerCut = onPowerCut;

@@ -100,12 +100,14 @@ final class SimulatedNode {
                 Simulation.BOOTSTRAP.encode());
         TableLimits limits = limits(nodeId);
         bus.setLimits(limits);
+        NodeClocks shardClocks =
+                new NodeClocks(process::utcMillis, () -> simulation.defect().shardNanos(process.nanos()), random);
         for (int i = 0; i < Simulation.SHARDS; i++) {
             bus.setBootstrapId(i, Simulation.BOOTSTRAP.id());
             shards.add(new ShardVerticle(
                     i,
                     limits,
-                    clocks.clock(OFFLINE_AFTER_MILLIS),
+                    shardClocks.clock(OFFLINE_AFTER_MILLIS),
                     bus,
                     withHistory(logFactory),
                     new ShardMeters(METERS, clocks.nanos()),
@@ -151,6 +153,7 @@ final class SimulatedNode {
                     if (method.getName().equals("append")) {
                         simulation.notifyInvariants(
                                 invariant -> invariant.onAppendRequested(shard, (Command) arguments[1]));
+                        arguments[1] = simulation.defect().appended((Command) arguments[1]);
                     }
                     return method.invoke(log, arguments);
                 });

@@ -35,6 +35,8 @@ final class SimulatedWebSocket implements SimulatedConnection {
     private final SimulatedProcess serverProcess;
     private final SplittableRandom random;
     private final ClientHandler client;
+    private final String clientName;
+    private final Defect defect;
     private final Queue<Runnable> unreadArrivals = new ArrayDeque<>();
     private final Queue<WebSocketFrame> pausedFrames = new ArrayDeque<>();
     private Handler<WebSocketFrame> frameHandler = frame -> {};
@@ -50,7 +52,14 @@ final class SimulatedWebSocket implements SimulatedConnection {
     private boolean isClosedAtServer;
 
     SimulatedWebSocket(
-            VirtualScheduler scheduler, SimulatedProcess serverProcess, SplittableRandom random, ClientHandler client) {
+            VirtualScheduler scheduler,
+            SimulatedProcess serverProcess,
+            SplittableRandom random,
+            ClientHandler client,
+            String clientName,
+            Defect defect) {
+        this.clientName = clientName;
+        this.defect = defect;
         this.scheduler = scheduler;
         this.serverProcess = serverProcess;
         this.random = random;
@@ -61,7 +70,9 @@ final class SimulatedWebSocket implements SimulatedConnection {
 
     @Override
     public void send(String text) {
-        toServer(WebSocketFrame.textFrame(text, true));
+        for (String frame : defect.fromClient(text)) {
+            toServer(WebSocketFrame.textFrame(frame, true));
+        }
     }
 
     @Override
@@ -196,8 +207,10 @@ final class SimulatedWebSocket implements SimulatedConnection {
     }
 
     private @Nullable Object write(String text) {
-        client.onFrameSent(text);
-        toClient(() -> client.onText(text));
+        for (String frame : defect.toClient(clientName, text)) {
+            client.onFrameSent(frame);
+            toClient(() -> client.onText(frame));
+        }
         return null;
     }
 

@@ -111,6 +111,7 @@ final class Simulation {
     private final List<Invariant> invariants = Invariants.all(this);
     private final Map<List<Object>, Long> onlineEpochs = new HashMap<>();
     private final Map<String, Long> supersededMillis = new HashMap<>();
+    private Defect defect = Defect.NONE;
     private boolean isWindingDown;
     private long upgradedMillis = Long.MAX_VALUE;
     private long recoveredFromMillis = Long.MAX_VALUE;
@@ -140,14 +141,13 @@ final class Simulation {
         }
     }
 
-    /** @return the invariant that a run breaks, or null; called by {@link Mutant} */
-    static @Nullable String findViolation(long seed) {
-        try {
-            new Simulation(seed).run();
-            return null;
-        } catch (InvariantViolation violation) {
-            return violation.getMessage();
-        }
+    /** Plants a defect, before {@link #run}. */
+    void plant(Defect planted) {
+        defect = planted;
+    }
+
+    Defect defect() {
+        return defect;
     }
 
     /** @throws InvariantViolation if the run breaks an invariant */
@@ -506,8 +506,9 @@ final class Simulation {
         return new ShardLog.ShardStateMachine() {
             @Override
             public void apply(long index, Moment moment, String gateway, Command command) {
-                onApplied(shard, replica, index, moment, command);
-                stateMachine.apply(index, moment, gateway, command);
+                Command applied = defect.applied(replica, command);
+                onApplied(shard, replica, index, moment, applied);
+                stateMachine.apply(index, moment, gateway, applied);
             }
 
             @Override
@@ -559,7 +560,8 @@ final class Simulation {
             trace(() -> replica + " applies " + index + " of shard " + shard + ": " + command);
             checkKnown(replica.substring(replica.indexOf('@') + 1), command);
             observeEpoch(shard, command);
-            List<Effect> effects = histories.get(shard).onApplied(replica, index, moment, command);
+            List<Effect> committed = histories.get(shard).onApplied(replica, index, moment, command);
+            List<Effect> effects = committed.isEmpty() ? committed : defect.effects(command, committed);
             if (histories.stream().allMatch(CommittedHistory::isUpgraded)) {
                 upgradedMillis = Math.min(upgradedMillis, nowMillis());
             }

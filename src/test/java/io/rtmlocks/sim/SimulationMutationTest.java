@@ -1,223 +1,274 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.rtmlocks.Tags;
-import java.nio.file.Path;
-import java.util.Collections;
+import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.sim.CommittedHistory.RequestKey;
+import io.rtmlocks.version.FormatVersion;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation finds each of these planted faults within a few seeds, by an expected invariant. */
+/**
+ * Each invariant of {@link Simulation} can fail: it detects a planted {@link Defect}. {@code FaultInjectionTest} shows the same for the
+ * invariants of the lock table.
+ */
 @Tag(Tags.MUTATION)
 class SimulationMutationTest {
 
-    /** A search with {@link SimulationTest} runs as many in a minute. */
-    private static final int SEEDS_MAX = 60;
+    private static final int UNAVAILABLE = -14_009;
 
-    /** With it, the first seeds find every fault, so that a build takes no longer than needed. */
-    private static final int FIRST_SEED = 1001;
+    static Stream<Arguments> mutations() {
+        return Stream.of(
+                mutation("a proxy can end a session", "OnlyOwnersTrust", run -> ignoring("announcesLeave")),
+                mutation("acquireId is ignored", "LaterAcquiresAreSpared", run -> ignoring("acquireId")),
+                mutation("attempt is ignored", "LateLoginsDisplaceNobody", run -> ignoring("attempt")),
+                mutation("the resume token is ignored", "SessionsAreResumed", run -> ignoring("resumeToken")),
+                mutation("getLock is never answered", "EveryRequestIsAnswered", run -> ignoringRequests("getLock")),
+                mutation("a reply differs from the log", "RepliesAreCommitted", run -> changedReplies()),
+                mutation("a grant is called a refusal", "RefusedRequestsHaveNoEffect", run -> falseRefusals()),
+                mutation("a reply is sent twice", "OneReply", run -> doubledReplies()),
+                mutation("a repeated request gets another reply", "OneOutcome", run -> changedSecondReplies()),
+                mutation("a heartbeat omits grants", "HeartbeatsListGrants", run -> emptyHeartbeats()),
+                mutation("a heartbeat lists ended grants", "HeartbeatsListGrants", run -> staleHeartbeats()),
+                mutation("an event is lost", "NoEventLost", run -> dropping(frame -> isEvent(frame, "lock", "SET"))),
+                mutation("a storage event is lost", "StorageInOrder", run -> dropping(SimulationMutationTest::isOddRevision)),
+                mutation(
+                        "storage is never published",
+                        "StorageConverges",
+                        run -> dropping(frame -> "storage".equals(frame.getString("event")))),
+                mutation(
+                        "LOCK_LOST is not sent during faults",
+                        "LockLossesAreReported",
+                        run -> dropping(frame -> isLoss(frame) && !run.hasRecovered())),
+                mutation(
+                        "the next grant does not wait for LOCK_LOST",
+                        "LockLostBeforeNextGrant",
+                        run -> dropping(frame -> isLoss(frame) && run.hasRecovered())),
+                mutation("a notice is shorter than stated", "NoticesAreKept", run -> overstatedNotices()),
+                mutation("a fencing token is used twice", "FencingTokensIncrease", run -> repeatedTokens()),
+                mutation("a repeated write is applied again", "RequestsAreIdempotent", run -> repeatedWrites()),
+                mutation("the rights of a token are ignored", "WaitsNeedTheirRights", run -> unenforcedRights()),
+                mutation("the version is raised too early", "NodesKnowWhatTheyApply", run -> earlyUpgrade()),
+                mutation("the clock of a shard runs fast", "NoLockExpiresBeforeTtl", run -> fastClock()),
+                mutation("one replica applies other commands", "ReplicasAgree", run -> divergingReplica()));
+    }
 
-    /** For a rare fault, how many seeds come before the first one that finds it. */
-    private static final Map<Mutation, Integer> SKIPPED_SEEDS = Map.of(
-            Mutation.FORMER_INCARNATION_KEEPS_VOTE, 2,
-            Mutation.DEADLINES_BY_FORMER_LEADERS_CLOCK, 1,
-            Mutation.SESSIONS_OF_A_STOPPED_NODE_HAVE_THE_TTL_ALONE, 21,
-            Mutation.QUORUM_WITHOUT_LEADER_CONFIRMATION, 2);
-
-    enum Mutation {
-        REPLY_BEFORE_COMMIT(
-                Set.of("RepliesAreCommitted"),
-                new Mutant.SourceChange(
-                        "shard/ShardLeader.java",
-                        "if (log.append(batch.gateway(), next.command) != ShardLog.AppendResult.ACCEPTED) {",
-                        """
-                        if (log.append(batch.gateway(), next.command) == ShardLog.AppendResult.ACCEPTED) {
-                            LockTable ahead = table.snapshot().toTable();
-                            effectRouter.route(
-                                    batch.gateway(),
-                                    ahead.apply(ahead.lastIndex() + 1, clock.now(), next.command).stream()
-                                            .filter(each -> each instanceof io.rtmlocks.lock.Effect.Replied)
-                                            .toList());
-                        } else {""")),
-
-        GRANT_TO_OFFLINE_SESSION(
-                Set.of("OnlyOnlineSessionsAreGranted", "FirstComeFirstServed"),
-                new Mutant.SourceChange(
-                        "lock/LockRules.java",
-                        "return queue.firstOnline();",
-                        "return queue.isEmpty() ? null : queue.iterator().next();")),
-
-        EXPIRY_TIMER_NOT_CANCELLED(
-                Set.of("OnlineOwnersKeepTheirLock", "NoLockExpiresBeforeTtl"),
-                new Mutant.SourceChange(
-                        "lock/Owner.java",
-                        "context.deadlines.cancel(expiry);\n        expiry = isAway",
-                        "expiry = isAway"),
-                new Mutant.SourceChange(
-                        "lock/Owner.java",
-                        "return context -> lock.expire(this, LockEvent.Cause.OFFLINE, context);",
-                        """
-                        return context -> {
-                            if (session.ownedLocks.get(lock) == this) {
-                                lock.expire(this, LockEvent.Cause.OFFLINE, context);
-                            }
-                        };""")),
-
-        LIST_GRANTED_WHEN_ONE_LOCK_IS_FREE(
-                Set.of("OneOwner", "OnlyOwnersTrust", "FirstComeFirstServed"),
-                new Mutant.SourceChange(
-                        "lock/Waiter.java",
-                        "if (!context.rules.isAvailable(each, session, terms.isShared())) {",
-                        "if (each == lock && !context.rules.isAvailable(each, session, terms.isShared())) {")),
-
-        LIST_STAYS_IN_OTHER_QUEUES(
-                Set.of(
-                        "NoFreeLockWithOnlineWaiter",
-                        "FirstComeFirstServed",
-                        "EveryRequestIsAnswered",
-                        "OneReplyPerRequest"),
-                new Mutant.SourceChange("lock/Waiter.java", "            each.queue.remove(this);", """
-                                    if (each == lock || terms.isShared()) { // else a shared lock would be granted to it for ever
-                                        each.queue.remove(this);
-                                    }""")),
-
-        SHARED_REQUEST_JOINS_EXCLUSIVE_OWNER(
-                Set.of("OneOwner", "OnlyOwnersTrust"),
-                new Mutant.SourceChange(
-                        "lock/Owners.java", "(isShared && first.terms.isShared() && (limits", "(isShared && (limits")),
-
-        NO_DEDUPLICATION(
-                Set.of("RequestsAreIdempotent", "OneReplyPerRequest", "OneOutcome"),
-                new Mutant.SourceChange(
-                        "lock/CommandHandler.java",
-                        "command.isDeduplicated() ? session.replyCache.get(caller.requestId()) : null",
-                        "null")),
-
-        EVENT_GAP_AT_FAILOVER(
-                Set.of("NoEventLost"),
-                new Mutant.SourceChange(
-                        "gateway/ChannelSubscription.java",
-                        "boolean isGap = isNumbered && event.seq() != seq + 1;",
-                        "boolean isGap = false;"),
-                new Mutant.SourceChange(
-                        "gateway/Presence.java", "            subscriptions.renewSnapshots(session, shard);\n", "")),
-
-        NOTIFY_ONLY_LOCAL_NODE(
-                Set.of("NoEventLost"),
-                new Mutant.SourceChange("shard/GatewayStreams.java", "EffectBatch batch =", """
-                        boolean isHere = gateway.equals(bus.address());
-                        effects.removeIf(each -> !isHere && each instanceof Effect.ChannelEvent);
-                        EffectBatch batch =""")),
-
-        FORMER_INCARNATION_KEEPS_VOTE(
-                Set.of("ReplicasAgree", "RepliesAreCommitted", "SessionsAreResumed"),
-                new Mutant.SourceChange("sim/Simulation.java", "\"i\" + number", "\"i1\"")),
-
-        DEADLINES_BY_FORMER_LEADERS_CLOCK(
-                Set.of("NoLockExpiresBeforeTtl", "OnlineOwnersKeepTheirLock", "EveryRequestIsAnswered"),
-                new Mutant.SourceChange(
-                        "lock/LeaderClockChange.java",
-                        "            owner.expiry = shift(owner.expiry, announcementMillis);\n",
-                        "")),
-
-        SESSIONS_OF_A_STOPPED_NODE_HAVE_THE_TTL_ALONE(
-                Set.of("NoLockExpiresBeforeTtl", "OnlyOwnersTrust"),
-                new Mutant.SourceChange(
-                        "lock/Sessions.java", "if (millis > 0 && context", "if (millis < 0 && context")),
-
-        QUORUM_WITHOUT_LEADER_CONFIRMATION(
-                Set.of("NoLockExpiresBeforeTtl", "OnlyOwnersTrust", "HeartbeatsListGrants", "LossFirst"),
-                new Mutant.SourceChange(
-                        "gateway/ShardSender.java",
-                        "return bus.liveNodes().hasQuorum()",
-                        "return true || bus.liveNodes().hasQuorum()"),
-                // Else the locks wait for longer than clients trust them, and hide the fault.
-                new Mutant.SourceChange(
-                        "lock/LockTable.java", "session.epoch, Times.RETURN_MILLIS)", "session.epoch, 0)"),
-                // A lock has to expire at a node that is cut off, while its client still trusts it.
-                new Mutant.SourceChange("sim/ClientWorkload.java", "IDLE_MILLIS_MAX = 900", "IDLE_MILLIS_MAX = 9_000"),
-                new Mutant.SourceChange(
-                        "sim/FaultInjector.java", " PARTITION_MILLIS_MAX = 9_000", " PARTITION_MILLIS_MAX = 30_000")),
-
-        NO_LOCK_LOST_BARRIER(
-                Set.of("LockLostBeforeNextGrant"),
-                new Mutant.SourceChange(
-                        "shard/LockLostBarrier.java", "return !unacknowledged.isEmpty();", "return false;")),
-
-        END_OF_HOLD_NOT_STATED(
-                Set.of("OnlyOwnersTrust"),
-                new Mutant.SourceChange(
-                        "lock/Owner.java", "context.hasExplicitGrants() ? leftMillis(", "false ? leftMillis(")),
-
-        NOTICE_SHORTER_THAN_STATED(
-                Set.of("NoticesAreKept"),
-                new Mutant.SourceChange(
-                        "lock/TakeOver.java",
-                        "noticeEnd.dueMillis() - nowMillis",
-                        "2 * (noticeEnd.dueMillis() - nowMillis)")),
-
-        ACQUIRE_ID_IGNORED(
-                Set.of("LaterAcquiresAreSpared"),
-                new Mutant.SourceChange("lock/Request.java", "return meantId != 0 &&", "return meantId < 0 &&")),
-
-        HEARTBEAT_LISTS_ENDED_GRANT(
-                Set.of("HeartbeatsListGrants"),
-                new Mutant.SourceChange("gateway/SessionGrants.java", "shardsByGrant.remove(change.grant());", "")),
-
-        ATTEMPT_IGNORED(
-                Set.of("LateLoginsDisplaceNobody"),
-                new Mutant.SourceChange("gateway/Login.java", "frame.loginAttempt()", "0")),
-
-        PROXY_ENDS_SESSION(
-                Set.of("OnlyOwnersTrust"),
-                new Mutant.SourceChange("gateway/Presence.java", "closure != Closure.ANNOUNCED", "false")),
-
-        WAITS_OUTLIVE_THEIR_RIGHTS(
-                Set.of("WaitsNeedTheirRights"), new Mutant.SourceChange("lock/Waiter.java", "void forbid(", """
-                        void forbid(Command.WaitForbidden verdict, ApplyContext context) {}
-
-                        void unused(""")),
-
-        LIMITS_DIFFER_PER_NODE(
-                Set.of("ReplicasAgree", "RepliesAreCommitted", "NoEventLost"),
-                new Mutant.SourceChange("lock/CommandHandler.java", "        table.limits = newLimits;\n", ""));
-
-        private final Set<String> expectedInvariants;
-        private final Mutant.SourceChange[] changes;
-
-        Mutation(Set<String> expectedInvariants, Mutant.SourceChange... changes) {
-            this.expectedInvariants = expectedInvariants;
-            this.changes = changes;
-        }
+    private static Arguments mutation(String name, String invariant, Function<Simulation, Defect> defect) {
+        return argumentSet(name, invariant, defect);
     }
 
     @ParameterizedTest
-    @EnumSource
-    void mutation_violatesExpectedInvariant(Mutation mutation, @TempDir Path directory) throws Exception {
-        try (Mutant mutant = Mutant.compile(directory, mutation.changes)) {
-            SplittableRandom seeds = new SplittableRandom(FIRST_SEED);
-            for (int i = 0; i < SKIPPED_SEEDS.getOrDefault(mutation, 0); i++) {
-                seeds.nextLong();
+    @MethodSource("mutations")
+    void defect_violatesItsInvariant(String invariant, Function<Simulation, Defect> defect) {
+        DefectSearch.assertViolates(invariant, seed -> {
+            Simulation simulation = new Simulation(seed);
+            simulation.plant(defect.apply(simulation));
+            simulation.run();
+        });
+    }
+
+    // --- frames from clients
+
+    private static Defect ignoring(String field) {
+        return new Defect() {
+            @Override
+            public List<String> fromClient(String frame) {
+                JsonObject request = new JsonObject(frame);
+                request.remove(field);
+                return List.of(request.encode());
             }
-            Set<String> violatedInvariants = new TreeSet<>();
-            for (int i = 0;
-                    i < SEEDS_MAX && Collections.disjoint(violatedInvariants, mutation.expectedInvariants);
-                    i++) {
-                String violation = mutant.findViolation(Simulation.class, seeds.nextLong());
-                if (violation != null) {
-                    System.out.printf("%s: %.60s at seed %d%n", mutation, violation, i + 1);
-                    violatedInvariants.add(violation.substring(0, violation.indexOf(':')));
+        };
+    }
+
+    private static Defect ignoringRequests(String op) {
+        return new Defect() {
+            @Override
+            public List<String> fromClient(String frame) {
+                return op.equals(new JsonObject(frame).getString("op")) ? List.of() : List.of(frame);
+            }
+        };
+    }
+
+    private static Defect unenforcedRights() {
+        return new Defect() {
+            @Override
+            public List<String> fromClient(String frame) {
+                boolean hasToken = new JsonObject(frame).containsKey("token");
+                return hasToken ? with(frame, "token", ClientLogins.ALL_RIGHTS) : List.of(frame);
+            }
+        };
+    }
+
+    // --- frames to clients
+
+    /** @param change gets the name of the client and a frame that matches. The other frames stay as they are, to the letter. */
+    private static Defect replacing(Predicate<JsonObject> matches, BiFunction<String, String, List<String>> change) {
+        return new Defect() {
+            @Override
+            public List<String> toClient(String client, String frame) {
+                return matches.test(new JsonObject(frame)) ? change.apply(client, frame) : List.of(frame);
+            }
+        };
+    }
+
+    private static Defect dropping(Predicate<JsonObject> matches) {
+        return replacing(matches, (client, frame) -> List.of());
+    }
+
+    private static List<String> with(String frame, String field, Object value) {
+        return List.of(new JsonObject(frame).put(field, value).encode());
+    }
+
+    private static boolean isGrant(JsonObject frame) {
+        return frame.containsKey("id") && frame.containsKey("waitedMs") && frame.getInteger("errorCode") == 0;
+    }
+
+    private static boolean isHeartbeatWithGrants(JsonObject frame) {
+        return "heartbeat".equals(frame.getString("event")) && frame.containsKey("held");
+    }
+
+    private static boolean isEvent(JsonObject frame, String event, String eventType) {
+        return event.equals(frame.getString("event")) && eventType.equals(frame.getString("eventType"));
+    }
+
+    private static boolean isOddRevision(JsonObject frame) {
+        return "storage".equals(frame.getString("event")) && frame.getLong("majorRevision") % 2 == 1;
+    }
+
+    private static boolean isLoss(JsonObject frame) {
+        return "LOCK_LOST".equals(frame.getString("type"));
+    }
+
+    private static Defect changedReplies() {
+        return replacing(SimulationMutationTest::isGrant, (client, frame) -> with(frame, "owner", "nobody"));
+    }
+
+    private static Defect falseRefusals() {
+        return replacing(SimulationMutationTest::isGrant, (client, frame) -> with(frame, "errorCode", UNAVAILABLE));
+    }
+
+    private static Defect doubledReplies() {
+        return replacing(SimulationMutationTest::isGrant, (client, frame) -> List.of(frame, frame));
+    }
+
+    private static Defect changedSecondReplies() {
+        Set<String> sent = new HashSet<>();
+        return replacing(
+                SimulationMutationTest::isGrant,
+                (client, frame) -> sent.add(frame) ? List.of(frame) : with(frame, "owner", "nobody"));
+    }
+
+    private static Defect emptyHeartbeats() {
+        return replacing(
+                SimulationMutationTest::isHeartbeatWithGrants, (client, frame) -> with(frame, "held", JsonArray.of()));
+    }
+
+    private static Defect staleHeartbeats() {
+        Map<String, JsonArray> everHeld = new HashMap<>();
+        return replacing(SimulationMutationTest::isHeartbeatWithGrants, (client, frame) -> {
+            JsonArray held = everHeld.computeIfAbsent(client, none -> new JsonArray());
+            return with(frame, "held", held.addAll(new JsonObject(frame).getJsonArray("held")));
+        });
+    }
+
+    // --- effects
+
+    private static Defect replacingEffects(Function<Effect, Stream<Effect>> change) {
+        return new Defect() {
+            @Override
+            public List<Effect> effects(Command command, List<Effect> effects) {
+                return effects.stream().flatMap(change).toList();
+            }
+        };
+    }
+
+    private static Defect overstatedNotices() {
+        return replacingEffects(effect -> Stream.of(
+                effect instanceof Effect.LockEnding notice
+                        ? new Effect.LockEnding(
+                                notice.gateway(),
+                                notice.sessionId(),
+                                notice.channel(),
+                                notice.lockName(),
+                                notice.fencingToken(),
+                                2 * notice.endsInMillis(),
+                                notice.utcMillis(),
+                                notice.revocation(),
+                                notice.holdLeftMillis())
+                        : effect));
+    }
+
+    private static Defect repeatedTokens() {
+        return replacingEffects(effect -> effect instanceof Effect.LockEventPublished published
+                        && published.event().type() == LockEvent.Type.ACQUIRED
+                ? Stream.of(effect, effect)
+                : Stream.of(effect));
+    }
+
+    private static Defect repeatedWrites() {
+        Map<RequestKey, List<Effect>> writes = new HashMap<>();
+        return new Defect() {
+            @Override
+            public List<Effect> effects(Command command, List<Effect> effects) {
+                if (!(command instanceof Command.ClientRequest request)) {
+                    return effects;
                 }
+                List<Effect> all = new ArrayList<>(effects);
+                all.addAll(writes.getOrDefault(RequestKey.of(request), List.of()));
+                writes.putIfAbsent(
+                        RequestKey.of(request),
+                        effects.stream()
+                                .filter(Effect.StorageEventPublished.class::isInstance)
+                                .toList());
+                return all;
             }
-            assertThat(violatedInvariants).as("%s breaks", mutation).containsAnyElementsOf(mutation.expectedInvariants);
-        }
+        };
+    }
+
+    // --- the log and its clock
+
+    private static Defect earlyUpgrade() {
+        return new Defect() {
+            @Override
+            public Command appended(Command command) {
+                return command instanceof Command.Tick ? new Command.VersionRaised(FormatVersion.CURRENT) : command;
+            }
+        };
+    }
+
+    private static Defect fastClock() {
+        return new Defect() {
+            @Override
+            public long shardNanos(long nanos) {
+                return 2 * nanos;
+            }
+        };
+    }
+
+    private static Defect divergingReplica() {
+        return new Defect() {
+            @Override
+            public Command applied(String replica, Command command) {
+                return replica.endsWith("n2") && command instanceof Command.ClientRequest ? new Command.Tick() : command;
+            }
+        };
     }
 }

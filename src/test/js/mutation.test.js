@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { TabStorage } from "./page.js";
+import { dropping, inBrowser, inClient, inFrames, inOptions, receiving, scaledTimeouts, sending, without } from "./planted-defects.js";
+import { ReturnSimulation } from "./simulated-returns.js";
+import { loadSdk } from "./simulated-tab.js";
+import { Simulation } from "./simulation.js";
+import { IS_FULL } from "./test-size.js";
+
+/** The simulations detect an SDK that breaks a promise. These tests belong to the full run. */
+
+/** Far more than any defect needs, so that no test depends on a lucky seed. */
+const SEEDS_MAX = 150;
+
+const TRUST = "everyTrustedGrantIsOurs";
+const RETURN = "ownersThatReturnKeepTheirLocks";
+
+const isLockEvent = ({ event, eventType }) => event === "lock" && eventType !== "SNAPSHOT";
+
+const slowClocks = inBrowser(({ performance, Date }) => ({
+  performance: { now: () => performance.now() / 4 },
+  Date: { now: () => Math.floor(Date.now() / 4) },
+}));
+
+/** Every page numbers its requests from 1. */
+const idsFromOne = inFrames(() => {
+  let offset;
+  return {
+    sent: (frame) => (frame.id ? { ...frame, id: frame.id - (offset ??= frame.id - 1) } : frame),
+    received: (frame) => (frame.id ? { ...frame, id: frame.id + offset } : frame),
+  };
+});
+
+const pingHangs = inClient((RTM) => class extends RTM {
+  ping = () => new Promise(() => {});
+});
+
+const timerLeaks = inClient((RTM, { setInterval }) => {
+  setInterval(() => {}, 60_000);
+  return RTM;
+});
+
+const firstTokenOnly = inOptions(({ getToken }) => {
+  let token;
+  return { getToken: () => (token ??= getToken()) };
+});
+
+/** For each simulation: a defect, the promise that it breaks, and for a rare one a seed to begin with, which only saves time. */
+const MUTATIONS = new Map([
+  [Simulation, {
+    theClocksRunSlow: [slowClocks, TRUST],
+    aGrantHasNoLatestEnd: [receiving(without("endsInMs")), TRUST],
+    aNoticeIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_ENDING")), TRUST, 25],
+    aProxyCanEndTheSession: [sending(without("announcesLeave")), TRUST],
+    aHeartbeatNeedsNoQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), TRUST],
+    aLossIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_LOST")), "aLossThatIsHeardAborts"],
+    theModeIsIgnored: [receiving(without("mode")), "aGrantHasItsMode", 13],
+    loginsAreNotCounted: [sending((frame) => (frame.attempt ? { ...frame, attempt: 1 } : frame)), "aSessionHasOnePage"],
+    aCopiedTabTakesTheSessionToo: [inBrowser(() => ({ localStorage: new TabStorage() })), "aSessionHasOnePage"],
+    nothingIsReleased: [sending((frame) => (frame.op === "releaseLock" ? { op: "ping", id: frame.id } : frame)), "nothingIsLeftBehind"],
+    eventsAreLost: [receiving(dropping(isLockEvent)), "everySubscriberIsUpToDate"],
+    anEventIsSkipped: [receiving(dropping(({ eventType }) => eventType === "ACQUIRED")), "eventsComeInOrderAndOnce"],
+    aRequestLacksItsChannel: [sending(without("channel")), "everyFrameIsWellMade"],
+    aReloadUsesIdsAgain: [idsFromOne, "noIdIsUsedAgain"],
+    aCallNeverSettles: [pingHangs, "everyPromiseSettles"],
+    aTimerIsLeft: [timerLeaks, "noTimerIsLeft"],
+    retriesDoNotWait: [scaledTimeouts(0.01), "nothingSpins"],
+  }],
+  [ReturnSimulation, {
+    aPageDoesNotSayHowSlowItIs: [sending(without("reloadMs")), RETURN],
+    aPageThatReturnsBeginsAnew: [sending(without("resumeToken")), RETURN],
+    ownersRetryTooSeldom: [scaledTimeouts(60), "everybodyIsBack"],
+    aRefusedTokenIsNotReplaced: [firstTokenOnly, "everybodyIsBack"],
+  }],
+]);
+
+if (IS_FULL)
+  for (const [World, mutations] of MUTATIONS)
+    for (const [name, [plant, promise, firstSeed = 1]] of Object.entries(mutations))
+      test(`${name}_breaks_${promise}`, async (t) => {
+        const Sdk = plant(loadSdk());
+        const broken = new Set();
+        let seed = firstSeed - 1;
+        while (seed < SEEDS_MAX && !broken.has(promise))
+          await new World(++seed, Sdk).run().catch((error) => broken.add(error.promise ?? error.stack));
+        assert.ok(broken.has(promise), `only these were broken: ${[...broken]}`);
+        t.diagnostic(`found by seed ${seed}`);
+      });
