@@ -1,1 +1,1 @@
-../main/resources/admin/openapi.yaml
+../../main/resources/admin/openapi.yaml
