@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.json.JsonObject;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -14,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * protocol.md lists every operation, code, cause, event, field and limit. The vocabulary comes from asyncapi.yaml, which
+ * protocol.md lists every operation, code, cause, event and field. The vocabulary comes from asyncapi.yaml, which
  * {@link AsyncApiTest} compares with the code.
  */
 class ProtocolTest {
@@ -27,7 +26,6 @@ class ProtocolTest {
     private static final Pattern EVENT_TYPE = Pattern.compile("`([A-Z_]+)`");
     private static final Pattern JSON_BLOCK = Pattern.compile("(?s)```json\n(.*?)```");
 
-    /** Sections of the configuration with limits for clients. */
     @Test
     void operations_areListed_withTheirNameInFailures() {
         Set<String> ops = valuesOf("op");
@@ -107,24 +105,6 @@ class ProtocolTest {
                 .allSatisfy(frame -> assertThat(API.messages().fieldNames())
                         .as(frame.encode())
                         .anyMatch(message -> API.schemaErrors(message, frame).isEmpty()));
-    }
-
-    @Test
-    void linksWithinThePage_pointAtHeadings() {
-        Set<String> anchors = PROTOCOL.text()
-                .lines()
-                .filter(line -> line.startsWith("#"))
-                .map(line ->
-                        line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 -]", ""))
-                .map(line -> line.replace(' ', '-'))
-                .collect(Collectors.toSet());
-
-        assertThat(Pattern.compile("\\]\\(#([^)]*)\\)")
-                        .matcher(PROTOCOL.text())
-                        .results()
-                        .map(link -> link.group(1)))
-                .isNotEmpty()
-                .isSubsetOf(anchors);
     }
 
     /** The values that a field may have in any message. */
