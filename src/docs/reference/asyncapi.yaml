@@ -1,29 +1,28 @@
-# The protocol between clients and rtm-locks. A test plays each of `x-scenarios` against a running node: each example in
-# this file is sent, or is compared with what the node says, so what stands here is what happens.
+# The protocol between clients and rtm-locks. A test runs every scenario in `x-scenarios` against a real node. Each example in this file
+# is either sent to the node or compared with what the node sends, so the examples match the actual behaviour.
 asyncapi: 3.0.0
 info:
   title: rtm-locks
   version: "1"
   license: {name: Apache-2.0, url: "https://www.apache.org/licenses/LICENSE-2.0"}
   description: |
-    Locks for browser apps: one owner at a time, first come first served, every change seen by everybody.
+    A lock service for browser apps. Locks are granted in the order of the requests, and subscribers see every change. This file has the
+    schema of each message; protocol.md has the full rules, and explains every error code and close code.
 
-    One WebSocket, at the path `/rtm`; text frames; one JSON object a frame. A client sends requests, each with an `id` of its
-    choice; each has exactly one reply, which carries the `id`. Events come by themselves and carry none. The first request
-    is `login`. Fields that are not described here may be added later: ignore them. So does the server.
+    A client opens one WebSocket to the path `/rtm`. If it offers subprotocols, it should offer `rtm-locks.v1`. Every frame is text and
+    contains one JSON object. The client sends requests, starting with `login`, and chooses an `id` for each. Every request gets exactly
+    one reply with the same `id`. Events are sent on the service's own initiative and have no `id`. Later releases may add fields, so
+    both sides ignore fields that they do not know.
 
-    A client that offers sub-protocols should offer `rtm-locks.v1`.
+    **Order.** Requests on the same channel take effect in the order in which they were sent. Replies for different channels may arrive
+    in any order.
 
-    **Order.** Requests on one channel take effect in the order sent. Replies from different channels may overtake each other.
+    **Reconnecting.** A session survives the loss of its connection. Log in on any node with the `resumeToken`, and resend each
+    unanswered request with the same `id`. The request takes effect only once, and gets the same reply as the first time.
 
-    **Coming back.** A session outlives its connection. Log in with `resumeToken`, at any node, and send again what has had
-    no reply, with the same `id`: it has its effect once, and the first answer is given again.
-
-    **How sure is an owner?** An owner that is online keeps its lock. Each `heartbeat` event asks for an answer; `acked` says
-    the highest number that the server has heard from you. If you sent heartbeat j at your local time t, and j is acked, no
-    lock of yours can become anybody else's before t + ttl.
-
-    What each error and close code means, and what to do about it, stands in protocol.md.
+    **Heartbeats.** An online owner keeps its lock. The client answers each `heartbeat` event, and `acked` is the highest number whose
+    answer the service has received. If you answered heartbeat j at your local time t, and an event with `quorum: true` acknowledges j,
+    none of your locks can expire before t + ttl.
 
 defaultContentType: application/json
 
@@ -31,16 +30,16 @@ servers:
   node:
     host: localhost:8080
     protocol: ws
-    description: Any node of a cluster. A session goes on at any other.
+    description: Any node of a cluster. A session can be resumed on any other node.
   nodeOverHttp:
     host: localhost:8080
     protocol: http
-    description: The same node, for clients that no WebSocket reaches.
+    description: The same node, for clients whose network blocks WebSockets.
 
 channels:
   rtm:
     address: /rtm
-    description: The one WebSocket of a client.
+    description: The client's WebSocket.
     messages:
       login: {$ref: "#/components/messages/login"}
       loggedIn: {$ref: "#/components/messages/loggedIn"}
@@ -104,14 +103,14 @@ channels:
     address: /rtm
     servers: [{$ref: "#/servers/nodeOverHttp"}]
     description: |
-      The same messages in the bodies of POST requests and of the responses, a JSON object a line. protocol.md says when to send
-      which request.
+      The same messages, carried in the bodies of POST requests and their responses, with one JSON object per line. protocol.md explains
+      when to send which request.
     x-lines:
       firstOfRequest: {$ref: "#/components/schemas/HttpRequestLine"}
       firstOfResponse: {$ref: "#/components/schemas/HttpResponseLine"}
       lastOfConnection: {$ref: "#/components/schemas/HttpCloseLine"}
 
-# As the server sees it: it receives requests and sends replies and events.
+# Operations are described from the service's point of view: it receives requests, and sends replies and events.
 operations:
   login:
     action: receive
@@ -296,10 +295,11 @@ components:
     HttpRequestLine:
       type: object
       properties:
-        connectionId: {type: string, maxLength: 256, description: Absent to open a connection.}
-        received: {type: integer, minimum: 0, description: "How many frames the client has got: the response goes on behind them."}
-        sent: {type: integer, minimum: 0, default: 0, description: How many frames the client sent in earlier requests.}
-        stream: {type: boolean, default: false, description: Whether the response goes on behind its first frames.}
+        connectionId: {type: string, maxLength: 256, description: Omitted in the request that opens a connection.}
+        received: {type: integer, minimum: 0,
+          description: The number of frames that the client has received. The response continues with the next frame.}
+        sent: {type: integer, minimum: 0, default: 0, description: The number of frames that the client sent in earlier requests.}
+        stream: {type: boolean, default: false, description: Whether the response stays open after its first frames.}
         timeoutMs: {type: integer, minimum: 1, maximum: 25000, default: 25000, description: The response ends after this time at the latest.}
         pong: {type: boolean, default: false, description: The request counts as a pong and as nothing else.}
         close: {type: integer, minimum: 1000, maximum: 4999, description: Closes the connection with this code.}
@@ -312,7 +312,7 @@ components:
       type: object
       required: [close]
       properties:
-        close: {type: integer, description: "The close code, or 1006 when the service does not have the connection any more."}
+        close: {type: integer, description: "The close code, or 1006 if the service no longer has the connection."}
         reason: {type: string}
 
     # --- names and numbers
@@ -321,22 +321,22 @@ components:
       minLength: 1
       maxLength: 256
       pattern: '^[^_\x00-\x1F\x7F-\x9F][^\x00-\x1F\x7F-\x9F]*$'
-      description: 1 to 256 bytes of UTF-8 without control characters, not beginning with `_`.
+      description: "1 to 256 bytes of UTF-8, without control characters and not starting with `_`."
     UserIdOrNobody:
       type: string
       maxLength: 256
-      description: A user, or an empty string for nobody.
+      description: A user id, or an empty string if there is no such user.
     ChannelTypeAsked:
       enum: [1, 2, MESSAGE, STREAM]
       default: 1
-      description: 1 is MESSAGE, 2 is STREAM. Channels of different type are different, whatever their names.
+      description: "1 is MESSAGE and 2 is STREAM. Two channels with the same name and different types are different channels."
     ChannelType:
       enum: [MESSAGE, STREAM]
     RequestId:
       type: integer
       minimum: 1
       maximum: 9007199254740991
-      description: Chosen by the client, not used twice within a session. Count upwards.
+      description: Chosen by the client, and unique within the session. Use a counter.
     LockNames:
       type: array
       minItems: 1
@@ -352,16 +352,16 @@ components:
     Ttl:
       type: integer
       minimum: 1
-      description: Seconds for which the lock waits for an owner that went offline. An online owner keeps it without limit.
+      description: The number of seconds for which the lock stays with an owner that has gone offline. It does not limit an online owner.
     TtlAsked:
       type: integer
       default: 10
-      description: Seconds; brought into the range of the server, by default 10 to 300.
+      description: In seconds. The service clamps it to its configured range, which is 10 to 300 by default.
     FencingToken:
       type: integer
       minimum: 1
       maximum: 9007199254740991
-      description: Grows with each grant of the lock, whatever happens. Who has an older one is not the owner any more.
+      description: Increases with every grant of the lock. A client with an older token is no longer the owner.
     FencingTokenOrNone:
       type: integer
       minimum: 0
@@ -370,7 +370,7 @@ components:
     Seq:
       type: integer
       minimum: 0
-      description: Counts the lock events of a channel, by one, from 1.
+      description: The sequence number of a channel's lock events. It starts at 1 or higher, and increases by 1 with each event.
     Count:
       type: integer
       minimum: 0
@@ -382,7 +382,7 @@ components:
       minimum: -1
       maximum: 9007199254740991
       default: -1
-      description: -1 for no check, 0 to create only, else what it must be now.
+      description: The expected revision. -1 disables the check, and 0 requires that nothing is stored yet.
     Token:
       type: string
       maxLength: 8192
@@ -390,19 +390,20 @@ components:
     Mode:
       enum: [exclusive, shared]
       default: exclusive
-      description: Alone, or together with others that ask for the same.
+      description: Whether the session owns the lock alone, or shares it with other sessions that ask for the shared mode.
     ModeStated:
       enum: [exclusive, shared]
-      description: Absent while nodes of an earlier release are in the cluster.
+      description: Omitted while the cluster contains nodes of an earlier release.
     EndsIn:
       type: integer
       minimum: 1
-      description: Milliseconds until the grant ends at the latest, by the longest time to hold or a take-over. Absent without such an end.
+      description: Milliseconds until the latest end of the grant, set by a maximum hold time or a take-over. Omitted if there is none.
     AcquireId:
       type: integer
       minimum: 1
       maximum: 9007199254740991
-      description: The `id` of an acquireLock. The request leaves alone what an acquireLock with a higher `id` has asked for.
+      description: >-
+        The `id` of an acquireLock. The request does not affect a grant or wait that resulted from an acquireLock with a higher `id`.
 
     # --- parts of messages
     Holder:
@@ -412,21 +413,22 @@ components:
         userId: {$ref: "#/components/schemas/Name"}
         since: {$ref: "#/components/schemas/UtcMillis"}
         online: {type: boolean}
-        expiresInMs: {type: integer, minimum: 1, description: How long an owner that is offline keeps the lock.}
+        expiresInMs: {type: integer, minimum: 1, description: How much longer the offline owner keeps the lock.}
         endsInMs: {$ref: "#/components/schemas/EndsIn"}
         fencingToken: {$ref: "#/components/schemas/FencingToken"}
         note: {$ref: "#/components/schemas/Note"}
-    Note: {type: string, maxLength: 200, description: What the owner says to all who see the lock.}
+    Note: {type: string, maxLength: 200, description: "A note from the owner, visible to everybody who can see the lock."}
     Waiter:
       type: object
       required: [userId, since, online]
       properties:
         userId: {$ref: "#/components/schemas/Name"}
         since: {$ref: "#/components/schemas/UtcMillis"}
-        online: {type: boolean, description: One that is offline keeps its place but is passed over.}
-        mode: {const: shared, description: It waits to share the lock.}
-        message: {type: string, maxLength: 200, description: "What the waiter says, by `askForLock`."}
-        deadlock: {const: true, description: "The owners of the channel's locks wait for each other, so this wait cannot end. In `getLock` only."}
+        online: {type: boolean, description: An offline waiter keeps its place but is passed over.}
+        mode: {const: shared, description: Present if the waiter wants to share the lock.}
+        message: {type: string, maxLength: 200, description: The message that the waiter sent with `askForLock`.}
+        deadlock: {const: true,
+          description: Present if the wait cannot end because owners of the channel's locks are waiting for each other. Only in `getLock`.}
     Lock:
       type: object
       required: [lockName, owner, ttl, fencingToken, since, ownerOnline, waiters]
@@ -437,20 +439,21 @@ components:
         fencingToken: {$ref: "#/components/schemas/FencingTokenOrNone"}
         since: {$ref: "#/components/schemas/UtcMillis"}
         ownerOnline: {type: boolean}
-        expiresInMs: {type: integer, minimum: 1, description: How long an offline owner keeps the lock.}
-        maxHoldSeconds: {type: integer, minimum: 1, description: How long an owner may keep the lock.}
-        endsInMs: {type: integer, minimum: 1, description: How long the present owner may still keep it.}
-        maxHolders: {type: integer, minimum: 1, description: How many may share the lock.}
-        mode: {const: shared, description: Several may own the lock.}
-        holderCount: {type: integer, minimum: 1, description: How many share the lock.}
-        holders: {type: array, maxItems: 101, items: {$ref: "#/components/schemas/Holder"}, description: The first of them.}
+        expiresInMs: {type: integer, minimum: 1, description: How much longer the offline owner keeps the lock.}
+        maxHoldSeconds: {type: integer, minimum: 1, description: The maximum hold time of the lock.}
+        endsInMs: {type: integer, minimum: 1, description: How much longer the current owner may keep the lock.}
+        maxHolders: {type: integer, minimum: 1, description: How many sessions may share the lock.}
+        mode: {const: shared, description: Present if the owners share the lock.}
+        holderCount: {type: integer, minimum: 1, description: How many sessions share the lock.}
+        holders: {type: array, maxItems: 101, items: {$ref: "#/components/schemas/Holder"},
+          description: "The first 100 owners, and the requesting session if it is an owner."}
         note: {$ref: "#/components/schemas/Note"}
         waiters: {$ref: "#/components/schemas/Count"}
         queue:
           type: array
           maxItems: 100
           items: {$ref: "#/components/schemas/Waiter"}
-          description: The first waiters, when `withQueue` was asked for.
+          description: The first waiters, if the request had `withQueue`.
     Held:
       type: object
       required: [channel, channelType, lockName, fencingToken]
@@ -459,7 +462,7 @@ components:
         channelType: {$ref: "#/components/schemas/ChannelType"}
         lockName: {$ref: "#/components/schemas/Name"}
         fencingToken: {$ref: "#/components/schemas/FencingToken"}
-        keptMs: {type: integer, minimum: 1, description: "How long it stays taken, whatever becomes of the session."}
+        keptMs: {type: integer, minimum: 1, description: "How much longer the lock stays taken, whatever happens to the session."}
         mode: {$ref: "#/components/schemas/ModeStated"}
         endsInMs: {$ref: "#/components/schemas/EndsIn"}
     Grant:
@@ -478,10 +481,10 @@ components:
         channelType: {$ref: "#/components/schemas/ChannelType"}
         lockName: {$ref: "#/components/schemas/Name"}
         requestId: {$ref: "#/components/schemas/RequestId"}
-        position: {type: integer, minimum: 1, description: 1 is next.}
+        position: {type: integer, minimum: 1, description: Position 1 is next.}
         mode: {$ref: "#/components/schemas/ModeStated"}
-        endsInMs: {type: integer, minimum: 1, description: What is left of the `timeoutMs` of the wait.}
-        takeOver: {const: true, description: The wait is ahead of others because of a take-over.}
+        endsInMs: {type: integer, minimum: 1, description: The remainder of the wait's `timeoutMs`.}
+        takeOver: {const: true, description: Present if a take-over has moved the wait ahead of other waiters.}
     Item:
       type: object
       required: [value, revision, updated, authorUid]
@@ -520,7 +523,7 @@ components:
         revision: {$ref: "#/components/schemas/RevisionAsked"}
     Detail:
       type: object
-      description: What a program may want to know. Fields that say nothing are left out.
+      description: Details of the failure for programs. Fields that do not apply are omitted.
       properties:
         cause:
           enum: [BUSY, TIMEOUT, CANCELLED, UNSUBSCRIBED, LOGOUT, OFFLINE, REMOVED, QUEUE_FULL, TOO_MANY_LOCKS,
@@ -533,10 +536,10 @@ components:
 
   messages:
     login:
-      summary: Who the client is; the first request of every connection.
+      summary: Identifies the client. It must be the first request on every connection.
       description: >-
-        `token` when the server asks for one. `resumeToken` to go on with a session, of the same user; one that is unknown or too
-        old is no error: a new session begins. Within 10 s, else the connection is closed with 4408.
+        Send `token` if the service requires one, and `resumeToken` to resume a session of the same user. An unknown or outdated
+        `resumeToken` is not an error, and starts a new session. Without a login within 10 s, the connection is closed with 4408.
       payload:
         type: object
         required: [id, op, userId]
@@ -547,36 +550,36 @@ components:
           token: {$ref: "#/components/schemas/Token"}
           resumeToken: {$ref: "#/components/schemas/Token"}
           reloadMs: {type: integer, minimum: 0, maximum: 60000,
-            description: "How long the page of this client takes to be back after it left. Its locks wait so long, at most 30 s."}
+            description: "How long this client's page needs to come back after it has left. Its locks wait that long, but at most 30 s."}
           attempt: {type: integer, minimum: 1, maximum: 1000,
-            description: "Counts the logins with this resumeToken. One that arrives after a later attempt is refused."}
+            description: Numbers the logins that use this resumeToken. A login that arrives after a later attempt is refused.}
           announcesLeave: {type: boolean, default: false,
-            description: "The client leaves by logout or close code 4001 only. A close with 1000 or 1001 then releases nothing."}
-          withHeld: {type: boolean, default: false, description: "Heartbeats list the grants of the session."}
+            description: The client leaves only with logout or close code 4001. A close with 1000 or 1001 then releases nothing.}
+          withHeld: {type: boolean, default: false, description: Whether heartbeats list the session's grants.}
       examples:
         - name: login
           summary: A new session.
           payload: {id: 1, op: login, userId: alice}
         - name: loginOfSlowPage
-          summary: The page needs 4 s to load on its line.
+          summary: The page needs 4 s to load on its connection.
           payload: {id: 1, op: login, userId: alice, reloadMs: 4000}
         - name: loginOfBob
           summary: Another user.
           payload: {id: 1, op: login, userId: bob}
         - name: loginAgain
-          summary: Coming back to a session after a cut of the network.
+          summary: Resumes a session after a network outage.
           payload: {id: 20, op: login, userId: alice, resumeToken: qx3vY8-first.k2}
         - name: loginSecondAttempt
-          summary: The first attempt to come back has had no reply.
+          summary: The first attempt to resume got no reply.
           payload: {id: 21, op: login, userId: alice, resumeToken: qx3vY8-first.k2, attempt: 2, announcesLeave: true, withHeld: true}
         - name: loginFirstAttempt
-          summary: The network has delayed it.
+          summary: The first attempt, delayed by the network.
           payload: {id: 20, op: login, userId: alice, resumeToken: qx3vY8-first.k2, attempt: 1, announcesLeave: true, withHeld: true}
         - name: loginWithToken
-          summary: To a server that asks for a token.
+          summary: Logs in to a service that requires a token.
           payload: {id: 1, op: login, userId: alice, token: alice.for-a-minute}
     loggedIn:
-      summary: The session.
+      summary: The reply to login, which describes the session.
       payload:
         type: object
         required: [id, errorCode, timestamp, userId, sessionId, resumeToken, resumed, heartbeatMs, offlineAfterMs, node]
@@ -586,22 +589,22 @@ components:
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
           userId: {$ref: "#/components/schemas/Name"}
           sessionId: {type: string}
-          resumeToken: {type: string, description: "To come back with. The former one stays good until this is used."}
+          resumeToken: {type: string, description: Resumes this session. The previous token stays valid until this one is used.}
           resumed: {type: boolean}
           heartbeatMs: {type: integer, minimum: 1}
           offlineAfterMs: {type: integer, minimum: 1}
           node: {type: string, description: The node that answers.}
           held: {type: array, items: {$ref: "#/components/schemas/Held"},
-            description: "What the session owns, when it is resumed."}
+            description: The locks that a resumed session owns.}
           waiting: {type: array, items: {$ref: "#/components/schemas/Wait"},
-            description: "What it waits for, when it is resumed."}
+            description: The waits of a resumed session that are still in progress.}
       examples:
         - name: loggedIn
           summary: A new session.
           payload: {id: 1, errorCode: 0, timestamp: 1764100000000, userId: alice, sessionId: Zk1xw0bD3yQ5,
             resumeToken: qx3vY8-first.k2, resumed: false, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1}
         - name: bobLoggedIn
-          summary: Of another user.
+          summary: The session of another user.
           payload: {id: 1, errorCode: 0, timestamp: 1764100000000, userId: bob, sessionId: bHs83ndKq7aP,
             resumeToken: aa91Lm-first.p0, resumed: false, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1}
         - name: loggedInAgain
@@ -622,8 +625,8 @@ components:
         - name: logout
           payload: {id: 99, op: logout}
     renewToken:
-      summary: Goes on with the rights and the expiry of another token.
-      description: One that is refused changes nothing.
+      summary: Switches the connection to the rights and the expiry of a new token.
+      description: If the token is refused, the previous one stays in force.
       payload:
         type: object
         required: [id, op]
@@ -635,7 +638,7 @@ components:
         - name: renewToken
           payload: {id: 5, op: renewToken, token: alice.for-another-minute}
     ping:
-      summary: Is answered at once.
+      summary: Asks for an immediate reply.
       payload:
         type: object
         required: [id, op]
@@ -646,7 +649,7 @@ components:
         - name: ping
           payload: {id: 3, op: ping}
     done:
-      summary: It is done; there is no more to say.
+      summary: A successful reply without further fields.
       payload:
         type: object
         required: [id, errorCode, timestamp]
@@ -656,16 +659,16 @@ components:
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: pong
-          summary: The answer to ping.
+          summary: The reply to ping.
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000}
         - name: loggedOut
-          summary: The answer to logout.
+          summary: The reply to logout.
           payload: {id: 99, errorCode: 0, timestamp: 1764100000000}
         - name: renewed
-          summary: The answer to renewToken.
+          summary: The reply to renewToken.
           payload: {id: 5, errorCode: 0, timestamp: 1764100000000}
     heartbeatAnswer:
-      summary: The answer to a heartbeat, at once. It has no id and no reply.
+      summary: The answer to a heartbeat, which the client must send immediately. It has no id and gets no reply.
       payload:
         type: object
         required: [op, n]
@@ -673,16 +676,16 @@ components:
           op: {const: heartbeat}
           n: {type: integer, minimum: 0}
           visible: {type: boolean, default: false,
-            description: "The user sees the page that answers. Pongs then keep the session online for 5 minutes."}
+            description: "Whether the user can see the page. If so, pongs alone keep the session online for 5 minutes."}
       examples:
         - name: heartbeatAnswer
           payload: {op: heartbeat, n: 1}
         - name: heartbeatAnswerOfPage
-          summary: The user sees the page.
+          summary: The user can see the page.
           payload: {op: heartbeat, n: 1, visible: true}
     subscribe:
-      summary: Asks for the events of a channel.
-      description: First comes the reply, then a snapshot of each stream asked for. Subscriptions end with the connection.
+      summary: Subscribes to the events of a channel.
+      description: The reply comes first, followed by a snapshot for each requested kind of event. Subscriptions end with the connection.
       payload:
         type: object
         required: [id, op, channel]
@@ -693,16 +696,16 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           withLock: {type: boolean, default: true}
           withStorage: {type: boolean, default: false}
-          withQueue: {type: boolean, default: false, description: "Also who waits: lockQueue events."}
+          withQueue: {type: boolean, default: false, description: "Whether to send lockQueue events, which list the waiters."}
       examples:
         - name: subscribe
-          summary: Lock events alone.
+          summary: Only lock events.
           payload: {id: 2, op: subscribe, channel: room, channelType: 1}
         - name: subscribeToAll
-          summary: Storage and queues as well.
+          summary: Lock, storage and queue events.
           payload: {id: 2, op: subscribe, channel: room, withStorage: true, withQueue: true}
     subscribed:
-      summary: The channel will be heard of.
+      summary: The subscription has started.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, seq]
@@ -715,13 +718,13 @@ components:
           seq: {$ref: "#/components/schemas/Seq"}
       examples:
         - name: subscribed
-          summary: A channel in which nothing has happened.
+          summary: A channel without any events so far.
           payload: {id: 2, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, seq: 0}
     unsubscribe:
-      summary: No more events of a channel.
+      summary: Ends the subscription to a channel.
       description: >-
-        A session that holds locks of the channel counts as offline there: their ttl runs, until it subscribes again. Its waits
-        there end.
+        The session then counts as offline in this channel. Its waits there end, and the ttl of its locks there runs until it subscribes
+        again.
       payload:
         type: object
         required: [id, op, channel]
@@ -734,7 +737,7 @@ components:
         - name: unsubscribe
           payload: {id: 7, op: unsubscribe, channel: room}
     unsubscribed:
-      summary: The channel is not heard of any more.
+      summary: The subscription has ended.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType]
@@ -748,7 +751,7 @@ components:
         - name: unsubscribed
           payload: {id: 7, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE}
     setLock:
-      summary: Makes a lock.
+      summary: Creates a lock, or changes its settings.
       payload:
         type: object
         required: [id, op, channel, lockName]
@@ -760,16 +763,17 @@ components:
           lockName: {$ref: "#/components/schemas/Name"}
           ttl: {$ref: "#/components/schemas/TtlAsked"}
           ifExists: {enum: [error, keep, update], default: error, description: "`update` changes an existing lock."}
-          maxHoldSeconds: {type: integer, minimum: 0, maximum: 31536000, default: 0, description: How long an owner may keep it; 0 for no limit.}
-          maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0, description: How many may share it; 0 for no limit.}
+          maxHoldSeconds: {type: integer, minimum: 0, maximum: 31536000, default: 0, description: The maximum hold time; 0 means no limit.}
+          maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0,
+            description: How many sessions may share the lock; 0 means no limit.}
       examples:
         - name: setLock
           payload: {id: 3, op: setLock, channel: room, channelType: 1, lockName: seat-12, ttl: 30}
         - name: setLockIfMissing
-          summary: Whether it was there already does not matter.
+          summary: Succeeds whether or not the lock already exists.
           payload: {id: 4, op: setLock, channel: room, lockName: seat-12, ttl: 30, ifExists: keep}
     lockSet:
-      summary: The lock is there.
+      summary: The lock exists.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName, ttl]
@@ -786,14 +790,14 @@ components:
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             ttl: 30}
         - name: lockKept
-          summary: It was there.
+          summary: The lock already existed.
           payload: {id: 4, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             ttl: 30}
     acquireLock:
-      summary: Asks for a lock.
+      summary: Acquires a lock.
       description: >-
-        A request that waits outlives its connection: it is answered on the connection that the session has then. The owner is
-        answered at once, with the token it has.
+        A waiting request survives its connection, and is answered on whichever connection the session has at that time. A request from the
+        owner succeeds immediately with the same fencing token.
       payload:
         type: object
         required: [id, op, channel, lockName]
@@ -803,49 +807,54 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockName: {$ref: "#/components/schemas/Name"}
-          retry: {type: boolean, default: false, description: "Wait in the queue while it is busy."}
-          timeoutMs: {type: integer, minimum: 1, maximum: 3600000, description: "How long to wait at most."}
-          withPosition: {type: boolean, default: false, description: "Ask for waiting events."}
-          withWaiters: {type: boolean, default: false, description: "Ask to be told, as the owner, who waits."}
-          create: {type: boolean, default: false, description: "Set it first if it is missing. It is removed after `rememberedMs` without use."}
+          retry: {type: boolean, default: false, description: Whether to wait in the queue while the lock is busy.}
+          timeoutMs: {type: integer, minimum: 1, maximum: 3600000, description: The maximum time to wait.}
+          withPosition: {type: boolean, default: false, description: Whether to send WAITING events.}
+          withWaiters: {type: boolean, default: false, description: Whether to tell the owner who is waiting.}
+          create: {type: boolean, default: false,
+            description: Creates the lock if it is missing. Such a lock is removed after it has been unused for `rememberedMs`.}
           ttl: {$ref: "#/components/schemas/TtlAsked"}
-          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: How long the session may keep it.}
-          keepSeconds: {type: integer, minimum: 1, maximum: 86400, description: "For so long it is the user's, whatever becomes of the session."}
-          minHoldSeconds: {type: integer, minimum: 1, maximum: 86400, description: "For so long it is not free, also when it is released."}
+          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: The maximum hold time of this grant.}
+          keepSeconds: {type: integer, minimum: 1, maximum: 86400,
+            description: "The lock belongs to the user for this long, whatever happens to the session."}
+          minHoldSeconds: {type: integer, minimum: 1, maximum: 86400,
+            description: "The lock stays unavailable for this long, even if it is released."}
           note: {$ref: "#/components/schemas/Note"}
-          maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0, description: "How many may share a lock that this creates; 0 for no limit."}
+          maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0,
+            description: How many sessions may share a lock that this request creates; 0 means no limit.}
           mode: {$ref: "#/components/schemas/Mode"}
           takeOver:
             type: object
-            description: Take it from its owner, before all who wait. Not with the mode `shared`.
+            description: Takes the lock from its owner, ahead of all waiters. It cannot be combined with the mode `shared`.
             properties:
-              noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0, description: "How long the owner keeps it; above 0 with `retry`."}
-              reason: {type: string, maxLength: 200, description: What the owner is told.}
+              noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0,
+                description: How much longer the owner keeps the lock. A value above 0 requires `retry`.}
+              reason: {type: string, maxLength: 200, description: Passed on to the owner.}
       examples:
         - name: acquire
-          summary: Now or not at all.
+          summary: Acquires the lock without waiting.
           payload: {id: 5, op: acquireLock, channel: room, channelType: 1, lockName: seat-12}
         - name: acquireAndWait
-          summary: Waits for its turn, and hears of its place.
+          summary: Waits in the queue, and is told its position.
           payload: {id: 3, op: acquireLock, channel: room, lockName: seat-12, retry: true, timeoutMs: 60000, withPosition: true}
         - name: acquireAndSeeWaiters
-          summary: The owner wants to know who waits.
+          summary: The owner wants to know who is waiting.
           payload: {id: 3, op: acquireLock, channel: room, lockName: seat-12, create: true, ttl: 30, withWaiters: true}
         - name: acquireAndKeep
-          summary: It is the user's for 15 minutes, whatever becomes of the session.
+          summary: The lock belongs to the user for 15 minutes, whatever happens to the session.
           payload: {id: 2, op: acquireLock, channel: room, lockName: seat-12, create: true, ttl: 30, keepSeconds: 900, note: paying}
         - name: takeOver
-          summary: Takes the lock from its owner at once.
+          summary: Takes the lock from its owner immediately.
           payload: {id: 4, op: acquireLock, channel: room, lockName: seat-12, takeOver: {reason: it goes to print}}
         - name: takeOverWithNotice
           summary: The owner has 20 seconds to finish.
           payload: {id: 2, op: acquireLock, channel: room, lockName: seat-12, retry: true,
             takeOver: {noticeSeconds: 20, reason: it goes to print}}
         - name: acquireWhatIsMissing
-          summary: Makes the lock if need be.
+          summary: Creates the lock if necessary.
           payload: {id: 3, op: acquireLock, channel: room, lockName: seat-12, create: true, ttl: 30}
     acquired:
-      summary: The lock is yours.
+      summary: The lock has been granted.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName, owner, ttl, fencingToken, waitedMs]
@@ -860,25 +869,28 @@ components:
           ttl: {$ref: "#/components/schemas/Ttl"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
           waitedMs: {$ref: "#/components/schemas/Count"}
-          wanted: {const: true, description: The session owned the lock already, and others wait for it.}
-          keptMs: {type: integer, minimum: 1, description: "How long it stays taken, whatever becomes of the session. Absent: it ends with it."}
+          wanted: {const: true,
+            description: Present if the session already owned the lock and others are waiting for it., and others wait for it.}
+          keptMs: {type: integer, minimum: 1,
+            description: "How much longer the lock stays taken, whatever happens to the session. Omitted if the lock does not outlive the
+              session."}
           mode: {$ref: "#/components/schemas/ModeStated"}
           endsInMs: {$ref: "#/components/schemas/EndsIn"}
       examples:
         - name: acquired
-          summary: It was free.
+          summary: The lock was free.
           payload: {id: 5, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, mode: exclusive}
         - name: acquiredAndKept
-          summary: It outlives the session.
+          summary: The lock outlives the session.
           payload: {id: 2, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, keptMs: 900000, mode: exclusive}
         - name: acquiredAfterWaiting
-          summary: It was released by the one before.
+          summary: The previous owner has released the lock.
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             owner: bob, ttl: 30, fencingToken: 1806438400000001, waitedMs: 1840, mode: exclusive}
         - name: acquiredAgain
-          summary: The client owned it already, and others wait.
+          summary: The client already owned the lock, and others are waiting.
           payload: {id: 6, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, wanted: true, mode: exclusive}
         - name: acquiredForASecond
@@ -886,11 +898,11 @@ components:
           payload: {id: 2, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, endsInMs: 1000, mode: exclusive}
         - name: acquiredAndMade
-          summary: It was missing.
+          summary: The lock did not exist and was created.
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             owner: alice, ttl: 30, fencingToken: 1806438400000000, waitedMs: 0, mode: exclusive}
     acquireList:
-      summary: Asks for several locks of a channel, all or none.
+      summary: Acquires several locks of a channel, either all or none.
       payload:
         type: object
         required: [id, op, channel, lockNames]
@@ -900,23 +912,26 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockNames: {$ref: "#/components/schemas/LockNames"}
-          retry: {type: boolean, default: false, description: "Wait in the queues while one of them is busy."}
-          timeoutMs: {type: integer, minimum: 1, maximum: 3600000, description: "How long to wait at most."}
-          withPosition: {type: boolean, default: false, description: "Ask for waiting events, for each lock."}
-          withWaiters: {type: boolean, default: false, description: "Ask to be told, as the owner, who waits for each."}
-          create: {type: boolean, default: false, description: "Set first what is missing."}
+          retry: {type: boolean, default: false, description: Whether to wait in the queues while one of the locks is busy.}
+          timeoutMs: {type: integer, minimum: 1, maximum: 3600000, description: The maximum time to wait.}
+          withPosition: {type: boolean, default: false, description: Whether to send WAITING events for each lock.}
+          withWaiters: {type: boolean, default: false, description: Whether to tell the owner who is waiting for each lock.}
+          create: {type: boolean, default: false, description: Creates the locks that are missing.}
           ttl: {$ref: "#/components/schemas/TtlAsked"}
-          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: How long the session may keep each.}
-          keepSeconds: {type: integer, minimum: 1, maximum: 86400, description: "For so long they are the user's, whatever becomes of the session."}
-          minHoldSeconds: {type: integer, minimum: 1, maximum: 86400, description: "For so long they are not free, also when they are released."}
+          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: The maximum hold time of each grant.}
+          keepSeconds: {type: integer, minimum: 1, maximum: 86400,
+            description: "The locks belong to the user for this long, whatever happens to the session."}
+          minHoldSeconds: {type: integer, minimum: 1, maximum: 86400,
+            description: "The locks stay unavailable for this long, even if they are released."}
           note: {$ref: "#/components/schemas/Note"}
-          maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0, description: "How many may share each lock that this creates."}
+          maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0,
+            description: How many sessions may share each lock that this request creates.}
           mode: {$ref: "#/components/schemas/Mode"}
       examples:
         - name: acquireList
           payload: {id: 3, op: acquireLock, channel: room, lockNames: [seat-12, seat-13], retry: true, create: true, ttl: 30}
     listAcquired:
-      summary: All these locks are yours.
+      summary: All the locks have been granted.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, owner, locks, waitedMs]
@@ -929,7 +944,7 @@ components:
           owner: {$ref: "#/components/schemas/Name"}
           locks:
             type: array
-            description: In the order of the request.
+            description: The grants, in the order of the request.
             items:
               type: object
               required: [lockName, fencingToken, ttl]
@@ -937,7 +952,7 @@ components:
                 lockName: {$ref: "#/components/schemas/Name"}
                 fencingToken: {$ref: "#/components/schemas/FencingToken"}
                 ttl: {$ref: "#/components/schemas/Ttl"}
-                keptMs: {type: integer, minimum: 1, description: "How long it stays taken, whatever becomes of the session."}
+                keptMs: {type: integer, minimum: 1, description: "How much longer the lock stays taken, whatever happens to the session."}
                 endsInMs: {$ref: "#/components/schemas/EndsIn"}
           waitedMs: {$ref: "#/components/schemas/Count"}
           mode: {$ref: "#/components/schemas/ModeStated"}
@@ -948,7 +963,7 @@ components:
             fencingToken: 1806438400000001, ttl: 30}], waitedMs: 0, mode: exclusive}
     cancelAcquire:
       summary: Ends a wait.
-      description: The acquireLock that waits is answered with -14007, `detail.cause` CANCELLED.
+      description: The waiting acquireLock fails with -14007 and the cause CANCELLED.
       payload:
         type: object
         required: [id, op, channel, lockName]
@@ -963,7 +978,7 @@ components:
         - name: cancelAcquire
           payload: {id: 4, op: cancelAcquire, channel: room, lockName: seat-12, acquireId: 3}
     cancelled:
-      summary: Whether there was a wait to end.
+      summary: Says whether there was a wait to cancel.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName, cancelled]
@@ -980,7 +995,7 @@ components:
           payload: {id: 4, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             cancelled: true}
     changeWait:
-      summary: Promotes a wait to a take-over, or demotes it to the place that it had.
+      summary: Promotes a wait to a take-over, or demotes it to its original place.
       payload:
         type: object
         required: [id, op, channel, lockName]
@@ -993,10 +1008,10 @@ components:
           acquireId: {$ref: "#/components/schemas/AcquireId"}
           takeOver:
             type: object
-            description: As in acquireLock. Absent to demote the wait.
+            description: The same as in acquireLock. Omit it to demote the wait.
             properties:
-              noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0, description: How long the owner keeps the lock.}
-              reason: {type: string, maxLength: 200, description: What the owner is told.}
+              noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0, description: How much longer the owner keeps the lock.}
+              reason: {type: string, maxLength: 200, description: Passed on to the owner.}
       examples:
         - name: promoteWait
           payload: {id: 3, op: changeWait, channel: room, lockName: seat-12, acquireId: 2,
@@ -1004,7 +1019,7 @@ components:
         - name: demoteWait
           payload: {id: 4, op: changeWait, channel: room, lockName: seat-12, acquireId: 2}
     waitChanged:
-      summary: The wait has been changed. The grant is the reply to the acquireLock that waits.
+      summary: The wait has been changed. The grant arrives as the reply to the waiting acquireLock.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName]
@@ -1019,8 +1034,8 @@ components:
         - name: waitPromoted
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12}
     releaseLock:
-      summary: Gives a lock back.
-      description: The next waiter is granted in the same step.
+      summary: Releases a lock.
+      description: The lock is granted to the next waiter in the same atomic step.
       payload:
         type: object
         required: [id, op, channel, lockName]
@@ -1033,18 +1048,18 @@ components:
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
           acquireId: {$ref: "#/components/schemas/AcquireId"}
           to: {$ref: "#/components/schemas/Name"}
-          keep: {type: boolean, default: false, description: "Leave it to the next session of the user, as a logout does."}
+          keep: {type: boolean, default: false, description: "Keeps the lock for the user's next session, as a logout does."}
       examples:
         - name: releaseToCarol
-          summary: She waits for it, whatever her place in the queue.
+          summary: Hands the lock to Carol, whatever her place in the queue.
           payload: {id: 8, op: releaseLock, channel: room, lockName: seat-12, to: carol}
         - name: release
           payload: {id: 7, op: releaseLock, channel: room, channelType: 1, lockName: seat-12}
         - name: releaseThisGrant
-          summary: Only if this is still the grant.
+          summary: Releases the lock only if this is still the current grant.
           payload: {id: 14, op: releaseLock, channel: room, lockName: seat-12, fencingToken: 1806438400000000}
     released:
-      summary: The lock is not yours any more.
+      summary: The lock has been released.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName]
@@ -1061,7 +1076,7 @@ components:
         - name: released
           payload: {id: 7, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12}
     releaseList:
-      summary: Gives several locks back, all or none.
+      summary: Releases several locks, either all or none.
       payload:
         type: object
         required: [id, op, channel, lockNames]
@@ -1072,12 +1087,12 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockNames: {$ref: "#/components/schemas/LockNames"}
           acquireId: {$ref: "#/components/schemas/AcquireId"}
-          keep: {type: boolean, default: false, description: "Leave them to the next session of the user, as a logout does."}
+          keep: {type: boolean, default: false, description: "Keeps the locks for the user's next session, as a logout does."}
       examples:
         - name: releaseList
           payload: {id: 7, op: releaseLock, channel: room, lockNames: [seat-12, seat-13], acquireId: 3}
     listReleased:
-      summary: None of these locks is yours any more.
+      summary: All the locks have been released.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType]
@@ -1101,13 +1116,13 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockName: {$ref: "#/components/schemas/Name"}
-          owner: {type: string, description: "Only from this user."}
-          reason: {type: string, maxLength: 200, description: "What the former owner is told."}
+          owner: {type: string, description: Revokes the lock only if this user owns it.}
+          reason: {type: string, maxLength: 200, description: Passed on to the former owner.}
       examples:
         - name: revoke
           payload: {id: 8, op: revokeLock, channel: room, channelType: 1, lockName: seat-12, owner: bob}
     revoked:
-      summary: It is taken away.
+      summary: The lock has been revoked.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName, owner]
@@ -1118,13 +1133,13 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelType"}
           lockName: {$ref: "#/components/schemas/Name"}
-          owner: {type: string, description: Who lost it.}
+          owner: {type: string, description: The user who lost the lock.}
       examples:
         - name: revoked
           payload: {id: 8, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             owner: bob}
     getLock:
-      summary: All locks of a channel.
+      summary: Lists all locks of a channel.
       payload:
         type: object
         required: [id, op, channel]
@@ -1133,10 +1148,10 @@ components:
           op: {const: getLock}
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          withQueue: {type: boolean, default: false, description: "Also the first 100 waiters of each."}
+          withQueue: {type: boolean, default: false, description: Whether to include the first 100 waiters of each lock.}
       examples:
         - name: getLock
-          summary: With those who wait.
+          summary: Includes the waiters.
           payload: {id: 6, op: getLock, channel: room, channelType: 1, withQueue: true}
     locks:
       summary: All locks of the channel.
@@ -1154,13 +1169,13 @@ components:
           seq: {$ref: "#/components/schemas/Seq"}
       examples:
         - name: locks
-          summary: One lock, for which Bob waits.
+          summary: One lock, for which Bob is waiting.
           payload: {id: 6, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, totalLocks: 1,
             locks: [{lockName: seat-12, owner: alice, ttl: 30, fencingToken: 1806438400000000, since: 1764100000000,
             ownerOnline: true, waiters: 1, queue: [{userId: bob, since: 1764100000000, online: true}]}], seq: 2}
     askForLock:
-      summary: A waiter says something to the owner, such as "may I?".
-      description: All who see the queue see it. The next message replaces it, an empty one takes it away.
+      summary: Sends a waiter's message to the owner, such as "May I?".
+      description: Everybody who can see the queue can see the message. A new message replaces it, and an empty one removes it.
       payload:
         type: object
         required: [id, op, channel, lockName]
@@ -1175,7 +1190,7 @@ components:
         - name: askForLock
           payload: {id: 16, op: askForLock, channel: room, lockName: seat-12, message: "May I? Two minutes are enough."}
     asked:
-      summary: The message stands in the queue.
+      summary: The message has been attached to the wait.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName]
@@ -1205,7 +1220,7 @@ components:
         - name: getTicket
           payload: {id: 15, op: getTicket, channel: room, channelType: 1, lockName: seat-12, fencingToken: 1806438400000000}
     ticket:
-      summary: The proof, for a backend.
+      summary: The ticket, which a backend can verify.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName, ticket]
@@ -1223,7 +1238,7 @@ components:
           payload: {id: 15, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12,
             ticket: eyJ0eXAiOiJKV1QifQ.eyJzdWIiOiJhbGljZSJ9.c2lnbmF0dXJl}
     removeLock:
-      summary: Removes a lock, also from its owner.
+      summary: Removes a lock, even if it has an owner.
       payload:
         type: object
         required: [id, op, channel, lockName]
@@ -1233,12 +1248,12 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
           lockName: {$ref: "#/components/schemas/Name"}
-          onlyIfFree: {type: boolean, default: false, description: Refuse while the lock has an owner.}
+          onlyIfFree: {type: boolean, default: false, description: Refuses the request while the lock has an owner.}
       examples:
         - name: remove
           payload: {id: 9, op: removeLock, channel: room, channelType: 1, lockName: seat-12}
     removed:
-      summary: There is no such lock any more.
+      summary: The lock has been removed.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName]
@@ -1255,8 +1270,9 @@ components:
     setChannelMetadata:
       summary: Writes to the storage of a channel.
       description: >-
-        All items are written or none. With `lockName` only while the caller owns that lock, and with `fencingToken` only while
-        that is its token. With `ticket` in the name of the user who owns its lock.
+        Either all items are written or none. With `lockName`, the write succeeds only while the caller owns that lock, and with
+        `fencingToken` only while that is the current token. With `ticket`, the write is made on behalf of the user who owns the ticket's
+        lock.
       payload:
         type: object
         required: [id, op, channel, data]
@@ -1276,11 +1292,11 @@ components:
           payload: {id: 4, op: setChannelMetadata, channel: room, channelType: 1, data: [{key: title, value: Hamlet}, {key: act,
             value: "1", revision: 0}], lockName: seat-12, fencingToken: 1806438400000000}
         - name: storeForAlice
-          summary: A backend writes for the user whose ticket it has.
+          summary: A backend writes on behalf of the user whose ticket it has.
           payload: {id: 4, op: setChannelMetadata, channel: room, data: [{key: title, value: Hamlet}],
             ticket: eyJ0eXAiOiJKV1QifQ.eyJzdWIiOiJhbGljZSJ9.c2lnbmF0dXJl}
     updateChannelMetadata:
-      summary: The same, for keys that exist.
+      summary: Writes to the storage like setChannelMetadata, but only to keys that exist.
       payload:
         type: object
         required: [id, op, channel, data]
@@ -1296,7 +1312,7 @@ components:
           majorRevision: {$ref: "#/components/schemas/RevisionAsked"}
       examples:
         - name: update
-          summary: If nobody has written to it since.
+          summary: Succeeds only if nobody has changed the key in the meantime.
           payload: {id: 5, op: updateChannelMetadata, channel: room, data: [{key: act, value: "2", revision: 1}],
             majorRevision: 1}
     removeChannelMetadata:
@@ -1309,7 +1325,8 @@ components:
           op: {const: removeChannelMetadata}
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          data: {type: array, minItems: 1, description: "All, when absent.", items: {$ref: "#/components/schemas/Removal"}}
+          data: {type: array, minItems: 1,
+            description: "The keys to remove. If it is omitted, all keys are removed.", items: {$ref: "#/components/schemas/Removal"}}
           lockName: {$ref: "#/components/schemas/Name"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
           ticket: {$ref: "#/components/schemas/Token"}
@@ -1320,7 +1337,7 @@ components:
         - name: removeAllKeys
           payload: {id: 8, op: removeChannelMetadata, channel: room}
     written:
-      summary: The storage is changed.
+      summary: The storage has been written.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, totalCount, majorRevision, metadata]
@@ -1332,7 +1349,7 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelType"}
           totalCount: {$ref: "#/components/schemas/Count"}
           majorRevision: {$ref: "#/components/schemas/Revision"}
-          metadata: {type: object, description: "The keys written.",
+          metadata: {type: object, description: The keys that were written.,
             additionalProperties: {$ref: "#/components/schemas/NewRevision"}}
       examples:
         - name: stored
@@ -1365,7 +1382,7 @@ components:
         - name: getMetadata
           payload: {id: 6, op: getChannelMetadata, channel: room, channelType: 1}
     metadata:
-      summary: What the storage holds.
+      summary: The contents of the storage.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, totalCount, majorRevision, metadata]
@@ -1384,8 +1401,8 @@ components:
             majorRevision: 2, metadata: {title: {value: Hamlet, revision: 1, updated: 1764100000000, authorUid: alice},
             act: {value: "2", revision: 2, updated: 1764100000000, authorUid: alice}}}
     failure:
-      summary: The request had no effect, except perhaps where the code says that the outcome is unknown.
-      description: Without `id` when the frame had none that could be read. See protocol.md for each code.
+      summary: The request failed. It had no effect, unless the error code says that the outcome is unknown.
+      description: There is no `id` if the frame had no readable one. protocol.md explains each error code.
       payload:
         type: object
         required: [errorCode, timestamp, operation, reason, retryable]
@@ -1401,7 +1418,7 @@ components:
             RTMRemoveLockOperation, RTMSetChannelMetadataOperation, RTMUpdateChannelMetadataOperation,
             RTMRemoveChannelMetadataOperation, RTMGetChannelMetadataOperation, RTMGetTicketOperation, RTMAskForLockOperation,
             RTMChangeWaitOperation, RTMOperation]}
-          reason: {type: string, minLength: 1, description: "A sentence for a person."}
+          reason: {type: string, minLength: 1, description: An explanation for people.}
           channel: {type: string}
           channelType: {$ref: "#/components/schemas/ChannelType"}
           lockName: {type: string}
@@ -1409,17 +1426,17 @@ components:
           retryable: {type: boolean, description: Whether the same request may succeed later.}
       examples:
         - name: busy
-          summary: The lock is somebody else's, and the request does not wait.
+          summary: Another session owns the lock, and the request does not wait.
           payload: {id: 2, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "the lock is owned by 'alice'", channel: room, channelType: MESSAGE, lockName: seat-12, detail: {cause: BUSY,
             owner: alice, since: 1764100000000, waiters: 0}, retryable: true}
         - name: waitCancelled
-          summary: The client cancelled it.
+          summary: The client cancelled the wait.
           payload: {id: 3, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "you cancelled the request", channel: room, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: CANCELLED, owner: alice, since: 1764100000000, waiters: 0}, retryable: true}
         - name: waitTimedOut
-          summary: "`timeoutMs` is over."
+          summary: The wait's `timeoutMs` has passed.
           payload: {id: 5, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "timed out, the lock is owned by 'alice'", channel: room, channelType: MESSAGE,
             lockName: seat-12, detail: {cause: TIMEOUT, owner: alice, since: 1764100000000, waiters: 0}, retryable: true}
@@ -1429,12 +1446,12 @@ components:
             reason: "you unsubscribed from the channel", channel: room, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: UNSUBSCRIBED, owner: alice, since: 1764100000000, waiters: 0}, retryable: true}
         - name: queueFull
-          summary: As many wait as may.
+          summary: The lock has the maximum number of waiters.
           payload: {id: 2, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "the lock is owned by 'alice' and its queue is full: 1 waiters, as many as limits.waitersPerLock allows", channel: room, channelType: MESSAGE,
             lockName: seat-12, detail: {cause: QUEUE_FULL, owner: alice, since: 1764100000000, waiters: 1}, retryable: true}
         - name: otherMode
-          summary: It has the lock already, but not so.
+          summary: The session already owns the lock in the other mode.
           payload: {id: 5, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "you own the lock in 'shared' mode: release it first", channel: room, channelType: MESSAGE,
             lockName: seat-12, detail: {cause: OTHER_MODE, owner: alice, since: 1764100000000, waiters: 0}, retryable: true}
@@ -1444,25 +1461,25 @@ components:
             reason: "you do not wait for this lock", channel: room, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: NOT_WAITING, owner: alice, since: 1764100000000, waiters: 0}, retryable: true}
         - name: partlyOwned
-          summary: It has some of these locks already, but not this one.
+          summary: The session already owns some of the locks, but not this one.
           payload: {id: 5, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "you own some of these locks, but not this one: release them first, or name only the others",
             channel: room, channelType: MESSAGE, lockName: seat-13, detail: {cause: PARTLY_OWNED, owner: alice,
             since: 1764100000000, waiters: 0}, retryable: true}
         - name: waitRemoved
-          summary: The lock was removed while the client waited.
+          summary: The lock was removed while the client was waiting.
           payload: {id: 8, errorCode: -14008, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "the lock was removed by 'bob'", channel: room, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: REMOVED}, retryable: false}
         - name: alreadyWaiting
-          summary: The session waits for this lock already.
+          summary: The session is already waiting for this lock.
           payload: {id: 14, errorCode: -14003, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "you already wait for this lock", channel: room, channelType: MESSAGE, lockName: seat-12, retryable: false}
         - name: lockExists
           payload: {id: 10, errorCode: -14004, timestamp: 1764100000000, operation: RTMSetLockOperation,
             reason: "the lock 'seat-12' is already set", channel: room, channelType: MESSAGE, lockName: seat-12, retryable: false}
         - name: notOwner
-          summary: Somebody else has it.
+          summary: Another session owns the lock.
           payload: {id: 13, errorCode: -14006, timestamp: 1764100000000, operation: RTMReleaseLockOperation,
             reason: "the lock is owned by 'alice'", channel: room, channelType: MESSAGE, lockName: seat-12, detail: {owner: alice,
             since: 1764100000000, waiters: 0}, retryable: false}
@@ -1471,47 +1488,47 @@ components:
             reason: "there is no lock 'seat-99' in the channel", channel: room, channelType: MESSAGE, lockName: seat-99,
             retryable: false}
         - name: tooManyLocks
-          summary: The channel has as many as it may.
+          summary: The channel has the maximum number of locks.
           payload: {id: 3, errorCode: -14001, timestamp: 1764100000000, operation: RTMSetLockOperation,
             reason: "the channel has 1 locks, and limits.locksPerChannel allows 1: remove one first", channel: room, channelType: MESSAGE, lockName: seat-13,
             detail: {cause: TOO_MANY_LOCKS}, retryable: false}
         - name: tooManyChannels
-          summary: The shard keeps as many as it may.
+          summary: The shard has the maximum number of channels.
           payload: {id: 4, errorCode: -14001, timestamp: 1764100000000, operation: RTMSetLockOperation,
             reason: "the shard has as many channels as limits.channelsPerShard allows", channel: attic, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: TOO_MANY_CHANNELS}, retryable: false}
         - name: tooManySubscriptions
-          summary: The session has as many as it may.
+          summary: The session has the maximum number of subscriptions.
           payload: {id: 5, errorCode: -14001, timestamp: 1764100000000, operation: RTMSubscribeOperation,
             reason: "the session has 1 subscriptions, as many as limits.subscriptionsPerSession allows: unsubscribe from a channel first",
             detail: {cause: TOO_MANY_SUBSCRIPTIONS}, retryable: false}
         - name: tooManyInFlight
-          summary: As many requests of the session are without an answer as may be.
+          summary: The session has the maximum number of unanswered requests.
           payload: {id: 7, errorCode: -10021, timestamp: 1764100000000, operation: RTMGetLockOperation,
             reason: "more requests without a reply than limits.inFlightPerSession allows: wait for some replies",
             detail: {cause: TOO_MANY_IN_FLIGHT}, retryable: true}
         - name: tooManyHeld
-          summary: All sessions of the user own as many locks of this shard as they may.
+          summary: The user's sessions own the maximum number of locks in this shard.
           payload: {id: 8, errorCode: -14001, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "your sessions own 1 locks, and limits.locksPerUser allows 1: release some first", channel: room, channelType: MESSAGE, lockName: seat-13,
             detail: {cause: TOO_MANY_HELD}, retryable: false}
         - name: tooManyInChannel
-          summary: The login token allows one lock of the channel.
+          summary: The login token allows only one lock in this channel.
           payload: {id: 3, errorCode: -14001, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "your login token allows 1 locks of the channel at a time, and your sessions have or wait for 1 others: release some first",
             channel: room, channelType: MESSAGE, lockName: seat-12, detail: {cause: TOO_MANY_IN_CHANNEL}, retryable: false}
         - name: tooManyWaits
-          summary: All sessions of the user wait for as many locks of this shard as they may.
+          summary: The user's sessions have the maximum number of waits in this shard.
           payload: {id: 9, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "the lock is owned by 'bob', and your sessions already wait for 0 locks, as many as limits.waitersPerUser allows",
             channel: room, channelType: MESSAGE, lockName: seat-12, detail: {cause: TOO_MANY_WAITS, owner: bob, since: 1764100000000,
             waiters: 0}, retryable: true}
         - name: tooManyBytes
-          summary: More bytes in a second than are allowed.
+          summary: The connection sent too many bytes in one second.
           payload: {id: 3, errorCode: -10021, timestamp: 1764100000000, operation: RTMPingOperation,
             reason: "more bytes in a second than limits.bytesPerSecond allows: send fewer", detail: {cause: TOO_MANY_BYTES}, retryable: true}
         - name: tooFast
-          summary: More in a second than is allowed.
+          summary: The session exceeded its rate limit.
           payload: {id: 4, errorCode: -10021, timestamp: 1764100000000, operation: RTMGetLockOperation,
             reason: "more requests than limits.opsPerSecond and limits.requestBurst allow: send fewer", retryable: true}
         - name: notLoggedIn
@@ -1519,11 +1536,11 @@ components:
           payload: {id: 1, errorCode: -10002, timestamp: 1764100000000, operation: RTMPingOperation, reason: "log in first",
             retryable: false}
         - name: loginOutdated
-          summary: A later attempt has the session.
+          summary: A later login attempt already has the session.
           payload: {id: 20, errorCode: -14009, timestamp: 1764100000000, operation: RTMLoginOperation,
             reason: "the session has had a login with a later attempt: use that connection", detail: {cause: OUTDATED_LOGIN}, retryable: true}
         - name: loggedInAlready
-          summary: A connection speaks for one session.
+          summary: A connection can be used for only one session.
           payload: {id: 2, errorCode: -10017, timestamp: 1764100000000, operation: RTMLoginOperation,
             reason: "the connection is logged in: open another one", retryable: false}
         - name: userIdNotLegal
@@ -1547,11 +1564,11 @@ components:
           payload: {id: 7, errorCode: -10014, timestamp: 1764100000000, operation: RTMOperation,
             reason: "'op' names no operation", retryable: false}
         - name: notJson
-          summary: There is no id to answer to.
+          summary: The frame has no readable id, so the reply has none either.
           payload: {errorCode: -10014, timestamp: 1764100000000, operation: RTMOperation, reason: "the frame is not JSON",
             retryable: false}
         - name: tokenMissing
-          summary: The server asks for a token.
+          summary: The service requires a token.
           payload: {id: 1, errorCode: -10005, timestamp: 1764100000000, operation: RTMLoginOperation,
             reason: "this server requires a token", retryable: false}
         - name: tokenExpired
@@ -1559,11 +1576,11 @@ components:
             reason: "the token has expired: get a new one. If it is new, the clocks of its issuer and of this server differ",
             retryable: false}
         - name: notAllowed
-          summary: The token does not give this right.
+          summary: The token does not grant the required right.
           payload: {id: 2, errorCode: -14010, timestamp: 1764100000000, operation: RTMRemoveLockOperation,
             reason: "your token does not give the rights for this here: remove", retryable: false}
         - name: waitNotAllowedAnyMore
-          summary: The token that was renewed does not give the right to wait for this.
+          summary: The renewed token does not allow this wait.
           payload: {id: 8, errorCode: -14010, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "your token no longer gives the rights for this request", channel: room, channelType: MESSAGE, lockName: seat-12,
             retryable: false}
@@ -1576,7 +1593,7 @@ components:
             reason: "you do not own the lock 'seat-12'", channel: room, channelType: MESSAGE, lockName: seat-12,
             retryable: false}
         - name: ticketOutdated
-          summary: The user of the ticket has lost the lock since.
+          summary: The ticket's user has lost the lock in the meantime.
           payload: {id: 5, errorCode: -12008, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
             reason: "the ticket is outdated: 'alice' does not own the lock 'seat-12' with its token", channel: room,
             channelType: MESSAGE, lockName: seat-12, retryable: false}
@@ -1592,7 +1609,7 @@ components:
           payload: {id: 11, errorCode: -12013, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
             reason: "the key 'act' is named twice", channel: room, channelType: MESSAGE, detail: {key: act}, retryable: false}
         - name: outdated
-          summary: Somebody has written to it since.
+          summary: Somebody has written a newer revision in the meantime.
           payload: {id: 12, errorCode: -12014, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
             reason: "the key 'act' has revision 0, not 7", channel: room, channelType: MESSAGE, detail: {key: act},
             retryable: false}
@@ -1601,21 +1618,21 @@ components:
             reason: "there is no key 'scene' to update", channel: room, channelType: MESSAGE, detail: {cause: NO_SUCH_KEY,
             key: scene}, retryable: false}
         - name: outcomeUnknown
-          summary: Nobody knows whether it happened. The same request with the same id tells.
+          summary: The request may or may not have taken effect. Resend it with the same id to find out.
           payload: {id: 2, errorCode: -14002, timestamp: 1764100000000, operation: RTMReleaseLockOperation,
             reason: "no reply in time, the request may have been applied: send it again with the same id", retryable: true}
         - name: storageOutcomeUnknown
           payload: {id: 3, errorCode: -12018, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
             reason: "no reply in time, the request may have been applied: send it again with the same id", retryable: true}
         - name: unavailable
-          summary: "Nothing happened: no node can decide now."
+          summary: The request had no effect, because no node can make a decision at the moment.
           payload: {id: 2, errorCode: -14009, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "no shard took the request, nothing changed: send it again", retryable: true}
         - name: storageUnavailable
           payload: {id: 3, errorCode: -12019, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
             reason: "no shard took the request, nothing changed: send it again", retryable: true}
     lockSnapshot:
-      summary: "The locks of a channel as they are: after subscribe, and whenever events could not be delivered."
+      summary: The current locks of a channel. It is sent after subscribe, and whenever events could not be delivered.
       description: The next lock event has the number `seq` + 1.
       payload:
         type: object
@@ -1639,8 +1656,8 @@ components:
             owner: alice, ttl: 30, fencingToken: 1806438400000000, since: 1764100000000, ownerOnline: true, waiters: 0}], seq: 2,
             timestamp: 1764100000000}
     lockChange:
-      summary: A lock has changed. Every subscriber sees every change, in order and once.
-      description: "`fencingToken` is that of the grant that began or ended."
+      summary: A lock has changed. Every subscriber gets every change, in order and exactly once.
+      description: The `fencingToken` is that of the grant that began or ended.
       payload:
         type: object
         required: [event, eventType, channel, channelType, lockName, owner, ttl, publisher, seq, timestamp]
@@ -1653,76 +1670,79 @@ components:
           owner: {$ref: "#/components/schemas/UserIdOrNobody"}
           ttl: {$ref: "#/components/schemas/Ttl"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          publisher: {type: string, description: "Who caused it; empty when time did."}
+          publisher: {type: string, description: "The user who caused the change, or an empty string if a timer did."}
           previousOwner: {$ref: "#/components/schemas/UserIdOrNobody"}
           cause: {enum: [RELEASED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD]}
           note: {$ref: "#/components/schemas/Note"}
-          expiresInMs: {type: integer, minimum: 1, description: "No session has the lock. It is kept for its owner for so long."}
-          maxHoldSeconds: {type: integer, minimum: 1, description: "With SET. Absent: no limit."}
-          maxHolders: {type: integer, minimum: 1, description: "The same."}
-          revokedBy: {type: string, description: "With RELEASED and REVOKED: who revoked the lock."}
-          reason: {type: string, description: "The same: why, if a reason was given."}
-          mode: {const: shared, description: "The owners share the lock; `publisher` came or `previousOwner` left."}
+          expiresInMs: {type: integer, minimum: 1, description: "No session holds the lock, but it is kept for its owner for this long."}
+          maxHoldSeconds: {type: integer, minimum: 1, description: In SET events. Omitted if there is no limit.}
+          maxHolders: {type: integer, minimum: 1, description: In SET events. Omitted if there is no limit.}
+          revokedBy: {type: string, description: "Who revoked the lock, in RELEASED events with the cause REVOKED."}
+          reason: {type: string, description: "Why the lock was revoked, if a reason was given."}
+          mode: {const: shared,
+            description: "Present if the owners share the lock. `publisher` has joined them, or `previousOwner` has left."}
           holderCount: {$ref: "#/components/schemas/Count"}
-          holders: {type: array, maxItems: 100, items: {$ref: "#/components/schemas/Holder"}, description: "The first of them, if they changed."}
+          holders: {type: array, maxItems: 100, items: {$ref: "#/components/schemas/Holder"},
+            description: "The first 100 owners, if they have changed."}
           seq: {$ref: "#/components/schemas/Seq"}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: set
-          summary: A lock has been made.
+          summary: A lock has been created.
           payload: {event: lock, eventType: SET, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 30,
             publisher: alice, seq: 1, timestamp: 1764100000000}
         - name: acquiredByAlice
-          summary: It was free.
+          summary: Alice acquired a free lock.
           payload: {event: lock, eventType: ACQUIRED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: alice,
             ttl: 30, fencingToken: 1806438400000000, publisher: alice, seq: 2, timestamp: 1764100000000}
         - name: sharedWithBob
-          summary: He came to share the lock with Alice.
+          summary: Bob now shares the lock with Alice.
           payload: {event: lock, eventType: ACQUIRED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: alice, ttl: 30,
             fencingToken: 1806438400000001, publisher: bob, mode: shared, holderCount: 2, holders: [{userId: alice,
             since: 1764100000000, online: true, fencingToken: 1806438400000000, endsInMs: 60000}, {userId: bob, since: 1764100000000,
             online: true, fencingToken: 1806438400000001, endsInMs: 60000}], seq: 3, timestamp: 1764100000000}
         - name: releasedByAlice
-          summary: She gave it back.
+          summary: Alice released the lock.
           payload: {event: lock, eventType: RELEASED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 30,
             fencingToken: 1806438400000000, publisher: alice, previousOwner: alice, cause: RELEASED, seq: 3,
             timestamp: 1764100000000}
         - name: acquiredByBob
-          summary: He was next.
+          summary: Bob was next in the queue.
           payload: {event: lock, eventType: ACQUIRED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: bob, ttl: 30,
             fencingToken: 1806438400000001, publisher: bob, previousOwner: alice, cause: RELEASED, seq: 4,
             timestamp: 1764100000000}
         - name: revokedFromBob
-          summary: Alice took it away.
+          summary: Alice revoked Bob's lock.
           payload: {event: lock, eventType: RELEASED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 30,
             fencingToken: 1806438400000001, publisher: alice, previousOwner: bob, cause: REVOKED, revokedBy: alice, seq: 5,
             timestamp: 1764100000000}
         - name: lockRemoved
-          summary: It was free.
+          summary: A free lock was removed.
           payload: {event: lock, eventType: REMOVED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 30,
             publisher: alice, previousOwner: "", seq: 6, timestamp: 1764100000000}
         - name: releasedByLogout
-          summary: Its owner logged out.
+          summary: The owner logged out.
           payload: {event: lock, eventType: RELEASED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 30,
             fencingToken: 1806438400000000, publisher: alice, previousOwner: alice, cause: LOGOUT, seq: 5,
             timestamp: 1764100000000}
         - name: keptForAlice
-          summary: She logged out. Her next session has it at once.
+          summary: Alice logged out. Her next session gets the lock immediately.
           payload: {event: lock, eventType: RELEASED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: alice, ttl: 30,
             fencingToken: 1806438400000000, publisher: alice, previousOwner: alice, cause: LOGOUT, expiresInMs: 870000, seq: 3,
             timestamp: 1764100000000}
         - name: removedFromAlice
-          summary: It was held.
+          summary: A held lock was removed.
           payload: {event: lock, eventType: REMOVED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 30,
             fencingToken: 1806438400000000, publisher: bob, previousOwner: alice, cause: REMOVED, seq: 3,
             timestamp: 1764100000000}
         - name: expired
-          summary: Its owner was offline for longer than the ttl.
+          summary: The owner was offline for longer than the ttl.
           payload: {event: lock, eventType: EXPIRED, channel: room, channelType: MESSAGE, lockName: seat-12, owner: "", ttl: 1,
             fencingToken: 1806438400000000, publisher: "", previousOwner: alice, cause: OFFLINE, seq: 3, timestamp: 1764100000000}
     lockQueue:
       summary: >-
-        Who waits for a lock has changed, an owner went or came back, or its note has changed; only for subscribers that asked `withQueue`, at most four times a second for each lock.
+        The queue of a lock has changed, or an owner has gone offline, come back or changed its note. It is sent only to subscribers with
+        `withQueue`, at most four times per second for each lock.
       payload:
         type: object
         required: [event, eventType, channel, channelType, lockName, holders, waiters, queue]
@@ -1734,19 +1754,19 @@ components:
           lockName: {$ref: "#/components/schemas/Name"}
           holders: {type: array, maxItems: 20, items: {$ref: "#/components/schemas/Holder"}, description: The first owners.}
           waiters: {$ref: "#/components/schemas/Count"}
-          queue: {type: array, maxItems: 20, items: {$ref: "#/components/schemas/Waiter"}, description: The first of them.}
+          queue: {type: array, maxItems: 20, items: {$ref: "#/components/schemas/Waiter"}, description: The first waiters.}
       examples:
         - name: queue
-          summary: One waits.
+          summary: One session is waiting.
           payload: {event: lock, eventType: QUEUE, channel: room, channelType: MESSAGE, lockName: seat-12, holders: [{userId: alice,
             since: 1764100000000, online: true, fencingToken: 1806438400000000}], waiters: 1, queue: [{userId: bob, since: 1764100000000,
             online: true}]}
         - name: ownerIsAway
-          summary: Its session has ended, and the lock is kept for the user.
+          summary: The owner's session has ended, and the lock is kept for the user.
           payload: {event: lock, eventType: QUEUE, channel: room, channelType: MESSAGE, lockName: seat-12, holders: [{userId: alice,
             since: 1764100000000, online: false, expiresInMs: 870000, fencingToken: 1806438400000000, note: paying}], waiters: 0, queue: []}
     storage:
-      summary: The storage of a channel as it is; only for subscribers that asked `withStorage`.
+      summary: The current storage of a channel. It is sent only to subscribers with `withStorage`.
       payload:
         type: object
         required: [event, eventType, channel, channelType, majorRevision, metadata, publisher, timestamp]
@@ -1761,17 +1781,18 @@ components:
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: storageSnapshot
-          summary: At the subscription.
+          summary: Sent when the subscription starts.
           payload: {event: storage, eventType: SNAPSHOT, channel: room, channelType: MESSAGE, majorRevision: 0, metadata: {},
             publisher: "", timestamp: 1764100000000}
         - name: storageUpdate
-          summary: After a write.
+          summary: Sent after a write.
           payload: {event: storage, eventType: UPDATE, channel: room, channelType: MESSAGE, majorRevision: 1,
             metadata: {title: {value: Hamlet, revision: 1, updated: 1764100000000, authorUid: alice}, act: {value: "1",
             revision: 1, updated: 1764100000000, authorUid: alice}}, publisher: alice, timestamp: 1764100000000}
     lockLost:
       summary: >-
-        The session has lost a lock other than by its own release; subscribed or not, and before anybody hears of the next owner.
+        The session has lost a lock without releasing it. The event needs no subscription, and is sent before anybody learns of the next
+        owner.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, fencingToken, cause, timestamp]
@@ -1783,28 +1804,28 @@ components:
           lockName: {$ref: "#/components/schemas/Name"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
           cause: {enum: [REVOKED, OFFLINE, REMOVED, LOGOUT, MAX_HOLD]}
-          revokedBy: {type: string, description: "With REVOKED: a user, or the name that an operator gave."}
-          reason: {type: string, description: "The same: why, if a reason was given."}
+          revokedBy: {type: string, description: "With the cause REVOKED, the user who revoked the lock or the name that an operator gave."}
+          reason: {type: string, description: "Why the lock was revoked, if a reason was given."}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: lockLost
-          summary: It was taken away.
+          summary: The lock was revoked.
           payload: {event: session, type: LOCK_LOST, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000001, cause: REVOKED, revokedBy: alice, timestamp: 1764100000000}
         - name: lockTakenOver
-          summary: Another user has it now.
+          summary: Another user took the lock over.
           payload: {event: session, type: LOCK_LOST, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, cause: REVOKED, revokedBy: bob, reason: it goes to print, timestamp: 1764100000000}
         - name: lockEnded
-          summary: The longest time to hold it was over.
+          summary: The maximum hold time has passed.
           payload: {event: session, type: LOCK_LOST, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, cause: MAX_HOLD, timestamp: 1764100000000}
         - name: lockLostWhileAway
-          summary: First thing after the session is resumed.
+          summary: Sent right after the session is resumed.
           payload: {event: session, type: LOCK_LOST, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, cause: OFFLINE, timestamp: 1764100000000}
     lockEnding:
-      summary: The longest time to hold a lock ends soon, or somebody takes it over.
+      summary: The maximum hold time of a lock is about to end, or somebody is taking the lock over.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, fencingToken, endsInMs, timestamp]
@@ -1816,20 +1837,20 @@ components:
           lockName: {$ref: "#/components/schemas/Name"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
           endsInMs: {type: integer, minimum: 1}
-          revokedBy: {type: string, description: Who takes it over.}
-          reason: {type: string, description: "Why, if that was said."}
+          revokedBy: {type: string, description: The user who is taking the lock over.}
+          reason: {type: string, description: "The reason for the take-over, if one was given."}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: lockEnding
-          summary: A second is left.
+          summary: One second is left.
           payload: {event: session, type: LOCK_ENDING, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, endsInMs: 1000, timestamp: 1764100000000}
         - name: lockTakenOverSoon
-          summary: Somebody takes the lock over.
+          summary: Somebody is taking the lock over.
           payload: {event: session, type: LOCK_ENDING, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, endsInMs: 20000, revokedBy: bob, reason: it goes to print, timestamp: 1764100000000}
     lockKept:
-      summary: Nobody takes the lock over any more, or its longest time to hold has changed.
+      summary: A take-over has been withdrawn, or the maximum hold time of the lock has changed.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, fencingToken, timestamp]
@@ -1847,7 +1868,7 @@ components:
           payload: {event: session, type: LOCK_KEPT, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, timestamp: 1764100000000}
     lockWanted:
-      summary: Who waits for a lock; for an owner that asked `withWaiters`. At most four times a second.
+      summary: Tells an owner with `withWaiters` who is waiting for its lock. It is sent at most four times per second.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, fencingToken, next, waiters, queue]
@@ -1860,18 +1881,18 @@ components:
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
           next: {$ref: "#/components/schemas/UserIdOrNobody"}
           waiters: {$ref: "#/components/schemas/Count"}
-          queue: {type: array, maxItems: 20, items: {$ref: "#/components/schemas/Waiter"}, description: The first of them.}
+          queue: {type: array, maxItems: 20, items: {$ref: "#/components/schemas/Waiter"}, description: The first waiters.}
       examples:
         - name: lockWanted
           payload: {event: session, type: LOCK_WANTED, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, next: carol, waiters: 1, queue: [{userId: carol, since: 1764100000000, online: true}]}
         - name: lockAskedFor
-          summary: The waiter says something.
+          summary: The waiter has sent a message.
           payload: {event: session, type: LOCK_WANTED, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, next: carol, waiters: 1, queue: [{userId: carol, since: 1764100000000, online: true,
             message: "May I? Two minutes are enough."}]}
     deadlock:
-      summary: A wait cannot end by itself, because the owner of the lock waits as well, in a circle.
+      summary: A wait cannot end by itself, because it is part of a cycle of owners that are waiting for each other.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, requestId, owner, timestamp]
@@ -1889,7 +1910,7 @@ components:
           payload: {event: session, type: DEADLOCK, channel: room, channelType: MESSAGE, lockName: seat-13, requestId: 3,
             owner: bob, timestamp: 1764100000000}
     nodes:
-      summary: The nodes that clients can reach; after the login and when nodes come or go, if `http.publicUrl` is set.
+      summary: The nodes that clients can connect to. If `http.publicUrl` is set, it is sent after the login and whenever nodes come or go.
       payload:
         type: object
         required: [event, type, nodes]
@@ -1898,7 +1919,7 @@ components:
           type: {const: NODES}
           nodes:
             type: array
-            description: The node of the connection is the last.
+            description: The node of the current connection is listed last.
             items:
               type: object
               required: [node, url]
@@ -1909,7 +1930,9 @@ components:
         - name: nodes
           payload: {event: session, type: NODES, nodes: [{node: node-1, url: "wss://node-1.example.com/rtm"}]}
     waiting:
-      summary: The place of a waiter that asked `withPosition`; at once and when it changes, at most four times a second.
+      summary: >-
+        The position of a waiter with `withPosition`. It is sent when the wait starts and when the position changes, at most four times per
+        second.
       payload:
         type: object
         required: [event, type, requestId, channel, channelType, lockName, position, waiters]
@@ -1920,9 +1943,10 @@ components:
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelType"}
           lockName: {$ref: "#/components/schemas/Name"}
-          position: {type: integer, minimum: 1, description: 1 is next.}
+          position: {type: integer, minimum: 1, description: Position 1 is next.}
           waiters: {type: integer, minimum: 1}
-          expectedWaitMs: {type: integer, minimum: 1, description: "From how long the last owners held the lock. Absent when nobody knows."}
+          expectedWaitMs: {type: integer, minimum: 1,
+            description: An estimate based on how long recent owners held the lock. Omitted if there is no reliable estimate.}
       examples:
         - name: waiting
           payload: {event: session, type: WAITING, requestId: 3, channel: room, channelType: MESSAGE, lockName: seat-12,
@@ -1931,7 +1955,7 @@ components:
           payload: {event: session, type: WAITING, requestId: 4, channel: room, channelType: MESSAGE, lockName: seat-13,
             position: 1, waiters: 1}
     subscriptionEnded:
-      summary: The token of a `renewToken` does not allow the subscription to this channel. No events follow.
+      summary: The token in a `renewToken` request does not allow the subscription to this channel. No further events follow.
       payload:
         type: object
         required: [event, type, channel, channelType]
@@ -1945,8 +1969,8 @@ components:
           payload: {event: session, type: SUBSCRIPTION_ENDED, channel: room, channelType: MESSAGE}
     tokenWillExpire:
       summary: >-
-        Send `renewToken` now, or the connection is closed with 4401 when the token expires. Comes 30 s before; at once after a
-        login that has less; halfway after a renewal that has less.
+        The client must send `renewToken`, or the connection is closed with 4401 when the token expires. The event is sent 30 s before that.
+        If less time remains, it is sent immediately after a login, and halfway to the expiry after a renewal.
       payload:
         type: object
         required: [event, type, expiresAt, timestamp]
@@ -1959,19 +1983,22 @@ components:
         - name: tokenWillExpire
           payload: {event: session, type: TOKEN_WILL_EXPIRE, expiresAt: 1764100025000, timestamp: 1764100000000}
     heartbeat:
-      summary: Answer at once. Comes every `heartbeatMs`.
+      summary: Sent every `heartbeatMs`. The client must answer immediately.
       payload:
         type: object
         required: [event, n, acked, quorum]
         properties:
           event: {const: heartbeat}
           n: {type: integer, minimum: 1}
-          acked: {type: integer, minimum: 0, description: The highest n that the server has heard. In the last event before a
-            close with 1001 the highest that it had heard when quorum was last true.}
-          quorum: {type: boolean, description: "False when this node has lost the cluster: then acked proves nothing."}
-          returnMs: {type: integer, minimum: 1, description: "Before a close with 1001, for how long the locks wait for the client at least."}
+          acked: {type: integer, minimum: 0,
+            description: "The highest n that the client has answered. In the last event before a close with 1001, it is the highest one at
+              the time when quorum was last true."}
+          quorum: {type: boolean, description: False if this node has lost contact with the cluster. In that case acked proves nothing.}
+          returnMs: {type: integer, minimum: 1,
+            description: Sent before a close with 1001. The session's locks wait at least this long for the client.}
           held: {type: array, maxItems: 500, items: {$ref: "#/components/schemas/Grant"},
-            description: "All grants of a session that asked `withHeld`. One that the client got earlier and that is missing has ended."}
+            description: All grants of a session that logged in with `withHeld`. A grant that the client received earlier and that is
+              missing here has ended.}
       examples:
         - name: heartbeatWithHeld
           payload: {event: heartbeat, n: 1, acked: 0, quorum: true,
@@ -1981,12 +2008,11 @@ components:
         - name: heartbeat
           payload: {event: heartbeat, n: 1, acked: 0, quorum: true}
         - name: heartbeatInDoubt
-          summary: The shards do not vouch for the session; do not count on anything that was sent since.
+          summary: The shards cannot confirm that the session is online, so this event extends no grant.
           payload: {event: heartbeat, n: 7, acked: 6, quorum: false}
     closed:
-      summary: "Not a frame: the code and the reason with which the server closes the connection."
-      description: >-
-        Two more come from RFC 6455: 1002 for bytes that are no WebSocket frames, and 1007 for text that is not UTF-8.
+      summary: This is not a frame. It describes the code and the reason with which the service closes the connection.
+      description: RFC 6455 adds two codes, 1002 for invalid WebSocket frames and 1007 for text that is not valid UTF-8.
       payload:
         type: object
         required: [code]
@@ -1997,7 +2023,7 @@ components:
         - name: closedAfterLogout
           payload: {code: 1000, reason: done}
         - name: draining
-          summary: Reconnect at once, to another node.
+          summary: Reconnect to another node immediately.
           payload: {code: 1001, reason: "this node is draining: reconnect now, to another node"}
         - name: binaryFrame
           payload: {code: 1003, reason: "frames are text"}
@@ -2011,7 +2037,7 @@ components:
         - name: tokenRefused
           payload: {code: 4401, reason: "the token was refused or has expired: get a new one"}
         - name: originRefused
-          summary: The page may not connect; trying again changes nothing.
+          summary: The page's origin is not allowed. Do not retry.
           payload: {code: 4403, reason: "pages of this origin may not connect: see http.allowedOrigins"}
         - name: noLogin
           payload: {code: 4408, reason: "no login in time"}
@@ -2020,9 +2046,9 @@ components:
           payload: {code: 4409, reason: "the session has another connection now"}
         - name: rateLimitIgnored
           payload: {code: 4429, reason: "the rate limit was ignored for too long: reconnect later and send less"}
-# What the test does. A name stands for a connection; `sends` and `gets` name examples from above, or a frame in full, which
-# may be wrong on purpose; `asks` is a request that must succeed. In examples, times and what the node makes up stand for
-# those of the run: where an example says the same token twice, the node must.
+# The scenarios that the test runs. Each name stands for a connection. `sends` and `gets` are followed by the name of an example above, or
+# by a literal frame, which may be invalid on purpose. `asks` sends a request that must succeed. Times and values that the node generates
+# are placeholders in the examples: where the examples use the same token twice, the node must also send the same token twice.
 x-scenarios:
   taking turns:
     steps:

@@ -9,10 +9,10 @@ info:
     If `management.token` is set, every request needs the header `Authorization: Bearer TOKEN`. Without a token, the API is available only
     if `management.host` is a loopback address, and only under the names 127.0.0.1, [::1] and localhost.
 
-    Requests that change something are POSTs with `Content-Type: application/json`. Pages of other origins cannot send them. Each is an event
-    in the log of the node that received it, and `GET /actions` lists them.
+    Requests that change something are POSTs with `Content-Type: application/json`, so pages of other origins cannot send them. The node
+    that receives such a request logs it, and `GET /actions` lists it.
 
-    All times are UTC in milliseconds. A node handles 32 requests at a time. The maximum size of a body is 4,096 bytes.
+    All times are UTC milliseconds. A node handles up to 32 requests at a time, and a request body may have at most 4,096 bytes.
 servers:
   - url: http://127.0.0.1:9080/admin/api/v1
 security:
@@ -21,7 +21,7 @@ security:
 paths:
   /nodes:
     get:
-      summary: The nodes of the cluster
+      summary: List the nodes of the cluster
       responses:
         "200":
           description: The nodes as the queried node sees them.
@@ -29,7 +29,7 @@ paths:
         default: { $ref: "#/components/responses/Refused" }
   /shards:
     get:
-      summary: The shards with their leaders and replicas
+      summary: List the shards with their leaders and replicas
       responses:
         "200":
           description: All shards.
@@ -37,7 +37,7 @@ paths:
         default: { $ref: "#/components/responses/Refused" }
   /channels:
     get:
-      summary: Channels, sorted by name
+      summary: List channels, sorted by name
       parameters:
         - { $ref: "#/components/parameters/inChannel" }
         - { $ref: "#/components/parameters/inChannelType" }
@@ -51,14 +51,14 @@ paths:
         default: { $ref: "#/components/responses/Refused" }
   /locks:
     get:
-      summary: Locks, sorted by channel and name
+      summary: List locks, sorted by channel and name
       parameters:
         - { $ref: "#/components/parameters/inChannel" }
         - { $ref: "#/components/parameters/inChannelType" }
         - { $ref: "#/components/parameters/contains" }
         - name: held
           in: query
-          description: Only locks with an owner.
+          description: Lists only locks that have an owner.
           schema: { type: boolean, default: false }
         - { $ref: "#/components/parameters/after" }
         - { $ref: "#/components/parameters/limit" }
@@ -73,8 +73,8 @@ paths:
       - { $ref: "#/components/parameters/channel" }
       - { $ref: "#/components/parameters/lockName" }
     get:
-      summary: One lock with its owner, queue and history
-      description: A removed lock has no field `lock`. It is available as long as its history is recorded.
+      summary: Get one lock with its owner, queue and history
+      description: The reply for a removed lock has no `lock` field. It remains available for as long as the lock's history is recorded.
       responses:
         "200":
           description: The lock.
@@ -86,7 +86,7 @@ paths:
       - { $ref: "#/components/parameters/channel" }
       - { $ref: "#/components/parameters/lockName" }
     post:
-      summary: Revoke the lock; the next waiter gets it
+      summary: Revoke a lock, so that the next waiter gets it
       description: Clients get the usual events of a revocation, with the publisher `_admin`.
       requestBody:
         content:
@@ -95,9 +95,10 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                owner: { type: string, description: "Revokes the lock only if this user owns it, else 409." }
-                revokedBy: { type: string, description: "The name of the operator, for all who see the event. Default: _admin." }
-                reason: { type: string, maxLength: 200, description: "A sentence for the owner and all who see the event." }
+                owner: { type: string, description: Revokes the lock only if this user owns it. Otherwise the status is 409. }
+                revokedBy: { type: string,
+                  description: "The operator's name, shown to everybody who gets the event. The default is _admin." }
+                reason: { type: string, maxLength: 200, description: An explanation for the owner and everybody who gets the event. }
       responses:
         "200":
           description: The action has taken effect.
@@ -109,7 +110,7 @@ paths:
       - { $ref: "#/components/parameters/channel" }
       - { $ref: "#/components/parameters/lockName" }
     post:
-      summary: Remove the lock, even if it has an owner or waiters
+      summary: Remove a lock, even if it has an owner or waiters
       requestBody:
         content: { application/json: { schema: { type: object, additionalProperties: false } } }
       responses:
@@ -120,7 +121,7 @@ paths:
   /disconnect:
     post:
       summary: End one session, or all sessions of a user
-      description: Locks are released at once, and connections are closed with 1000. The clients can log in again.
+      description: The locks are released immediately, and the connections are closed with 1000. The clients can log in again.
       requestBody:
         required: true
         content:
@@ -146,7 +147,7 @@ paths:
         required: true
         schema: { type: string }
     post:
-      summary: Drain a node; it serves no clients until it restarts
+      summary: Drain a node, so that it serves no clients until it restarts
       requestBody:
         content: { application/json: { schema: { type: object, additionalProperties: false } } }
       responses:
@@ -161,23 +162,24 @@ paths:
         required: true
         schema: { type: string }
     post:
-      summary: Give all replicas of a node away, so that it can be stopped for good
+      summary: Move all replicas off a node, so that it can be stopped permanently
       description: >-
-        Goes on in the background: `shards` of the node in `/nodes` has what is left. Can be repeated. A node that starts again is no longer
-        removed.
+        The move continues in the background, and the node's `shards` in `/nodes` shows what is left. The request is safe to repeat. A node
+        that restarts is no longer marked for removal.
       requestBody:
         content: { application/json: { schema: { type: object, additionalProperties: false } } }
       responses:
         "200":
-          description: The nodes have been told.
+          description: The nodes have been notified.
           content: { application/json: { schema: { $ref: "#/components/schemas/Leaving" } } }
         default: { $ref: "#/components/responses/Refused" }
   /actions:
     get:
-      summary: The latest 200 actions of operators, the newest first
+      summary: List the latest 200 operator actions, newest first
       responses:
         "200":
-          description: Includes refused and failed actions. A node loses its list when it restarts; the logs keep them.
+          description: >-
+            The list includes refused and failed actions. A node loses its list when it restarts, but the actions remain in the logs.
           content: { application/json: { schema: { $ref: "#/components/schemas/Actions" } } }
         default: { $ref: "#/components/responses/Refused" }
 components:
@@ -202,7 +204,7 @@ components:
     inChannel:
       name: channel
       in: query
-      description: Only this channel.
+      description: Lists only this channel.
       schema: { type: string }
     inChannelType:
       name: channelType
@@ -212,7 +214,7 @@ components:
     contains:
       name: contains
       in: query
-      description: A part of the name of the channel; for locks also of the lock or of its owner.
+      description: Matches part of the channel name. For locks, it also matches part of the lock name or the owner.
       schema: { type: string, maxLength: 256 }
     after:
       name: after
@@ -226,8 +228,9 @@ components:
   responses:
     Refused:
       description: >-
-        400 invalid request · 401 missing or wrong token · 403 not allowed from this address or page · 404 not found · 405 wrong method ·
-        408 body too slow · 409 another owner · 413 body too large · 415 not JSON · 503 no effect, try again · 504 effect unknown
+        The request failed. 400: it is invalid. 401: the token is missing or wrong. 403: it is not allowed from this address or page. 404:
+        the object was not found. 405: the method is wrong. 408: the body arrived too slowly. 409: the lock has a different owner. 413: the
+        body is too large. 415: the body is not JSON. 503: the request had no effect and can be retried. 504: its outcome is unknown.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
   schemas:
     Error:
@@ -235,10 +238,10 @@ components:
       additionalProperties: false
       required: [error]
       properties:
-        error: { type: string, description: "The reason and the remedy." }
+        error: { type: string, description: "What went wrong, and how to fix it." }
     SilentNodes:
       type: array
-      description: Present nodes that did not answer in time.
+      description: Nodes that are present but did not answer in time.
       items: { type: string }
     Nodes:
       type: object
@@ -246,11 +249,11 @@ components:
       required: [askedNode, size, majority, differentSettings, nodes]
       properties:
         askedNode: { type: string }
-        size: { type: integer, description: "The number of nodes that belong to the cluster, also of those that are down." }
+        size: { type: integer, description: "The number of nodes that belong to the cluster, including those that are down." }
         majority: { type: boolean, description: "Whether the queried node reaches a quorum of nodes." }
         differentSettings:
           type: array
-          description: The settings in which nodes differ, with their values. The stricter value applies until all nodes have the same.
+          description: The settings that differ between nodes, with their values. The stricter value applies until all nodes agree.
           items: { type: string }
         nodes:
           type: array
@@ -269,13 +272,13 @@ components:
         clientsUrl: { type: string }
         managementUrl: { type: string }
         connections: { type: integer, description: "The number of clients that are connected to the node." }
-        httpConnections: { type: integer, description: "Those of them that no WebSocket reaches: they come over HTTP." }
+        httpConnections: { type: integer, description: How many of these clients are connected over HTTP instead of a WebSocket. }
         leads: { type: integer, description: "The number of shards that the node leads." }
         replicas: { type: integer, description: "The number of replicas on the node." }
-        release: { type: string, description: "The version of the program." }
+        release: { type: string, description: The version of rtm-locks that the node runs. }
         zone: { type: string, description: "The node's `node.zone`." }
-        lag: { type: integer, description: "The most entries that a replica on the node lacks." }
-        leaving: { type: boolean, description: "Whether the node gives all its replicas away." }
+        lag: { type: integer, description: The largest number of log entries by which a replica on this node is behind. }
+        leaving: { type: boolean, description: Whether the node is moving all its replicas to other nodes. }
         shards:
           type: array
           description: The shards that have a replica on the node.
@@ -328,7 +331,7 @@ components:
               waiters: { type: integer }
               seq: { type: integer, description: "The number of the channel's last lock event." }
         next: { type: string }
-        shardsWithoutLeader: { type: integer, description: "The list lacks the entries of these shards." }
+        shardsWithoutLeader: { type: integer, description: The number of shards without a leader. Their entries are missing from the list. }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Locks:
       type: object
@@ -339,7 +342,7 @@ components:
           type: array
           items: { $ref: "#/components/schemas/LockSummary" }
         next: { type: string }
-        shardsWithoutLeader: { type: integer, description: "The list lacks the entries of these shards." }
+        shardsWithoutLeader: { type: integer, description: The number of shards without a leader. Their entries are missing from the list. }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     LockSummary:
       type: object
@@ -355,9 +358,9 @@ components:
         since: { type: integer }
         ownerOnline: { type: boolean }
         waiters: { type: integer }
-        maxHoldSeconds: { type: integer, description: "How long an owner may keep the lock; absent without a limit." }
-        maxHolders: { type: integer, description: "How many may share the lock; absent without a limit." }
-        note: { type: string, description: "What the owner says; absent without a note." }
+        maxHoldSeconds: { type: integer, description: The maximum hold time. Omitted if there is no limit. }
+        maxHolders: { type: integer, description: How many sessions may share the lock. Omitted if there is no limit. }
+        note: { type: string, description: "The owner's note, if there is one." }
         mode: { type: string, enum: [shared], description: "Present while the owners share the lock." }
         holderCount: { type: integer }
         holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
@@ -370,8 +373,8 @@ components:
         since: { type: integer }
         online: { type: boolean }
         fencingToken: { type: integer }
-        expiresInMs: { type: integer, description: "The time until the owner loses the lock; only while it is away." }
-        note: { type: string, description: "What the owner says; absent without a note." }
+        expiresInMs: { type: integer, description: The time until the owner loses the lock. Present only while the owner is offline. }
+        note: { type: string, description: "The owner's note, if there is one." }
     LockDetail:
       type: object
       additionalProperties: false
@@ -386,15 +389,15 @@ components:
         since: { type: integer }
         ownerOnline: { type: boolean }
         waiters: { type: integer }
-        maxHoldSeconds: { type: integer, description: "How long an owner may keep the lock; absent without a limit." }
-        maxHolders: { type: integer, description: "How many may share the lock; absent without a limit." }
-        note: { type: string, description: "What the owner says; absent without a note." }
+        maxHoldSeconds: { type: integer, description: The maximum hold time. Omitted if there is no limit. }
+        maxHolders: { type: integer, description: How many sessions may share the lock. Omitted if there is no limit. }
+        note: { type: string, description: "The owner's note, if there is one." }
         mode: { type: string, enum: [shared], description: "Present while the owners share the lock." }
         holderCount: { type: integer }
         holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
         heldBy: { $ref: "#/components/schemas/Party" }
-        expiresInMs: { type: integer, description: "The time until the lock expires; only while its owner is offline." }
-        endsInMs: { type: integer, description: "How long the owner may still keep the lock; absent without a limit." }
+        expiresInMs: { type: integer, description: The time until the lock expires. Present only while its owner is offline. }
+        endsInMs: { type: integer, description: How much longer the owner may keep the lock. Omitted if there is no limit. }
         queue:
           type: array
           description: The first 100 waiters.
@@ -406,10 +409,10 @@ components:
       properties:
         userId: { type: string }
         sessionId: { type: string }
-        node: { type: string, description: "The node of its current or last connection." }
+        node: { type: string, description: The node of the session's current or last connection. }
         online: { type: boolean }
         since: { type: integer }
-        message: { type: string, description: "What a waiter says to the owner." }
+        message: { type: string, description: The waiter's message to the owner. }
     Lock:
       type: object
       additionalProperties: false
@@ -422,7 +425,7 @@ components:
         history:
           type: array
           maxItems: 100
-          description: The latest events of the lock, the newest first, with the fields that clients get.
+          description: The latest events of the lock, newest first, with the same fields that clients get.
           items:
             type: object
             additionalProperties: false
@@ -433,22 +436,23 @@ components:
               ttl: { type: integer }
               fencingToken: { type: integer }
               publisher: { type: string, description: "The user who caused the event; _admin for an operator, empty for an expiry." }
-              maxHoldSeconds: { type: integer, description: "With SET, as of the lock." }
-              maxHolders: { type: integer, description: "With SET, as of the lock." }
+              maxHoldSeconds: { type: integer, description: "In SET events, the maximum hold time of the lock." }
+              maxHolders: { type: integer, description: "In SET events, how many sessions may share the lock." }
               previousOwner: { type: string }
               cause: { type: string, enum: [RELEASED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD] }
-              revokedBy: { type: string, description: "With REVOKED: a user, or the name that an operator gave." }
-              reason: { type: string, description: "With REVOKED, if there is one." }
-              note: { type: string, description: "With ACQUIRED: what the owner says, if it says anything." }
-              expiresInMs: { type: integer, description: "How long the lock stays with an owner that has left it." }
-              mode: { type: string, enum: [shared], description: "Present if the owner that came or left shares the lock." }
+              revokedBy: { type: string,
+                description: "With the cause REVOKED, the user who revoked the lock or the name that an operator gave." }
+              reason: { type: string, description: "Why the lock was revoked, if a reason was given." }
+              note: { type: string, description: "In ACQUIRED events, the owner's note if there is one." }
+              expiresInMs: { type: integer, description: How long the lock is kept for an owner whose session no longer holds it. }
+              mode: { type: string, enum: [shared], description: Present if the owner that joined or left shares the lock. }
               holderCount: { type: integer }
               holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
               seq: { type: integer }
               timestamp: { type: integer }
         holds:
           type: array
-          description: The owners of the lock, the newest first.
+          description: The current and former owners of the lock, newest first.
           items:
             type: object
             additionalProperties: false
@@ -457,7 +461,7 @@ components:
               owner: { type: string }
               fencingToken: { type: integer }
               from: { type: integer }
-              until: { type: integer, description: "Missing for a current owner." }
+              until: { type: integer, description: Omitted for a current owner. }
               ended: { type: string, enum: [RELEASED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD] }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Revoked:
@@ -469,7 +473,7 @@ components:
         channelType: { type: string, enum: [MESSAGE, STREAM] }
         lockName: { type: string }
         owner: { type: string, description: "The previous owner." }
-        holderCount: { type: integer, description: "How many have lost the lock, if several shared it." }
+        holderCount: { type: integer, description: "How many sessions lost the lock, if it was shared." }
     Removed:
       type: object
       additionalProperties: false
@@ -519,7 +523,7 @@ components:
               from: { type: string, description: "The address of the operator." }
               action: { type: string, enum: [revoke, remove, disconnect, drain, remove_node] }
               target: { type: string }
-              result: { type: string, description: "done, or the reason of the failure." }
+              result: { type: string, description: "Either `done`, or the reason for the failure." }
               revokedBy: { type: string, description: "The name that the operator gave." }
               reason: { type: string, description: "The reason that the operator gave." }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
