@@ -913,7 +913,7 @@ export interface LockApi {
 }
 
 /** How to keep a lock: it always waits, and makes the lock when it is missing. */
-export type KeepOptions = Omit<AcquireOptions, "retry" | "create" | "signal" | "timeoutMs">;
+export type KeepOptions = Omit<AcquireOptions, "retry" | "signal" | "timeoutMs">;
 
 /** Ends `keepLock`, and releases the lock. One with `keepSeconds` stays with the user: `releaseLock` gives it back. */
 export interface KeptLock {

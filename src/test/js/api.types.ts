@@ -29,6 +29,7 @@ await rtm.lock.withLock({ ...where, onWanted: ({ next }) => next satisfies strin
 await rtm.locks("c").request("l", { onWanted: ({ queue }) => queue[0]?.message }, () => {});
 await rtm.lock.releaseLock({ ...where, to: "carol" });
 await rtm.lock.askForLock({ ...where, message: "text" });
+rtm.lock.keepLock({ ...where, create: false }, (kept) => kept?.fencingToken);
 (await rtm.lock.getLock("c", "STREAM")).lockDetails.map(({ owner }) => owner);
 (await rtm.lock.getLock({ channel: "c" })).locks.map(({ owner }) => owner);
 // @ts-expect-error the lock's name is missing
