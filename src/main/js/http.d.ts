@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * Frames over HTTP requests, in the shape of a `WebSocket`. A client takes it by itself where no WebSocket gets through; this makes it
- * the only way.
+ * A `WebSocket` replacement that carries frames over HTTP requests. The client falls back to it automatically on networks that block
+ * WebSockets. Pass it as the `WebSocket` option to always use HTTP.
  * @example
  * import { HttpSocket } from "rtm-locks/http";
  *

@@ -2,55 +2,56 @@
 import type RTM from "./rtm-locks.js";
 import type { ChannelRef, Grant, KeepOptions, LockLostError, LockRef, QueueEntry, RtmError, TakeOver } from "./rtm-locks.js";
 
-/** A lock to keep. Compared by its content, so it may be written anew for each render. */
+/** The lock that `useLock` should hold. It is compared by value, so you can pass a new object on each render. */
 export type KeptLockRef = LockRef & Omit<KeepOptions, "onWaiting" | "onWanted" | "withWaiters" | "takeOver">;
 
-/** A lock that a component keeps: it waits for the lock, holds it, and waits again when it was lost. */
+/** The state of a lock in `useLock`, which waits for the lock, holds it, and joins the queue again if it is lost. */
 export interface LockState {
-  /** Whether the lock is yours. */
+  /** Whether you hold the lock. */
   mine: boolean;
-  /** The grant while the lock is yours, with its `fencingToken`, `signal` and `ticket()`. */
+  /** The grant, with its `fencingToken`, `signal` and `ticket()`, or null if you do not hold the lock. */
   grant: Grant | null;
-  /** The user who has the lock; empty when nobody does. */
+  /** The user ID of the owner, or an empty string if the lock is free. */
   owner: string;
-  /** Whether the owner is connected. Looked up every 5 seconds while you wait; an owner that stays away loses the lock. */
+  /** Whether the owner is online. This is checked every 5 seconds while you wait. An owner that stays offline loses the lock. */
   ownerOnline: boolean;
-  /** Your place in the queue: 1 is next, 0 when you do not wait. */
+  /** Your position in the queue: 1 if you are next, and 0 if you are not waiting. */
   position: number;
-  /** While the lock is yours: who waits for it, and what they say. It is text of other users: never show it as HTML. */
+  /** The waiters and their messages, while you hold the lock. The messages come from other users, so never render them as HTML. */
   waiters: QueueEntry[];
-  /** Whether the service is in reach. */
+  /** Whether the service is reachable. */
   online: boolean;
-  /** Why the lock is not yours any more, or why it cannot be. */
+  /** Why you lost the lock, or why you cannot get it. */
   reason?: LockLostError | RtmError;
-  /** While you wait: says something to the owner. */
+  /** Sends a message to the owner while you are waiting for the lock. */
   ask(message: string): Promise<void>;
-  /** While you wait: takes the lock from its owner, before all others who wait. Needs the right to revoke it. */
+  /** Takes the lock from its owner, ahead of all other waiters. Call it while you are waiting. Requires the right to revoke the lock. */
   takeOver(how?: TakeOver): void;
-  /** While the lock is yours: gives it to a user who waits. */
+  /** Hands the lock that you hold over to a user who is waiting for it. */
   give(userId: string): Promise<unknown>;
 }
 
 /**
- * Keeps a lock while the component is mounted. Components with the same lock share it.
+ * Waits for a lock and holds it while the component is mounted. Components that ask for the same lock share one grant.
  * @example const { mine, owner } = useLock(rtm, { channel: "room", lockName: "seat-12" });
  */
 export function useLock(rtm: RTM, lock: KeptLockRef): LockState;
 
 /**
- * The owner of each lock of a channel, by its name; empty when it is free.
+ * Returns an object that maps the name of each lock in a channel to its owner, or to an empty string if the lock is free.
  * @example const owners = useOwners(rtm, "documents");
  */
 export function useOwners(rtm: RTM, channel: string | ChannelRef): Record<string, string>;
 
 /**
- * Who has mounted a component with the same lock, this user included; at most 100. Each of them shares the lock, so use it for nothing else.
+ * Returns the users who have mounted a component with the same lock, including this user, up to a maximum of 100. Each of them holds the
+ * lock in shared mode, so do not use that lock for anything else.
  * @example const viewers = useViewers(rtm, { channel: "documents", lockName: "readers of 7" });
  */
 export function useViewers(rtm: RTM, lock: LockRef): string[];
 
 /**
- * Whether the service is in reach.
+ * Returns whether the service is reachable.
  * @example const online = useOnline(rtm);
  */
 export function useOnline(rtm: RTM): boolean;

@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * `1` and `"MESSAGE"` are the same type, and the default; `2` and `"STREAM"` are the other; another number is refused with -10019.
- * Replies and events always name it by the string.
+ * The type of a channel. `1` means `"MESSAGE"`, which is the default, and `2` means `"STREAM"`. Any other number is refused with -10019.
+ * Replies and events always use the string.
  */
 export type ChannelType = number | "MESSAGE" | "STREAM";
-/** How replies and events name the type of a channel. */
+/** The type of a channel as it appears in replies and events. */
 export type ChannelTypeName = "MESSAGE" | "STREAM";
 
-/** A channel, by name and type. */
+/** Identifies a channel by its name and type. */
 export interface ChannelRef {
-  /** Any name that your app chooses: 1 to 256 bytes of UTF-8, without control characters and without an underscore in front. */
+  /** A name of your choice. It must be 1 to 256 bytes of UTF-8, contain no control characters, and not start with an underscore. */
   channel: string;
-  /** `"MESSAGE"` by default. Channels of the same name and another type have other locks. */
+  /** Defaults to `"MESSAGE"`. Two channels with the same name but different types have separate locks. */
   channelType?: ChannelType;
 }
 
-/** A lock, by channel and name. */
+/** Identifies a lock by its channel and name. */
 export interface LockRef extends ChannelRef {
-  /** Any name that your app chooses, by the same rules as that of a channel. */
+  /** A name of your choice. The rules for channel names apply. */
   lockName: string;
 }
 
-/** Several locks of a channel. */
+/** Identifies several locks in one channel. */
 export interface LocksRef extends ChannelRef {
-  /** 1 to 100 locks of the channel, in any order. */
+  /** The names of 1 to 100 locks in the channel, in any order. */
   lockNames: string[];
 }
 
-/** A channel, as replies and events name it. */
+/** The fields that identify a channel in replies and events. */
 interface InChannel {
   /** The name of the channel. */
   channel: string;
@@ -38,17 +38,17 @@ interface InChannel {
 
 /** The time of a reply or an event. */
 interface Timestamped {
-  /** When the service sent it, in UTC milliseconds. */
+  /** When the service sent the reply or event, in milliseconds since the Unix epoch. */
   timestamp: number;
 }
 
-/** What every reply of the object form has. */
+/** The fields common to all replies when a method is called with an object. */
 export interface Reply extends Timestamped {
-  /** Always 0: a refusal rejects with an `RtmError`. */
+  /** Always 0. If the service refuses a request, the promise rejects with an `RtmError` instead. */
   errorCode: 0;
 }
 
-/** What every reply of the positional form has. */
+/** The fields common to all replies when a method is called with positional arguments. */
 export interface ChannelAnswer extends Timestamped {
   /** The name of the channel. */
   channelName: string;
@@ -56,13 +56,13 @@ export interface ChannelAnswer extends Timestamped {
   channelType: ChannelTypeName;
 }
 
-/** What every reply of the positional form about a lock has. */
+/** The fields common to all replies about a lock when a method is called with positional arguments. */
 export interface LockAnswer extends ChannelAnswer {
   /** The name of the lock. */
   lockName: string;
 }
 
-/** What every reply about a lock has. */
+/** The fields common to all replies about a lock. */
 export interface LockReply extends Reply, LockRef {
   /** The type of the channel. */
   channelType: ChannelTypeName;
@@ -70,255 +70,294 @@ export interface LockReply extends Reply, LockRef {
 
 /** What `login` resolves to. */
 export interface LoginReply extends Reply {
-  /** The user of this client. */
+  /** The user ID of this client. */
   userId: string;
-  /** Names the session in the logs of the service. */
+  /** Identifies the session in the service's logs. */
   sessionId: string;
-  /** Whether this is the session from before, with what it held and waited for. */
+  /** Whether the previous session was resumed, with its locks and its places in queues. */
   resumed: boolean;
-  /** So often the service and the client tell each other that they are there. */
+  /** The interval at which the service and the client exchange heartbeats. */
   heartbeatMs: number;
-  /** After so long without a message, each takes the other for offline. */
+  /** How long either side waits for a message before it considers the other offline. */
   offlineAfterMs: number;
   /** The node that answered. */
   node: string;
   /**
-   * Locks the session holds; with `resumed` only. Calling `acquireLock` for one gives its grant at once. After a reload, what the app
-   * neither reads here nor asks for is given back after 10 seconds. On another page of the site, ask within 2 seconds for what that
-   * page needs: the rest is given back, as if the first page's tab were closed.
+   * The locks that the session holds. Present only if `resumed` is true. Calling `acquireLock` for one of them returns its grant
+   * immediately.
+   *
+   * After a reload, the SDK releases these locks after 10 seconds unless the app has read this property or acquired them again. After
+   * navigating to another page of the site, acquire the locks that the new page needs within 2 seconds. The SDK releases the rest, as if
+   * the first page's tab had been closed.
    */
   held?: (LockRef & { fencingToken: number; mode?: LockMode; endsInMs?: number })[];
   /**
-   * Queues the session stands in; with `resumed` only. Calling `acquireLock` with `retry` in the same `mode` goes on from its place, and
-   * is a take-over only if that call asks for one. For several locks of one `requestId`, name them in this order in `lockNames`.
+   * The locks that the session is waiting for. Present only if `resumed` is true.
+   *
+   * To continue waiting from the same place in the queue, call `acquireLock` with `retry` and the same `mode`. The wait is a take-over only
+   * if that new call asks for one. If several entries have the same `requestId`, pass their names in `lockNames` in the order in which they
+   * appear here.
    */
   waiting?: (LockRef & { requestId: number; position: number; mode?: LockMode; endsInMs?: number; takeOver?: true })[];
 }
 
 /**
- * A held lock, for the code that holds it. `releaseLock` takes it as it is.
+ * The part of a grant that the code holding the lock works with. You can pass a grant directly to `releaseLock`.
  *
- * The lock cannot expire and go to somebody else while `signal` is not aborted and `validForMs()` is above 0: the client counts the ttl,
- * the longest time to hold and the notice of a take-over on its own clocks. A page that was frozen finds the signal aborted as soon as it
- * reads it.
+ * As long as `signal` is not aborted and `validForMs()` is above 0, the lock cannot expire and go to somebody else, because the client
+ * tracks the ttl, the maximum hold time and the notice of a take-over on its own clocks. A page that was frozen sees that the signal is
+ * aborted as soon as it reads it.
  *
- * Not promised (`src/docs/reference/protocol.md#not-promised`): when others end the grant, as by `revokeLock`, the next owner may start before this
- * client hears of it; and a page that is frozen between its check and a write may write late. So pass the `fencingToken` with each write,
- * and let the store check it, as this service's storage does.
+ * This guarantee has limits (see `src/docs/concepts/guarantees.md#not-promised`). If somebody else ends the grant, for example with
+ * `revokeLock`, the next owner may start before this client hears of it. And a page that is frozen between checking the grant and writing
+ * may write too late. Send the `fencingToken` with each write, and have the data store check it, as channel storage does.
  *
- * After an abort with `UNCERTAIN`, the service may still have the lock for this client when the session comes back, and keeps it as
- * long as the client is online. `withLock` and `locks().request` release it then. After `acquireLock`, either call `releaseLock`, or call
- * `acquireLock` again for a valid grant. Otherwise nobody else gets the lock.
+ * If the signal aborts with the cause `UNCERTAIN`, the session may turn out to still own the lock when it reconnects, and it then keeps the
+ * lock for as long as the client is online. `withLock` and `locks().request` release the lock in that case. If you used `acquireLock`,
+ * either call `releaseLock`, or call `acquireLock` again to get a valid grant. Otherwise nobody else can get the lock.
  */
 export interface GrantSignal {
   /**
-   * Aborts when the lock is released, is no longer certain (`UNCERTAIN`: the service was silent for about the lock's ttl), is about to end
-   * (`MAX_HOLD`, or `REVOKED` after a notice), or when the client hears that it was lost. `reason.detail.cause` says which.
+   * Aborts when the lock is released, when the client can no longer be sure that it owns the lock (`UNCERTAIN`: the service has been silent
+   * for about the lock's ttl), when the grant is about to end (`MAX_HOLD`, or `REVOKED` after a notice), or when the client hears that it
+   * has lost the lock. The cause is in `reason.detail.cause`.
    *
-   * After the machine slept, its clock was set or a dialog stopped the page, the client first asks the service. Until it knows, for two
-   * seconds at most, `aborted` is true and `validForMs()` is 0; then the signal aborts, or the grant goes on.
+   * After the machine has slept, its clock has been changed or a dialog has blocked the page, the client first checks with the service.
+   * While it waits for the answer, for at most two seconds, `aborted` is true and `validForMs()` is 0. After that, the signal either aborts
+   * for good or the grant is valid again.
    */
   readonly signal: AbortSignal;
-  /** For how many milliseconds from now on the lock cannot expire or reach an end that the client knows of; 0 when that is over. */
+  /**
+   * Returns the number of milliseconds from now during which the lock can neither expire nor reach an end that the client knows about.
+   * Returns 0 once that time has run out.
+   */
   validForMs(): number;
   /**
-   * Gets a proof for your backend that this user owns the lock now: a JSON Web Token (ES256) with `sub` (the user), `channel`, `lockName`
-   * and `fencingToken`, signed with a key at `/.well-known/jwks.json` of each node. It expires within a minute and before the lock can, so
-   * ask for one with each request to the backend. A release or `revokeLock` does not end it: the backend also checks the fencing token.
+   * Requests a ticket, which proves to your backend that this user currently owns the lock. The ticket is a JSON Web Token (ES256) with the
+   * claims `sub` (the user ID), `channel`, `lockName` and `fencingToken`. Every node publishes the keys that verify it at
+   * `/.well-known/jwks.json`.
    *
+   * A ticket expires within a minute, and before the lock can expire, so get a new one for each request to your backend. Releasing or
+   * revoking the lock does not invalidate the ticket, so the backend must also check the fencing token.
    * @example await fetch("/documents/7", { method: "PUT", body: "text", headers: { "Lock-Ticket": await grant.ticket() } });
    */
   ticket(): Promise<string>;
   /**
-   * Gives the lock to a user who waits for it, before all who wait longer. Write what is left to write first: from the call on
-   * `signal.aborted` is true, and the function goes on without the lock, which is no failure of `withLock`. The listeners of the signal are
-   * called with the reply. When no such user waits, the promise rejects with -14007 `NOT_WAITING`, and you keep the lock.
+   * Hands the lock over to a user who is waiting for it, ahead of those who have waited longer. If that user is not waiting, the promise
+   * rejects with -14007 `NOT_WAITING`, and you keep the lock.
+   *
+   * Finish your writes first: `signal.aborted` is true from the moment of the call, although the signal's listeners are only called when
+   * the reply arrives. Inside `withLock`, your function continues without the lock, and `withLock` does not treat that as a failure.
    * @example await grant.handOver("carol");
    */
   handOver(userId: string): Promise<void>;
 }
 
-/** What the service says about a grant. */
+/** The fields of a grant that come from the service. */
 export interface GrantFields {
-  /** The user of this client. */
+  /** The user ID of this client. */
   owner: string;
-  /** Seconds for which the lock waits for an owner that went offline. */
+  /** How long an owner that goes offline keeps the lock, in seconds. */
   ttl: number;
-  /** Grows with every grant of the lock. */
+  /** The fencing token, which increases with every grant of the lock. */
   fencingToken: number;
-  /** How long the request stood in the queue. */
+  /** How long the request waited in the queue. */
   waitedMs: number;
-  /** How long the lock stays taken, whatever becomes of the page; absent when it ends with the page. */
+  /** How long the lock stays taken regardless of what happens to the page. Absent if the lock ends with the page. */
   keptMs?: number;
-  /** Alone, or together with others. Absent with a service of an earlier release. */
+  /** Whether the grant is exclusive or shared. Absent if the service runs an earlier release. */
   mode?: LockMode;
-  /** How long the grant could last at most when the service made it; absent without a limit. `validForMs()` has the present value. */
+  /**
+   * The maximum remaining duration of the grant at the moment the service issued it. Absent if there is no limit. Use `validForMs()` for
+   * the current value.
+   */
   endsInMs?: number;
 }
 
-/** A lock that this client has. */
+/** A lock that this client holds. */
 export interface Grant extends LockReply, GrantFields, GrantSignal {}
-/** Several locks that this client has. `signal` aborts, and `validForMs` is over, with the first of them. */
+/** Several locks that this client holds. `signal` aborts and `validForMs()` reaches 0 as soon as any one of the grants ends. */
 export interface LocksGrant extends Omit<GrantSignal, "ticket" | "handOver">, LocksRef {
-  /** In the order of `lockNames`, each with its own `fencingToken`. */
+  /** The individual grants, in the order of `lockNames`. Each has its own `fencingToken`. */
   locks: Grant[];
 }
 
-/** The same, as the positional form has it. */
+/** A grant as `acquireLock` returns it when called with positional arguments. */
 export interface GrantAnswer extends LockAnswer, GrantFields, GrantSignal {}
 
-/** A lock in a list. */
+/** The state of one lock, as listed by `getLock` and in snapshots. */
 export interface LockDetail {
   /** The name of the lock. */
   lockName: string;
-  /** Empty when the lock is free. */
+  /** The user ID of the owner, or an empty string if the lock is free. */
   owner: string;
-  /** Seconds for which the lock waits for an owner that went offline. */
+  /** How long an owner that goes offline keeps the lock, in seconds. */
   ttl: number;
-  /** Grows with every grant of the lock. */
+  /** The fencing token, which increases with every grant of the lock. */
   fencingToken: number;
-  /** Since when it is held, in UTC milliseconds. */
+  /** When the owner acquired the lock, in milliseconds since the Unix epoch. */
   since: number;
-  /** Whether the owner is connected. If not, it keeps the lock for its ttl. */
+  /** Whether the owner is online. An offline owner keeps the lock until the ttl runs out. */
   ownerOnline: boolean;
-  /** How long an owner that is offline keeps the lock. */
+  /** If the owner is offline, the time until it loses the lock. */
   expiresInMs?: number;
-  /** How long an owner may keep the lock, when that is limited. */
+  /** The maximum hold time of the lock, if it has one. */
   maxHoldSeconds?: number;
-  /** How long the present owner may still keep it. */
+  /** How much longer the current owner may hold the lock. */
   endsInMs?: number;
-  /** How many may share the lock, when that is limited. */
+  /** The maximum number of owners that can share the lock, if there is a limit. */
   maxHolders?: number;
-  /** Present when its owners share the lock; `owner` is the one that has had it longest. */
+  /** Present if the lock is held in shared mode. `owner` is then the owner that has held it longest. */
   mode?: "shared";
-  /** How many share the lock. */
+  /** The number of owners that share the lock. */
   holderCount?: number;
-  /** The first hundred owners that share the lock, and this client if it is one. */
+  /** The first 100 owners that share the lock, plus this client if it is an owner. */
   holders?: LockHolder[];
-  /** What the owner says. It is text: never show it as HTML. */
+  /** The owner's note. This is user-supplied text, so never render it as HTML. */
   note?: string;
-  /** How many wait for it. */
+  /** The number of waiters. */
   waiters: number;
-  /** The first hundred, with `withQueue`. */
+  /** The first 100 waiters. Present if you passed `withQueue`. */
   queue?: QueueEntry[];
 }
 
-/** The locks of a channel. */
+/** The fields common to both forms of the reply to `getLock`. */
 export interface LockListFields {
-  /** How many locks the channel has. */
+  /** The number of locks in the channel. */
   totalLocks: number;
-  /** The number of the latest lock event of the channel. */
+  /** The sequence number of the channel's latest lock event. */
   seq: number;
 }
 
-/** The same, as `getLock` resolves to it. */
+/** What `getLock` resolves to when called with an object. */
 export interface LockListReply extends Reply, InChannel, LockListFields {
-  /** All of them. */
+  /** All locks in the channel. */
   locks: LockDetail[];
 }
 
-/** The same, as the positional form has it. */
+/** What `getLock` resolves to when called with positional arguments. */
 export interface LockListAnswer extends ChannelAnswer, LockListFields {
-  /** All of them. */
+  /** All locks in the channel. */
   lockDetails: LockDetail[];
 }
 
 /** An owner of a shared lock. */
 export interface LockHolder {
-  /** How long the lock stays with an owner that is offline. */
+  /** If this owner is offline, the time until it loses the lock. */
   expiresInMs?: number;
-  /** How long this owner may still keep the lock, when that is limited. */
+  /** How much longer this owner may hold the lock, if there is a limit. */
   endsInMs?: number;
-  /** What this owner says. It is text: never show it as HTML. */
+  /** This owner's note. This is user-supplied text, so never render it as HTML. */
   note?: string;
-  /** The user. */
+  /** The user ID. */
   userId: string;
-  /** Since when, in UTC milliseconds. */
+  /** When this owner acquired the lock, in milliseconds since the Unix epoch. */
   since: number;
-  /** Whether this owner is connected. */
+  /** Whether this owner is online. */
   online: boolean;
-  /** Each owner has its own. */
+  /** This owner's fencing token. Each owner of a shared lock has its own. */
   fencingToken: number;
 }
 
-/** Alone, or together with others that ask for the same. */
+/** An exclusive lock has one owner at a time. A shared lock can be held by several clients that all acquired it in shared mode. */
 export type LockMode = "exclusive" | "shared";
 
-/** Somebody who waits for a lock. */
+/** A waiter in the queue of a lock. */
 export interface QueueEntry {
-  /** The user. */
+  /** The user ID. */
   userId: string;
-  /** Since when, in UTC milliseconds. */
+  /** When this waiter joined the queue, in milliseconds since the Unix epoch. */
   since: number;
-  /** Whether this user is connected. Others are served first if not. */
+  /** Whether this waiter is online. While it is offline, others are served first. */
   online: boolean;
-  /** Present when this user would share the lock. */
+  /** Present if this waiter asked for shared mode. */
   mode?: "shared";
-  /** What this user says to the owner, by `askForLock`. It is text: never show it as HTML. */
+  /** The message that this waiter sent to the owner with `askForLock`. This is user-supplied text, so never render it as HTML. */
   message?: string;
   /**
-   * In the reply to `getLock`: this wait cannot end by itself, because owners wait for each other's locks. Acquire locks always in the
-   * same order, or with `timeoutMs`.
+   * Set in the reply to `getLock` if this wait can never succeed because owners are waiting for each other's locks. To prevent that, always
+   * acquire locks in the same order, or use `timeoutMs`.
    */
   deadlock?: true;
 }
 
-/** How to make a lock, or change it. */
+/** Options for creating or updating a lock. */
 export interface SetLockOptions {
-  /** Seconds for which the lock waits for an owner that went offline; 10 by default, 10 to 300. */
+  /** How long an owner that goes offline keeps the lock, in seconds, from 10 to 300. Defaults to 10. */
   ttl?: number;
-  /** What to do when the lock exists: refuse with -14004 (the default), leave it as it is, or change what is given here. */
+  /**
+   * What to do if the lock already exists: `"error"` (the default) fails with -14004, `"keep"` leaves the lock unchanged, and `"update"`
+   * applies the options given here.
+   */
   ifExists?: "error" | "keep" | "update";
-  /** How long an owner may keep the lock; 0 (the default) for no limit. */
+  /** The maximum time for which an owner may hold the lock. Defaults to 0, which means no limit. */
   maxHoldSeconds?: number;
-  /** How many may share the lock; 0 (the default) for no limit. */
+  /** The maximum number of owners that can share the lock. Defaults to 0, which means no limit. */
   maxHolders?: number;
 }
 
-/** How to ask for a lock. */
+/** Options for acquiring a lock. */
 export interface AcquireOptions {
-  /** `"exclusive"` by default. Whoever has the lock in the other mode is refused with -14007 until it has released it. */
+  /**
+   * Defaults to `"exclusive"`. A client that already holds the lock in the other mode is refused with -14007 until it releases the lock.
+   */
   mode?: LockMode;
-  /** Stand in the queue until the lock is granted; otherwise a busy lock is refused at once with -14007. */
+  /** Wait in the queue until the lock is granted. Without this option, the call fails immediately with -14007 if the lock is busy. */
   retry?: boolean;
-  /** The longest stay in the queue; with `retry`. `Infinity`, or more than 2^31-1, means no end; else an hour is the most. */
+  /** The maximum time to wait in the queue when `retry` is set, up to one hour. `Infinity`, or any value above 2^31-1, means no limit. */
   timeoutMs?: number;
-  /** Set the lock first when it is missing. Such a lock is removed some minutes after its last use, unless a `setLock` names it. */
+  /**
+   * Create the lock if it does not exist. A lock created this way is removed a few minutes after its last use, unless `setLock` is called
+   * for it.
+   */
   create?: boolean;
-  /** The ttl of a lock that is created, in seconds. */
+  /** The ttl in seconds, if this call creates the lock. */
   ttl?: number;
-  /** How many may share a lock that is created; 0 (the default) for no limit. A lock that exists keeps its own. */
+  /**
+   * The maximum number of owners that can share the lock, if this call creates it. An existing lock keeps its own limit. Defaults to 0,
+   * which means no limit.
+   */
   maxHolders?: number;
-  /** How long to keep the lock at most. `lockEnding` comes before; acquiring again while nobody waits starts the time anew. */
+  /**
+   * The maximum time to hold the lock. A `lockEnding` event warns you before it runs out. Acquiring the lock again restarts the time,
+   * provided that nobody is waiting.
+   */
   maxHoldSeconds?: number;
   /**
-   * For so many seconds the lock is the user's, whatever becomes of the page: reload it, close it, log out. The next page or device of the
-   * user that acquires the lock has it at once, before all who wait. `releaseLock` gives it back. At most 86,400; not with `"shared"`.
+   * Reserves the lock for the user for this many seconds, even if the page is reloaded or closed, or the user logs out. The user's next
+   * page or device that acquires the lock gets it immediately, ahead of all waiters. `releaseLock` ends the reservation. The maximum is
+   * 86,400, and the option cannot be combined with `mode: "shared"`.
    * @example rtm.lock.keepLock({ channel: "hall", lockName: "seat-12", keepSeconds: 900 }, (grant) => show(grant?.keptMs ?? 0));
    */
   keepSeconds?: number;
-  /** For so many seconds nobody else gets the lock, also when it is released: for a job that one of several machines does. */
+  /**
+   * Keeps everybody else from getting the lock for this many seconds, even if you release it earlier. Use this for a job that only one of
+   * several machines should run.
+   */
   minHoldSeconds?: number;
-  /** What all who see the lock are told; at most 200 characters. Acquire the lock again to change it. */
+  /** A note of at most 200 characters, shown to everybody who can see the lock. To change it, acquire the lock again. */
   note?: string;
-  /** Leaves the queue and rejects with the signal's reason (an AbortError, if it was given none); a grant on its way is given back. */
+  /**
+   * Aborting this signal leaves the queue and rejects the call with the signal's reason (an `AbortError` by default). If a grant is already
+   * on its way, the SDK releases it.
+   */
   signal?: AbortSignal;
   /**
-   * Called with the place in the queue, at once and when it changes. `expectedWaitMs` is an estimate from how long the last owners had the
-   * lock; absent when that would be a guess.
+   * Called with your place in the queue when you join it, and again whenever it changes. `expectedWaitMs` is an estimate based on how long
+   * recent owners held the lock. It is absent if there is no reliable estimate.
    */
   onWaiting?: (place: { position: number; waiters: number; expectedWaitMs?: number }) => void;
   /**
-   * Called as the owner, when others wait and when that changes.
+   * Called while you own the lock, when others are waiting for it and whenever the queue changes.
    * @example
    * const onWanted = ({ next }: LockWantedEvent) => warn(`${next} waits`);
    * await rtm.lock.withLock({ channel: "shop", lockName: "cart", create: true, onWanted }, () => save());
    */
   onWanted?: (event: LockWantedEvent) => void;
-  /** The same for the listeners of `lockWanted`. `onWanted` includes it. */
+  /** Emit `lockWanted` events while you own the lock. `onWanted` implies this option. */
   withWaiters?: boolean;
   /**
-   * Take the lock from its owner, before all who wait. Needs the right to revoke it.
+   * Take the lock from its current owner, ahead of all waiters. Requires the right to revoke the lock.
    * @example
    * const takeOver = { noticeSeconds: 20, reason: "We close." };
    * await rtm.lock.acquireLock({ channel: "shop", lockName: "cart", create: true, retry: true, takeOver });
@@ -326,419 +365,449 @@ export interface AcquireOptions {
   takeOver?: TakeOver;
 }
 
-/** How to take a lock from its owner. */
+/** Options for taking a lock over from its owner. */
 export interface TakeOver {
-  /** How long the owner keeps the lock, to finish its work: 0 (the default) to 60. Above 0 only with `retry`, because the call waits. */
+  /**
+   * How long the owner may keep the lock to finish its work, from 0 (the default) to 60 seconds. A value above 0 requires `retry`, because
+   * the call has to wait.
+   */
   noticeSeconds?: number;
-  /** What the owner is told; at most 200 characters. */
+  /** The reason that the owner is given, at most 200 characters. */
   reason?: string;
 }
 
-/** Which grant to give back, and to whom. */
+/** Options for releasing a lock. */
 export interface ReleaseOptions {
-  /** Leave a lock with `keepSeconds` to the next page or device of the user, as a logout does. */
+  /** If the lock was acquired with `keepSeconds`, keep it reserved for the user's next page or device, as a logout does. */
   keep?: boolean;
-  /** Only this grant. */
+  /** Release the lock only if the current grant has this fencing token. */
   fencingToken?: number;
-  /** A user who waits for the lock and gets it now; see `handOver` of the grant. */
+  /** Hand the lock over to this user, who must be waiting for it. See the grant's `handOver` method. */
   to?: string;
 }
 
-/** What every event of a subscribed channel has. */
+/** The fields common to all events of a subscribed channel. */
 interface ChannelEvent extends InChannel, Timestamped {
-  /** The same as `channel`. */
+  /** An alias for `channel`. */
   channelName: string;
 }
 
-/** Who takes a lock from its owner, and why: with the cause `REVOKED`, and during a take-over. */
+/** Who is taking a lock from its owner, and why. These fields are present with the cause `REVOKED` and during a take-over. */
 interface Revocation {
-  /** A user, or the name that an operator gave. */
+  /** A user ID, or the name that an operator gave. */
   revokedBy?: string;
-  /** Why, if that was said. It is text of another user: never show it as HTML. */
+  /** The reason, if one was given. This text comes from another user, so never render it as HTML. */
   reason?: string;
 }
 
-/** What every lock event may have; `LockEvent` says which has what. */
+/** All fields that a lock event can have. `LockEvent` defines which are present for each `eventType`. */
 export interface LockEventFields
   extends ChannelEvent, Revocation, Partial<Pick<LockDetail, "lockName" | "owner" | "ttl" | "fencingToken">> {
-  /** Always the same for this kind of event. */
+  /** The category of the event. */
   event: "lock";
-  /** Per channel, one more with every event; a `QUEUE` event has none. */
+  /** A sequence number that increases by one with each lock event of the channel. `QUEUE` events have none. */
   seq?: number;
-  /** Who had it before. */
+  /** The user ID of the previous owner. */
   previousOwner?: string;
-  /** No page has the lock, and it is kept for its owner for so long. */
+  /** Present if no page holds the lock but it is still reserved for its owner: the time until the reservation ends. */
   expiresInMs?: number;
-  /** What the new owner says. It is text: never show it as HTML. */
+  /** The new owner's note. This is user-supplied text, so never render it as HTML. */
   note?: string;
-  /** Whose call it was; `_admin` for an operator. */
+  /** The user whose call caused the event, or `_admin` for an operator. */
   publisher?: string;
-  /** How the former owner lost the lock. */
+  /** How the previous owner lost the lock. */
   cause?: string;
-  /** With `SET`: how long an owner may keep the lock, and how many may share it. Absent: no limit. */
+  /** In a `SET` event, the maximum hold time of the lock. Absent if there is no limit. */
   maxHoldSeconds?: number;
-  /** The same: how many may share it. */
+  /** In a `SET` event, the maximum number of owners that can share the lock. Absent if there is no limit. */
   maxHolders?: number;
-  /** Present when the owners share the lock: `publisher` came, or `previousOwner` left, and so many have it now. */
+  /**
+   * Present if the lock is held in shared mode. The event then means that `publisher` has joined the owners or `previousOwner` has left
+   * them, and `holderCount` says how many there are now.
+   */
   mode?: "shared";
-  /** How many share the lock. */
+  /** The number of owners that share the lock. */
   holderCount?: number;
-  /** The first 100 owners, when the event changed them. */
+  /** The first 100 owners, if the event changed them. */
   holders?: LockHolder[];
-  /** All locks of the channel. */
+  /** All locks in the channel. */
   snapshot?: LockDetail[];
-  /** How many wait for the lock. */
+  /** The number of waiters. */
   waiters?: number;
-  /** Who waits, the next one first. */
+  /** The waiters, starting with the one that is next. */
   queue?: QueueEntry[];
 }
 
-/** All locks of the channel: the first event, and after trouble one more. */
+/**
+ * A snapshot of all locks in the channel. It is the first event after you subscribe, and is sent again whenever events may have been
+ * missed.
+ */
 export interface LockSnapshotEvent extends LockEventFields {
   /** What happened. */
   eventType: "SNAPSHOT";
-  /** All locks of the channel. */
+  /** All locks in the channel. */
   snapshot: LockDetail[];
 }
 
-/** A lock was made, changed, removed, or has another owner. */
+/** A lock was created, updated or removed, or its owner changed. */
 export interface LockChangeEvent extends LockEventFields {
   /** What happened. */
   eventType: "SET" | "ACQUIRED" | "RELEASED" | "EXPIRED" | "REMOVED";
   /** The name of the lock. */
   lockName: string;
-  /** After the change; empty when the lock is free. */
+  /** The user ID of the owner after the change, or an empty string if the lock is free. */
   owner: string;
-  /** Seconds for which the lock waits for an owner that went offline. */
+  /** How long an owner that goes offline keeps the lock, in seconds. */
   ttl: number;
 }
 
-/** Who waits for the lock, and whether its owner is there; with `withQueue`. */
+/** Reports who is waiting for a lock and whether its owners are online. Sent only if you subscribed with `withQueue`. */
 export interface LockQueueEvent extends LockEventFields {
   /** What happened. */
   eventType: "QUEUE";
   /** The name of the lock. */
   lockName: string;
-  /** The first 20 owners: `online` and `expiresInMs` say who is away, and for how long it has the lock. */
+  /** The first 20 owners. `online` and `expiresInMs` tell you who is offline and how much longer they keep the lock. */
   holders: LockHolder[];
-  /** How many wait for the lock. */
+  /** The number of waiters. */
   waiters: number;
-  /** The first 20, the next one first. */
+  /** The first 20 waiters, starting with the one that is next. */
   queue: QueueEntry[];
 }
 
-/** `eventType` tells them apart: after `event.eventType === "SNAPSHOT"`, `event.snapshot` is there. */
+/** Any lock event. Check `eventType` to narrow the type: if it is `"SNAPSHOT"`, for example, `event.snapshot` is defined. */
 export type LockEvent = LockSnapshotEvent | LockChangeEvent | LockQueueEvent;
 
-/** The storage of a channel: all of it first, then each change. */
+/** The contents of a channel's storage. Subscribers receive a `SNAPSHOT` first, and then an `UPDATE` after each change. */
 export interface StorageEvent extends ChannelEvent {
-  /** Always the same for this kind of event. */
+  /** The category of the event. */
   event: "storage";
   /** What happened. */
   eventType: "SNAPSHOT" | "UPDATE";
-  /** Counts the writes to the channel's storage. */
+  /** The revision of the channel's storage as a whole, which increases with each write. */
   majorRevision: number;
-  /** The items by key: all of them, or those that were written. */
+  /** All items in the storage, by key. An `UPDATE` also contains the whole storage, so a key that is missing has been removed. */
   metadata: Record<string, MetadataItem>;
-  /** Whose write it was. */
+  /** The user who made the change. */
   publisher?: string;
 }
 
-/** Where the connection of a client stands. */
+/** The state of a client's connection. */
 export type LinkState =
   /** Not logged in, or logged out. */
   | "IDLE"
   | "CONNECTING"
   | "CONNECTED"
-  /** The connection was lost; it comes back by itself. */
+  /** The connection was lost. The client reconnects automatically. */
   | "DISCONNECTED"
-  /** As DISCONNECTED, for so long that requests are not kept any more. */
+  /** Like `DISCONNECTED`, but the outage has lasted so long that requests are no longer queued. */
   | "SUSPENDED"
   /**
-   * It does not come back by itself: the token or the page's origin was refused, another connection took the session over, or a login
-   * was not answered in time. `login` tries anew; after a refused token, so does a `keepLock` that waits.
+   * The client does not reconnect automatically, because the token or the page's origin was refused, another connection took over the
+   * session, or a login timed out. Call `login` to try again. After a refused token, a waiting `keepLock` also tries again.
    */
   | "FAILED";
 
-/** The connection has another state. */
+/** The state of the connection has changed. */
 export interface LinkStateEvent {
-  /** The state from now on. */
+  /** The new state. */
   currentState: LinkState;
-  /** The state until now. */
+  /** The previous state. */
   previousState: LinkState;
-  /** For a person. */
+  /** A human-readable explanation. */
   reason: string;
-  /** When, in UTC milliseconds by the clock of this machine. */
+  /** When the state changed, in milliseconds since the Unix epoch, according to the local clock. */
   timestamp: number;
 }
 
-/** What every event for this client alone has. */
+/** The fields common to all events that are addressed to this session only. */
 interface ForSession {
-  /** Always the same for this kind of event. */
+  /** The category of the event. */
   event: "session";
 }
 
-/** What every event about a lock of this client has. */
+/** The fields common to all events about a lock that this client holds. */
 export interface SessionLockEvent extends ForSession, InChannel {
   /** The name of the lock. */
   lockName: string;
-  /** Tells this grant of the lock from others. */
+  /** The fencing token, which identifies the grant that the event is about. */
   fencingToken: number;
 }
 
 /**
- * This client lost a lock: revoked, removed, expired, or (`SESSION_LOST`) missing in its session. It does not come for a lock that
- * `withLock` gave back because `grant.signal` had aborted.
+ * This client has lost a lock, because the lock was revoked or removed, has expired, or is no longer part of the session (`SESSION_LOST`).
+ * The event is not emitted for a lock that `withLock` released because `grant.signal` had aborted.
  */
 export interface LockLostEvent extends SessionLockEvent, Revocation {
-  /** Which event this is. */
+  /** The type of the event. */
   type: "LOCK_LOST";
-  /** How the lock ended. */
+  /** Why the lock was lost. */
   cause: LockLostCause;
 }
 
-/** Who waits for a lock that this client has; for grants with `withWaiters` or `onWanted`. At most four times a second. */
+/**
+ * Reports who is waiting for a lock that this client holds. Emitted at most four times a second, and only for locks acquired with
+ * `withWaiters` or `onWanted`.
+ */
 export interface LockWantedEvent extends SessionLockEvent {
-  /** Which event this is. */
+  /** The type of the event. */
   type: "LOCK_WANTED";
-  /** The user who gets the lock when it is released; empty when nobody waits online. */
+  /** The user who gets the lock when it is released, or an empty string if no waiter is online. */
   next: string;
-  /** How many wait for the lock. */
+  /** The number of waiters. */
   waiters: number;
-  /** The first 20. */
+  /** The first 20 waiters. */
   queue: QueueEntry[];
 }
 
 /**
- * This client and `owner` wait for each other's locks, directly or by way of others: neither wait ends by itself. Release a lock that is
- * held, or end the wait by `cancelAcquire`.
+ * This client and `owner` are waiting for each other's locks, directly or through other clients, so neither wait can succeed. To break the
+ * deadlock, release a lock that you hold, or stop waiting with `cancelAcquire`.
  */
 export interface DeadlockEvent extends ForSession, InChannel, Timestamped {
-  /** Which event this is. */
+  /** The type of the event. */
   type: "DEADLOCK";
-  /** The lock that this client waits for. */
+  /** The lock that this client is waiting for. */
   lockName: string;
-  /** The user who has that lock, and waits as well. */
+  /** The user who owns that lock and is also waiting. */
   owner: string;
 }
 
-/** The longest time to hold a lock ends soon, or another user takes it over: finish, and release it. */
+/**
+ * This client is about to lose a lock, because its maximum hold time is running out or another user is taking it over. Finish your work and
+ * release the lock.
+ */
 export interface LockEndingEvent extends SessionLockEvent, Revocation {
-  /** Which event this is. */
+  /** The type of the event. */
   type: "LOCK_ENDING";
-  /** How long this client still has it. */
+  /** The time until this client loses the lock. */
   endsInMs: number;
 }
 
-/** The lock stays with this client: nobody takes it over any more, or `setLock` has changed its longest time to hold. */
+/** This client keeps the lock after all, because the take-over was withdrawn or `setLock` changed the maximum hold time. */
 export interface LockKeptEvent extends SessionLockEvent {
-  /** Which event this is. */
+  /** The type of the event. */
   type: "LOCK_KEPT";
-  /** How long this client still has it; absent without a limit. */
+  /** How much longer this client may hold the lock. Absent if there is no limit. */
   endsInMs?: number;
 }
 
 /**
- * The token ends soon. With `getToken` the client renews it by itself; else call `renewToken`, or the connection ends then, the
- * state is FAILED until `login` with another token, and locks are kept for their ttl.
+ * The login token is about to expire. If you passed `getToken`, the client renews it automatically. Otherwise, call `renewToken`.
+ *
+ * If the token does expire, the connection is closed, and the state is `FAILED` until you call `login` with a new token. The session keeps
+ * its locks for their ttl.
  */
 export interface TokenWillExpireEvent extends ForSession, Timestamped {
-  /** Which event this is. */
+  /** The type of the event. */
   type: "TOKEN_WILL_EXPIRE";
-  /** In UTC milliseconds by the service's clock, as is `timestamp`. */
+  /** When the token expires, in milliseconds since the Unix epoch. Like `timestamp`, it is based on the service's clock. */
   expiresAt: number;
 }
 
 /**
- * Whatever the service tells this session alone: `LOCK_LOST`, `LOCK_ENDING`, `LOCK_KEPT`, `LOCK_WANTED`, `WAITING`, `SUBSCRIPTION_ENDED`,
- * `TOKEN_WILL_EXPIRE`, `NODES`.
+ * Any event that the service sends to this session only: `LOCK_LOST`, `LOCK_ENDING`, `LOCK_KEPT`, `LOCK_WANTED`, `WAITING`,
+ * `SUBSCRIPTION_ENDED`, `TOKEN_WILL_EXPIRE` or `NODES`.
  */
 export interface SessionEvent extends ForSession {
-  /** Which event this is. */
+  /** The type of the event. */
   type: string;
   [field: string]: unknown;
 }
 
-/** The events of a client, by the type that `addEventListener` takes. */
+/** The events that a client emits, keyed by the name that you pass to `addEventListener`. */
 export interface EventMap {
-  /** Changes of the locks in channels that are subscribed. */
+  /** A lock in a subscribed channel has changed. */
   lock: LockEvent;
-  /** Changes of the storage of channels that are subscribed. */
+  /** The storage of a subscribed channel has changed. */
   storage: StorageEvent;
-  /** The connection comes and goes. */
+  /** The state of the connection has changed. */
   linkState: LinkStateEvent;
-  /** This client lost a lock. */
+  /** This client has lost a lock. */
   lockLost: LockLostEvent;
-  /** This client loses a lock soon. */
+  /** This client is about to lose a lock. */
   lockEnding: LockEndingEvent;
-  /** A lock that was to end stays with this client. */
+  /** This client keeps a lock that it was about to lose. */
   lockKept: LockKeptEvent;
-  /** Others wait for a lock of this client. */
+  /** Others are waiting for a lock that this client holds. */
   lockWanted: LockWantedEvent;
-  /** This client and another one wait for each other. */
+  /** This client and another one are waiting for each other's locks. */
   deadlock: DeadlockEvent;
-  /** The login token ends soon. */
+  /** The login token is about to expire. */
   tokenWillExpire: TokenWillExpireEvent;
-  /** Comes with `tokenWillExpire`. Always the empty text: it is the token of the login that ends, not one for a channel. */
+  /**
+   * Emitted together with `tokenWillExpire`. The value is always an empty string, because the token that expires belongs to the login and
+   * not to a channel.
+   */
   tokenPrivilegeWillExpire: string;
-  /** All events for this client alone, these included. */
+  /** Every event that is addressed to this session only, including those that also have a name of their own. */
   session: SessionEvent;
 }
 
 /** Which events of a channel to receive. */
 export interface SubscribeOptions {
-  /** `"MESSAGE"` by default. */
+  /** Defaults to `"MESSAGE"`. */
   channelType?: ChannelType;
-  /** Lock events; true by default. */
+  /** Receive lock events. Defaults to true. */
   withLock?: boolean;
-  /** Storage events. */
+  /** Receive storage events. */
   withStorage?: boolean;
-  /** The same as `withStorage`. */
+  /** An alias for `withStorage`. */
   withMetadata?: boolean;
-  /** `QUEUE` events as well. */
+  /** Also receive `QUEUE` events. */
   withQueue?: boolean;
 }
 
 /** An item to write. */
 export interface MetadataInput {
-  /** Names the item in its channel. */
+  /** The key, which identifies the item within its channel. */
   key: string;
-  /** Any text. */
+  /** Any string. */
   value: string;
-  /** Absent or -1: no check; 0: only when the key is new; above 0: only when it is at this revision. */
+  /**
+   * Makes the write conditional. With 0, the key must not exist yet. With a positive number, the item must be at that revision. Omit it or
+   * pass -1 to skip the check.
+   */
   revision?: number;
 }
 
 /** An item of a channel's storage. */
 export interface MetadataItem {
-  /** The text. */
+  /** The stored string. */
   value: string;
-  /** Counts the writes to this item. */
+  /** The revision of this item, which increases each time the item is written. */
   revision: number;
-  /** When it was written, in UTC milliseconds. */
+  /** When the item was last written, in milliseconds since the Unix epoch. */
   updated: number;
   /** The user who wrote it. */
   authorUid: string;
 }
 
-/** The guard of a write: with `lockName` it happens only while this client owns that lock. */
+/** Conditions for a write. With `lockName`, the write succeeds only while this client owns that lock. */
 export interface MetadataGuard {
-  /** Write only when the channel's storage is at this revision. Absent or -1: no check. */
+  /** Write only if the channel's storage is at this revision. Omit it or pass -1 to skip the check. */
   majorRevision?: number;
   /** Write only while this client owns this lock. */
   lockName?: string;
-  /** Then only with this token, which a later grant makes stale. */
+  /** Together with `lockName`, write only if this is still the current fencing token. A later grant makes it stale. */
   fencingToken?: number;
-  /** `"shared"`: also while others share the lock. */
+  /** Pass `"shared"` to allow the write while this client shares the lock with others. */
   mode?: LockMode;
   /**
-   * In a backend, instead of `lockName`: the ticket of a user who owns a lock of the channel. The write is made in the name of that user.
+   * For backends, as an alternative to `lockName`: the ticket of a user who owns a lock in the channel. The write is made on behalf of that
+   * user.
    */
   ticket?: string;
 }
 
-/** What every reply about storage says of the channel. */
+/** The fields that describe a channel's storage in every storage reply. */
 export interface MetadataFields {
-  /** How many items the channel has. */
+  /** The number of items in the channel's storage. */
   totalCount: number;
-  /** Counts the writes to the channel's storage. */
+  /** The revision of the channel's storage as a whole, which increases with each write. */
   majorRevision: number;
 }
 
-/** What every reply about storage has. */
+/** The reply of a storage method that was called with an object. */
 export interface MetadataReply extends Reply, InChannel, MetadataFields {}
-/** The same, as the positional form has it. */
+/** The reply of a storage method that was called with positional arguments. */
 export interface MetadataAnswer extends ChannelAnswer, MetadataFields {}
 
-/** The settings of a client. */
+/** Options for creating a client. */
 export interface RTMOptions {
   /**
-   * The URL of a node, such as `wss://example.com/rtm`, also with `https:` or relative to the page. By default `/rtm` on the page's own
-   * host, under the same path as the SDK when that comes from there. Or those of several nodes of one cluster. The first is tried first.
-   * Whenever a connection ends, does not answer or could not be made, the next one is, at once when the node said that it drains;
-   * after the last comes the first. The session goes on wherever that leads: its locks stay, and so do its places in queues. A
-   * reload finds its session by the same URLs, in any order.
+   * The URL of a node, such as `wss://example.com/rtm`. An `https:` URL or one relative to the page also works. The default is `/rtm` on
+   * the page's own host, under the same path prefix as the SDK if the SDK was loaded from that host.
+   *
+   * For a cluster, you can pass the URLs of several nodes. The client starts with the first. Whenever a connection closes, stops responding
+   * or cannot be established, it tries the next URL, wrapping around at the end of the list. It does so without delay if the node announced
+   * that it is draining. The session continues on the new node, with its locks and its places in queues. A reloaded page finds its session
+   * if it passes the same URLs, in any order.
    * @example new RTM({ url: ["wss://a.example.com/rtm", "wss://b.example.com/rtm"], userId: "alice" });
    */
   url?: string | string[];
-  /** Who this client is, to the service and to other users. */
+  /** The user ID by which the service and other users know this client. */
   userId: string;
-  /** The login token, where the service asks for one. With `getToken` the client gets it by itself. */
+  /** The login token, if the service requires one. Not needed if you pass `getToken`. */
   token?: string;
-  /** Called when a token is needed: at the first login without `token`, and when one expires or is refused. */
+  /** Called whenever the client needs a login token: at the first login if there is no `token`, and when a token expires or is refused. */
   getToken?: () => string | Promise<string>;
   /**
-   * How long a login may take; then it is given up and rejects. Several URLs share it. A connection that was lost is given as much for
-   * each attempt to come back. 10,000.
+   * How long a login may take before it rejects. With several URLs, the time is divided among them. After a lost connection, each attempt
+   * to reconnect has the same limit. Defaults to 10,000.
    */
   connectTimeoutMs?: number;
-  /** How long a request may stay without a reply, beyond what it asked to wait for; 30,000. */
+  /** How long to wait for the reply to a request, on top of any time that the request itself asked to wait. Defaults to 30,000. */
   requestTimeoutMs?: number;
-  /** How long the connection may be away before the state is SUSPENDED and requests are given up; 120,000. */
+  /** How long the client may be disconnected before its state becomes `SUSPENDED` and pending requests fail. Defaults to 120,000. */
   suspendAfterMs?: number;
-  /** Sees every frame, as text, when it goes out or comes in. */
+  /** Called with the text of every frame that is sent or received. */
   onFrame?: (direction: "in" | "out", text: string) => void;
   /**
-   * The only way to connect. Without it the client takes the browser's `WebSocket`, and goes on over HTTP where none gets through.
+   * The WebSocket implementation to use, with no fallback. By default, the client uses the browser's `WebSocket`, and falls back to HTTP on
+   * networks that block WebSockets.
    *
-   * | value | for |
+   * | Value | Use it |
    * | --- | --- |
-   * | `globalThis.WebSocket` | a client that does not go on over HTTP |
-   * | `HttpSocket` of `rtm-locks/http` | a client that always comes over HTTP |
-   * | a constructor like the browser's | Node before 22, and tests |
+   * | `globalThis.WebSocket` | to turn off the HTTP fallback |
+   * | `HttpSocket` from `rtm-locks/http` | to always connect over HTTP |
+   * | a constructor compatible with the browser's | in Node.js before version 22, and in tests |
    */
   WebSocket?: new (url: string, protocol: string) => unknown;
 }
 
-/** A refusal by the service, with its own fields, or one of the SDK's own (-10002, -14001, -14002, -14007, -14009). */
+/** An error returned by the service, with the fields of its reply, or raised by the SDK itself (-10002, -14001, -14002, -14007, -14009). */
 export class RtmError extends Error {
-  /** `AbortError` only of a `LockLostError` that `locks().request` rejects with. */
+  /** `"RtmError"`, except for a `LockLostError` from `locks().request`, which is named `"AbortError"`. */
   name: "RtmError" | "AbortError";
   /** Always true. */
   error: true;
-  /** Why, as a number: see the errors in `src/docs/reference/protocol.md`. */
+  /** The error code. The codes are listed in `src/docs/reference/protocol.md#errors`. */
   errorCode: number;
-  /** The same as `errorCode`. */
+  /** An alias for `errorCode`. */
   code: number;
-  /** The operation as the wire names it; of the positional form and of the SDK's own refusals the method's name. */
+  /**
+   * The name of the failed operation in the wire protocol. For calls with positional arguments, and for errors that the SDK raises itself,
+   * it is the name of the method.
+   */
   operation: string;
-  /** For a person; the same as `message`. */
+  /** A human-readable explanation, identical to `message`. */
   reason: string;
-  /** More about it, such as `cause`. */
+  /** Further details, such as the `cause`. */
   detail?: { cause?: string; [field: string]: unknown };
-  /** The same request may succeed later. With -14002 it may also have succeeded already. */
+  /** Whether the same request may succeed later. If the code is -14002, the request may also have taken effect already. */
   retryable: boolean;
 }
 
-/** How a lock ended before its owner released it. */
+/** Why an owner lost a lock before releasing it. */
 export type LockLostCause =
-  /** `revokeLock`, by a user or an operator, or a take-over. */
+  /** A user or an operator called `revokeLock`, or somebody took the lock over. */
   | "REVOKED"
-  /** `removeLock`, or a `steal` of another client. */
+  /** The lock was removed with `removeLock`, or another client used `steal`. */
   | "REMOVED"
-  /** A later `steal` of this client. */
+  /** A later request by this client used `steal`. */
   | "STOLEN"
   /** The client was offline for longer than the lock's ttl. */
   | "OFFLINE"
-  /** The longest time to hold the lock was over. */
+  /** The maximum hold time ran out. */
   | "MAX_HOLD"
-  /** The service could not resume the session, or the session does not have the lock any more. */
+  /** The service could not resume the session, or the session no longer holds the lock. */
   | "SESSION_LOST"
-  /** `logout` of this client. */
+  /** This client logged out. */
   | "LOGOUT"
-  /** Another connection, or after a hot reload another client of this page, took the session over. */
+  /** Another connection took over the session, or another client on this page did so after a hot reload. */
   | "TAKEN_OVER"
-  /** The page was left: it goes, or sleeps in the back/forward cache. */
+  /** The user left the page, which is being unloaded or put into the back/forward cache. */
   | "PAGE_HIDDEN"
   /** The service was silent for about the lock's ttl. */
   | "UNCERTAIN"
-  /** The client has a later grant of the same lock. */
+  /** The client has received a newer grant for the same lock. */
   | "REPLACED"
   | (string & {});
 
 /**
- * The lock was lost while the code that it guards ran: the reason of `grant.signal`, and what `withLock` and `locks().request` reject
- * with. Of `request` the `name` is `AbortError`, as `navigator.locks` has it.
+ * The lock was lost while the code that it protects was running. This error is the abort reason of `grant.signal`, and `withLock` and
+ * `locks().request` reject with it. When it comes from `request`, its `name` is `AbortError`, to match `navigator.locks`.
  * @example
  * try {
  *   await rtm.lock.withLock({ channel: "shop", lockName: "cart", create: true }, () => save());
@@ -748,29 +817,37 @@ export type LockLostCause =
  * }
  */
 export class LockLostError extends RtmError {
-  /** With the cause `REVOKED` also who took the lock, and why if that was said; `to` is the user to whom this client handed it over. */
+  /**
+   * Why the lock was lost. With the cause `REVOKED`, `revokedBy` says who took the lock, and `reason` says why, if a reason was given.
+   * After a hand-over, `to` is the user who received the lock.
+   */
   detail: { cause: LockLostCause; revokedBy?: string; reason?: string; to?: string };
-  /** What the function returned, when it went on to its end. */
+  /** The return value of your function, if it ran to completion. */
   result?: unknown;
 }
 
 /**
- * The lock calls. The client retries a throttled call (-10021) for as long as the call may take. Each call takes an object and resolves to
- * the reply on the wire, or takes names one by one and resolves to the reply under the names of that form.
+ * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out.
+ *
+ * Most methods have two forms. Called with an object, they resolve to the reply as the wire protocol defines it. Called with positional
+ * arguments, they resolve to the same reply with that form's field names, such as `channelName`.
  */
 export interface LockApi {
   /**
-   * Makes a lock.
+   * Creates a lock.
    * @example await rtm.lock.setLock({ channel: "shop", lockName: "cart", ttl: 30 });
    * @example await rtm.lock.setLock("shop", "MESSAGE", "cart", { ttl: 30 });
    */
   setLock(lock: LockRef & SetLockOptions): Promise<LockReply & { ttl: number }>;
-  /** The same, with the names one by one. */
+  /** Creates a lock. This overload takes positional arguments. */
   setLock(channelName: string, channelType: ChannelType, lockName: string, options?: SetLockOptions): Promise<LockAnswer & { ttl: number }>;
 
   /**
-   * Takes a lock, or a place in its queue. The owner asking again is answered at once with the same grant, also while a `withLock` of this
-   * client runs: the lock ends with the first release. The caller releases it, also after `grant.signal` has aborted: see `GrantSignal`.
+   * Acquires a lock, or joins its queue if `retry` is set. You are responsible for releasing the lock, even after `grant.signal` has
+   * aborted (see `GrantSignal`).
+   *
+   * If this client already owns the lock, even through a running `withLock`, the call resolves immediately with the same grant.
+   * Acquisitions are not counted, so the first release ends the grant.
    * @example
    * const grant = await rtm.lock.acquireLock({ channel: "shop", lockName: "cart", create: true, retry: true });
    * await fetch("/save", { method: "POST", headers: { "Fencing-Token": `${grant.fencingToken}` }, signal: grant.signal });
@@ -778,50 +855,53 @@ export interface LockApi {
    */
   acquireLock(lock: LockRef & AcquireOptions): Promise<Grant>;
   /**
-   * Takes several locks in one step, or none. `releaseLock` takes the grant.
+   * Acquires several locks atomically: either all of them or none. Pass the result to `releaseLock` to release them.
    * @example await rtm.lock.releaseLock(await rtm.lock.acquireLock({ channel: "shop", lockNames: ["cart", "stock"], create: true }));
    */
   acquireLock(locks: LocksRef & AcquireOptions): Promise<LocksGrant>;
-  /** The same, with the names one by one. */
+  /** Acquires a lock, or joins its queue if `retry` is set. This overload takes positional arguments. */
   acquireLock(channelName: string, channelType: ChannelType, lockName: string, options?: AcquireOptions): Promise<GrantAnswer>;
 
   /**
-   * Ends this client's wait for a lock, also that of each `withLock`, as aborting its `signal` does; the calls reject with -14007.
+   * Stops waiting for a lock, as aborting the call's `signal` would. This also cancels every `withLock` of this client that is waiting for
+   * the lock. The cancelled calls reject with -14007.
    * @example const { cancelled } = await rtm.lock.cancelAcquire({ channel: "shop", lockName: "cart" });
    */
   cancelAcquire(lock: LockRef): Promise<LockReply & { cancelled: boolean }>;
-  /** The same, with the names one by one. */
+  /** Stops waiting for a lock. This overload takes positional arguments. */
   cancelAcquire(channelName: string, channelType: ChannelType, lockName: string): Promise<LockAnswer & { cancelled: boolean }>;
 
   /**
-   * Gives a lock back. Sent until the service has it, also after a lost connection, even when this promise has given up. It never
-   * ends a grant that the app gets later: an acquire that a repeated release crosses rejects with a retryable `LockLostError`.
+   * Releases a lock. The client retries the release until the service has received it, across reconnects and even after this promise has
+   * rejected. A retried release never ends a grant that your app receives later: if it crosses with a new acquire, that acquire rejects
+   * with a retryable `LockLostError`.
    * @example await rtm.lock.releaseLock(grant);
    * @example await rtm.lock.releaseLock("shop", "MESSAGE", "cart");
    */
   releaseLock(lock: (LockRef | LockAnswer) & ReleaseOptions): Promise<LockReply>;
-  /** Gives several locks back. */
+  /** Releases several locks. */
   releaseLock(locks: LocksRef): Promise<Reply>;
-  /** The same, with the names one by one. */
+  /** Releases a lock. This overload takes positional arguments. */
   releaseLock(channelName: string, channelType: ChannelType, lockName: string, options?: ReleaseOptions): Promise<LockAnswer>;
 
   /**
-   * Says something to the owner of a lock that this client waits for, at most 200 characters; all who see the queue see it, too. The next
-   * message replaces it. A client that does not wait is refused with -14007 `NOT_WAITING`.
+   * Sends a message of at most 200 characters to the owner of a lock that this client is waiting for. It replaces this client's previous
+   * message, and everybody who can see the queue can read it. Rejects with -14007 `NOT_WAITING` if this client is not waiting.
    * @example await rtm.lock.askForLock({ channel: "shop", lockName: "cart", message: "May I?" });
    * @example await rtm.lock.askForLock("shop", "MESSAGE", "cart", "May I?");
    */
   askForLock(lock: LockRef & { message: string }): Promise<void>;
-  /** The same, with the names one by one. */
+  /** Sends a message to the owner of a lock that this client is waiting for. This overload takes positional arguments. */
   askForLock(channelName: string, channelType: ChannelType, lockName: string, message: string): Promise<void>;
 
   /**
-   * Takes a lock from its owner, whoever that is, or only from `owner`. `reason`, at most 200 characters, is what the owner's app can show.
+   * Takes a lock away from its owner. If you pass `owner`, the lock is revoked only from that user. `reason` is a text of at most 200
+   * characters that the owner's app can display.
    * @example await rtm.lock.revokeLock({ channel: "shop", lockName: "cart", owner: "bob", reason: "the shop closes" });
    * @example await rtm.lock.revokeLock("shop", "MESSAGE", "cart", "bob");
    */
   revokeLock(lock: LockRef & { owner?: string; reason?: string }): Promise<LockReply & { owner: string }>;
-  /** The same, with the names one by one. */
+  /** Takes a lock away from its owner. This overload takes positional arguments. */
   revokeLock(
     channelName: string,
     channelType: ChannelType,
@@ -829,55 +909,72 @@ export interface LockApi {
     owner?: string,
     options?: { reason?: string },
   ): Promise<LockAnswer & { owner: string }>;
-  /** The same as `revokeLock`. @example await rtm.lock.revokeLockLock("shop", "MESSAGE", "cart", "bob"); */
+  /**
+   * An alias for `revokeLock`.
+   * @example await rtm.lock.revokeLockLock("shop", "MESSAGE", "cart", "bob");
+   */
   revokeLockLock: LockApi["revokeLock"];
 
   /**
-   * All locks of a channel.
+   * Lists all locks in a channel.
    * @example const { totalLocks, locks } = await rtm.lock.getLock({ channel: "shop", withQueue: true });
    * @example const { totalLocks, lockDetails } = await rtm.lock.getLock("shop", "MESSAGE");
    */
   getLock(channel: ChannelRef & { withQueue?: boolean }): Promise<LockListReply>;
-  /** The same, with the names one by one. */
+  /** Lists all locks in a channel. This overload takes positional arguments. */
   getLock(channelName: string, channelType: ChannelType, options?: { withQueue?: boolean }): Promise<LockListAnswer>;
-  /** The same as `getLock`. @example const { lockDetails } = await rtm.lock.getLocks("shop", "MESSAGE"); */
+  /**
+   * An alias for `getLock`.
+   * @example const { lockDetails } = await rtm.lock.getLocks("shop", "MESSAGE");
+   */
   getLocks: LockApi["getLock"];
-  /** The same as `getLock`. @example const { lockDetails } = await rtm.lock.getLockLock("shop", "MESSAGE"); */
+  /**
+   * An alias for `getLock`.
+   * @example const { lockDetails } = await rtm.lock.getLockLock("shop", "MESSAGE");
+   */
   getLockLock: LockApi["getLock"];
 
   /**
-   * Removes a lock, held or not, or with `onlyIfFree` only when nobody holds it; its waiters are refused with -14008.
+   * Removes a lock, even if it is held. With `onlyIfFree`, the lock is removed only if nobody holds it. Its waiters are refused with
+   * -14008.
    * @example await rtm.lock.removeLock({ channel: "shop", lockName: "cart" });
    * @example await rtm.lock.removeLock("shop", "MESSAGE", "cart");
    */
   removeLock(lock: LockRef & { onlyIfFree?: boolean }): Promise<LockReply>;
-  /** The same, with the names one by one. */
+  /** Removes a lock. This overload takes positional arguments. */
   removeLock(channelName: string, channelType: ChannelType, lockName: string, options?: { onlyIfFree?: boolean }): Promise<LockAnswer>;
-  /** The same as `removeLock`. @example await rtm.lock.removeLockLock("shop", "MESSAGE", "cart"); */
+  /**
+   * An alias for `removeLock`.
+   * @example await rtm.lock.removeLockLock("shop", "MESSAGE", "cart");
+   */
   removeLockLock: LockApi["removeLock"];
 
   /**
-   * Acquires, runs the function, and releases whatever happens; resolves to what the function gives. It waits its turn unless `retry` is
-   * false. With `mode: "shared"` the calls of one client run together, as those of several clients do. Other calls of one client take
-   * turns, because to the service it is one owner: a call waits for the `withLock` before it, and while `acquireLock` of the same client
-   * waits for the lock or has it; called by the code that holds it, it waits for itself. `timeoutMs` bounds that wait and then the one in
-   * the queue. A function that goes on after `grant.signal` aborts does so without the lock: it is given back at once, or when the
-   * connection is back. `withLock` then rejects with a `LockLostError`, which has the function's result.
+   * Acquires a lock, runs your function, and releases the lock whether the function returns or throws. Resolves to the function's result.
+   * The call waits for the lock unless `retry` is false.
    *
-   * Two clients that each hold the lock the other one waits for wait for ever. `getLock` with `withQueue` shows it. The ways out: acquire
-   * several locks at once, take locks in the same order everywhere, set a `timeoutMs` and release what you hold, or revoke one of the
-   * locks.
+   * If `grant.signal` aborts while the function is running, the function continues without the lock, which is released immediately or as
+   * soon as the client has reconnected. `withLock` then rejects with a `LockLostError` that contains the function's result.
+   *
+   * The service sees a client as a single owner, so calls by one client for the same lock take turns. A call waits for any earlier
+   * `withLock`, and for as long as an `acquireLock` of the same client is waiting for the lock or holding it. `withLock` is therefore not
+   * reentrant: if the code that holds the lock calls it, it waits for itself. `timeoutMs` limits this local wait and then the wait in the
+   * service's queue. With `mode: "shared"`, calls by one client run concurrently, just as calls by different clients do.
+   *
+   * If two clients each hold the lock that the other is waiting for, they deadlock, which `getLock` with `withQueue` reveals. To avoid or
+   * resolve a deadlock, acquire the locks in a single call, acquire them in the same order everywhere, set `timeoutMs` and release what you
+   * hold when it expires, or revoke one of the locks.
    * @example
    * const total = await rtm.lock.withLock({ channel: "shop", lockName: "cart", create: true }, { timeoutMs: 5000 }, async (grant) => {
    *   return (await fetch("/checkout", { method: "POST", signal: grant.signal })).json();
    * });
    */
   withLock<T>(lock: LockRef & AcquireOptions, run: (grant: Grant) => T | Promise<T>): Promise<T>;
-  /** The same, with the options apart. */
+  /** Runs your function while holding a lock. This overload takes the options as a separate argument. */
   withLock<T>(lock: LockRef & AcquireOptions, options: AcquireOptions, run: (grant: Grant) => T | Promise<T>): Promise<T>;
   /**
-   * The same for several locks, which it gets in one step. Two such calls never wait for each other, in whatever order they name their
-   * locks. Acquire no other lock in the function.
+   * Runs your function while holding several locks, which are acquired atomically. Two such calls never deadlock, in whatever order they
+   * list their locks. Do not acquire any other lock inside the function.
    * @example
    * await rtm.lock.withLock({ channel: "shop", lockNames: ["cart", "stock"], create: true }, async ({ locks: [cart, stock] }) => {
    *   await move(cart.fencingToken, stock.fencingToken);
@@ -886,14 +983,16 @@ export interface LockApi {
   withLock<T>(locks: LocksRef & AcquireOptions, run: (grant: LocksGrant) => T | Promise<T>): Promise<T>;
 
   /**
-   * Keeps a lock for as long as the page is shown: logs in, waits for the lock, and waits again when it was lost. `onChange` gets the grant
-   * when the lock is yours, and null with the reason when it is not any more. The lock is made when it is missing.
-   * After the returned function, `onChange` gets null without a reason. When the service refuses the tokens of `getToken` again and again,
-   * `onChange` gets null and that refusal once, with `retryable`, and the wait goes on.
+   * Holds a lock for as long as the page is open. It logs in, waits for the lock, and joins the queue again whenever the lock is lost. A
+   * lock that does not exist is created, unless `create` is false.
    *
-   * Ends with the returned function, with `logout`, and when a script such as Turbo puts another page in the place of this one. It also
-   * ends when the service refuses the lock for good, because of a name or a right; the reason is that error then, and its `message` is for
-   * people.
+   * `onChange` is called with the grant when you get the lock, and with null and the reason when you lose it. If you give the lock up by
+   * calling the returned function, `onChange` receives null without a reason. If the service keeps refusing the tokens from `getToken`,
+   * `onChange` is called once with null and that error, which is `retryable`, and the wait continues.
+   *
+   * `keepLock` stops when you call the returned function or `logout`, or when a script such as Turbo replaces the page with another. It
+   * also stops if the service refuses the request permanently, for example because of an invalid name or a missing right. `onChange` then
+   * receives that error as the reason, with a human-readable `message`.
    * @example
    * const end = rtm.lock.keepLock({ channel: "shop", lockName: "cart" }, (grant, reason) => {
    *   if (grant) save(grant.fencingToken);
@@ -904,39 +1003,44 @@ export interface LockApi {
   keepLock(lock: LockRef & KeepOptions, onChange: (grant: Grant | null, reason?: LockLostError | RtmError) => unknown): KeptLock;
 
   /**
-   * Calls `show` with the owner of each lock of a channel by its name, now and after each change, until the returned function is called. A
-   * free lock has the owner `""`. The second object has all users of each lock, also those that share it. Logs in by itself, and tries
-   * again while the service is away.
+   * Watches who owns the locks in a channel. `show` is called with the current state and again after each change, until you call the
+   * returned function. Its first argument maps each lock name to the owner, or to `""` if the lock is free. The second maps each lock name
+   * to all users who hold the lock, including those who share it. The method logs in automatically, and retries while the service is
+   * unreachable.
    * @example const end = rtm.lock.watchOwners("shop", (owners) => render(owners.cart));
    */
   watchOwners(channel: string | ChannelRef, show: (owners: Record<string, string>, users: Record<string, string[]>) => void): () => void;
 }
 
-/** How to keep a lock: it always waits, and makes the lock when it is missing. */
+/** Options for `keepLock`, which always waits for the lock. Unlike in `acquireLock`, `create` defaults to true. */
 export type KeepOptions = Omit<AcquireOptions, "retry" | "signal" | "timeoutMs">;
 
-/** Ends `keepLock`, and releases the lock. One with `keepSeconds` stays with the user: `releaseLock` gives it back. */
+/**
+ * Call this function to stop `keepLock` and release the lock. A lock acquired with `keepSeconds` stays reserved for the user; call
+ * `releaseLock` to give it up.
+ */
 export interface KeptLock {
   (): void;
   /**
-   * While the lock is waited for: takes it from its owner, before all others who wait. When that is refused, `onChange` gets null and the
-   * refusal, and the wait keeps its place. A second call may shorten the notice, and never makes it longer.
+   * Takes the lock from its owner, ahead of all other waiters. Call it while you are waiting for the lock. If the service refuses,
+   * `onChange` receives null and the error, and you keep your place in the queue. A second call can shorten the notice, but never extends
+   * it.
    * @example rtm.lock.keepLock({ channel: "shop", lockName: "cart" }, later).takeOver({ noticeSeconds: 20, reason: "it goes to print" });
    */
   takeOver(how?: TakeOver): void;
 }
 
-/** The storage of channels: small texts that can be guarded by a lock. */
+/** The methods for channel storage, a small key-value store for strings whose writes can be guarded by a lock. */
 export interface StorageApi {
   /**
-   * Writes items, all or none.
+   * Writes items atomically: either all of them or none.
    * @example
    * const guard = { lockName: "cart", fencingToken: grant.fencingToken };
    * await rtm.storage.setChannelMetadata("shop", "MESSAGE", [{ key: "title", value: "Open" }], guard);
    * @example await rtm.storage.setChannelMetadata({ channel: "shop", data: [{ key: "title", value: "Open" }] });
    */
   setChannelMetadata(write: ChannelRef & MetadataGuard & { data: MetadataInput[] }): Promise<MetadataReply>;
-  /** The same, with the names one by one. */
+  /** Writes items atomically. This overload takes positional arguments. */
   setChannelMetadata(
     channelName: string,
     channelType: ChannelType,
@@ -945,11 +1049,11 @@ export interface StorageApi {
   ): Promise<MetadataAnswer>;
 
   /**
-   * As `setChannelMetadata`, for keys that exist.
+   * Like `setChannelMetadata`, but every key must already exist.
    * @example await rtm.storage.updateChannelMetadata("shop", "MESSAGE", [{ key: "title", value: "Closed", revision: 3 }]);
    */
   updateChannelMetadata(write: ChannelRef & MetadataGuard & { data: MetadataInput[] }): Promise<MetadataReply>;
-  /** The same, with the names one by one. */
+  /** Writes items whose keys already exist. This overload takes positional arguments. */
   updateChannelMetadata(
     channelName: string,
     channelType: ChannelType,
@@ -958,11 +1062,11 @@ export interface StorageApi {
   ): Promise<MetadataAnswer>;
 
   /**
-   * Removes the items of `data`, or all.
+   * Removes the items listed in `data`, or all items if `data` is omitted.
    * @example await rtm.storage.removeChannelMetadata("shop", "MESSAGE", { data: [{ key: "title" }] });
    */
   removeChannelMetadata(write: ChannelRef & MetadataGuard & { data?: { key: string; revision?: number }[] }): Promise<MetadataReply>;
-  /** The same, with the names one by one. */
+  /** Removes the items listed in `data`, or all items. This overload takes positional arguments. */
   removeChannelMetadata(
     channelName: string,
     channelType: ChannelType,
@@ -970,23 +1074,23 @@ export interface StorageApi {
   ): Promise<MetadataAnswer>;
 
   /**
-   * All items of a channel.
+   * Reads all items in a channel's storage.
    * @example const { metadata } = await rtm.storage.getChannelMetadata("shop", "MESSAGE");
    */
   getChannelMetadata(channel: ChannelRef): Promise<MetadataReply & { metadata: Record<string, MetadataItem> }>;
-  /** The same, with the names one by one. */
+  /** Reads all items in a channel's storage. This overload takes positional arguments. */
   getChannelMetadata(channelName: string, channelType: ChannelType): Promise<MetadataAnswer & { metadata: Record<string, MetadataItem> }>;
 }
 
-/** A lock as the callback of `request` gets it. */
+/** The lock that is passed to the callback of `request`. */
 export interface WebLock extends GrantFields, GrantSignal {
   /** The name of the lock. */
   name: string;
-  /** Alone, or together with others. */
+  /** Whether the lock is held or requested in exclusive or shared mode. */
   mode: LockMode;
 }
 
-/** What goes together, as for `navigator.locks`: `steal` and `ifAvailable` each go without the other and without `signal`. */
+/** Options for `request`. As with `navigator.locks`, `steal` and `ifAvailable` cannot be combined with each other or with `signal`. */
 export type WebLockOptions = WebLockFields &
   (
     | { ifAvailable?: false; steal?: false }
@@ -994,113 +1098,124 @@ export type WebLockOptions = WebLockFields &
     | { steal: boolean; ifAvailable?: false; signal?: undefined; mode?: "exclusive" }
   );
 
-/** The options of `request` that go with all others. */
+/** The individual options of `request`. `WebLockOptions` defines which of them can be combined. */
 export interface WebLockFields extends Pick<AcquireOptions, "onWaiting" | "onWanted" | "withWaiters" | "ttl"> {
-  /** `"shared"`: together with other requests in this mode, also of this client, until somebody waits who needs the lock alone. */
+  /**
+   * With `"shared"`, the lock is held together with other shared requests, including those of this client. New shared requests have to wait
+   * once an exclusive request is in the queue.
+   */
   mode?: LockMode;
-  /** Do not wait: the callback gets `null` when the lock is held. */
+  /** Do not wait. If the lock is held, the callback receives `null`. */
   ifAvailable?: boolean;
   /**
-   * Run next, whoever holds the lock or waits for it. The owner's promise rejects with AbortError. Needs the right to revoke the lock, or
-   * to remove it: then requests that wait by `acquireLock` without `create` are refused with -14008.
+   * Take the lock regardless of who holds it or is waiting for it. The previous owner's promise rejects with an `AbortError`.
+   *
+   * This requires the right to revoke the lock or the right to remove it. If the SDK has to remove the lock, any `acquireLock` calls that
+   * are waiting for it without `create` are refused with -14008.
    */
   steal?: boolean;
-  /** Leaves the queue and rejects with the signal's reason; once the lock is granted it has no effect. */
+  /** Aborting this signal leaves the queue and rejects the call with the signal's reason. It has no effect once the lock is granted. */
   signal?: AbortSignal;
 }
 
 /**
- * `navigator.locks` for a channel: the same shape, across devices.
+ * The Web Locks API (`navigator.locks`) for the locks of one channel. It has the same interface, but works across devices.
  *
- * A name has 1 to 256 bytes of UTF-8, no control characters, and does not begin with an underscore; others reject with -14005.
- * A name that begins with a hyphen is legal here and is not there.
+ * A lock name must be 1 to 256 bytes of UTF-8, contain no control characters, and not start with an underscore. Other names are rejected
+ * with -14005. Unlike in `navigator.locks`, a name may start with a hyphen.
  */
 export interface WebLocks {
   /**
-   * Waits for the lock, which is made when missing, and holds it until the callback's promise settles; resolves to its value.
-   * Rejects with a `LockLostError` named AbortError when the lock is lost before.
+   * Waits for the lock, creating it if necessary, and holds it until the callback's promise settles. Resolves to the callback's result, or
+   * rejects with a `LockLostError` named `AbortError` if the lock is lost before the callback finishes.
    * @example await rtm.locks("shop").request("cart", async (lock) => { await save(lock.fencingToken); });
    * @example await rtm.locks("shop").request("cart", { ifAvailable: true }, async (lock) => lock ? save() : later());
    */
   request<T>(name: string, callback: (lock: WebLock) => T | Promise<T>): Promise<T>;
-  /** Takes the lock only if it is free; else the callback gets `null`. */
+  /** Acquires the lock only if it is free. Otherwise the callback receives `null`. */
   request<T>(name: string, options: WebLockOptions & { ifAvailable: true }, callback: (lock: WebLock | null) => T | Promise<T>): Promise<T>;
-  /** The same, with options. */
+  /** Waits for the lock and holds it until the callback's promise settles. This overload takes options. */
   request<T>(name: string, options: WebLockOptions | null | undefined, callback: (lock: WebLock) => T | Promise<T>): Promise<T>;
 
   /**
-   * Who holds and who waits, the waiting requests of this page included; `clientId` is a user's id.
+   * Lists the held locks and the pending requests, including those that are waiting within this page. `clientId` is a user ID.
    * @example const { held, pending } = await rtm.locks("shop").query();
    */
   query(): Promise<{ held: WebLockInfo[]; pending: WebLockInfo[] }>;
 }
 
-/** Somebody who has a lock or waits for it. */
+/** An owner or a waiter, as listed by `query`. */
 export interface WebLockInfo {
   /** The name of the lock. */
   name: string;
-  /** Alone, or together with others. */
+  /** Whether the lock is held or requested in exclusive or shared mode. */
   mode: LockMode;
-  /** The id of the user. */
+  /** The user ID. */
   clientId: string;
 }
 
 /**
- * A client of the lock service: one session of one user, over as many connections as it takes.
+ * A client of the lock service. It represents one session of one user, which can span any number of connections.
  *
- * Every promise settles. After a lost connection the client comes back by itself, to its session, its subscriptions and its places in
- * queues; a request without a reply is sent again with its id and has its effect once. When the session could not be kept, reads and
- * waits are sent anew, and other requests that may have had an effect reject with -14002.
+ * Every promise that the client returns eventually settles. After a lost connection, the client reconnects automatically and resumes its
+ * session, with its subscriptions and its places in queues. Unanswered requests are sent again with the same ID, so they take effect only
+ * once. If the session cannot be resumed, reads and waits are sent as new requests, and other requests that may already have taken effect
+ * reject with -14002.
  *
- * A reload comes back to the session too, through `sessionStorage`: the locks are still this client's (see `held` of the login's reply),
- * and an `acquireLock` with `retry` goes on from its old place. A copied tab gets a session of its own.
+ * A reloaded page also resumes the session, which is saved in `sessionStorage`. The client still owns its locks (see `held` in the reply to
+ * `login`), and an `acquireLock` with `retry` continues from its previous place in the queue. A duplicated tab gets a session of its own.
  *
- * A page that is left by a link holds its locks no longer than a closed tab, also when the browser keeps it for "back". When the user
- * returns, `lockLost` names the locks that it had; acquire them again, and those that the service has kept meanwhile are yours at once. A
- * tab that the browser freezes in the background is offline.
+ * When the user follows a link away from the page, the page holds its locks no longer than a closed tab would, even if the browser keeps it
+ * in the back/forward cache. If the user comes back, `lockLost` events report the locks that the page held. Acquire them again; any that
+ * the service has kept in the meantime are granted immediately. A background tab that the browser freezes counts as offline.
  *
- * With Vite, Next and webpack, a client that a hot reload makes again takes over the session of the one before. With another bundler, log
- * the old client out when its module is disposed of, as in `module.hot.dispose(() => rtm.logout())`.
+ * With Vite, Next.js and webpack, a client created by a hot reload takes over the session of its predecessor. With other bundlers, log the
+ * old client out when its module is disposed of, as in `module.hot.dispose(() => rtm.logout())`.
  */
 export default class RTM {
   constructor(options: RTMOptions);
-  /** The familiar shape; the app id is not used. */
+  /** Creates a client from positional arguments. The app ID is ignored. */
   constructor(appId: string, userId: string, options?: Omit<RTMOptions, "userId">);
 
-  /** The user of this client. */
+  /** The user ID of this client. */
   readonly userId: string;
-  /** Where the connection stands. */
+  /** The current state of the connection. */
   readonly linkState: LinkState;
-  /** The calls for locks. */
+  /** The methods for working with locks. */
   readonly lock: LockApi;
-  /** The same as `lock`. */
+  /** An alias for `lock`. */
   readonly Lock: LockApi;
-  /** The calls for the storage of channels. */
+  /** The methods for channel storage. */
   readonly storage: StorageApi;
 
   /**
-   * Connects, now if a lost connection waits for its next attempt; after a `logout` that is still under way. A `token` takes the place
-   * of the one from before. Only needed after a `logout`, and to know `held` and `waiting`: each call that needs the service connects.
+   * Connects and logs in. Every call that needs the service does this automatically, so you only need `login` after a `logout`, or to read
+   * `held` and `waiting`.
+   *
+   * If the client is waiting to reconnect, it tries immediately. If a `logout` is still in progress, it waits for that to finish first. A
+   * `token` replaces the previous one.
    * @example const { resumed, held } = await rtm.login();
    * @example await rtm.login({ token });
    */
   login(options?: { token?: string }): Promise<LoginReply>;
 
   /**
-   * Leaves on purpose: locks are released and waits end at once. Always resolves, at the latest after two seconds.
-   * Later calls are refused with -10002, until `login` or `keepLock`.
+   * Ends the session, which immediately releases its locks and cancels its waits. The promise always resolves, within two seconds at most.
+   * Later calls are refused with -10002 until you call `login` or `keepLock`.
    * @example await rtm.logout();
    */
   logout(): Promise<Reply>;
 
   /**
-   * Goes on with the rights and the expiry of another token, which later logins use too, unless it is refused.
+   * Replaces the login token, so that the session continues with the rights and the expiry time of the new one. Later logins also use the
+   * new token, unless the service refuses it.
    * @example rtm.addEventListener("tokenWillExpire", () => rtm.renewToken(fetchToken()));
    */
   renewToken(token: string | Promise<string>): Promise<Reply>;
 
   /**
-   * Receives a channel's events, first a `SNAPSHOT`; renewed after every reconnect, with a fresh one.
+   * Subscribes to the events of a channel, starting with a `SNAPSHOT`. The subscription is restored after every reconnect, with a fresh
+   * snapshot.
    * @example
    * rtm.addEventListener("lock", (event) => render(event));
    * await rtm.subscribe("shop", { withLock: true });
@@ -1108,26 +1223,26 @@ export default class RTM {
   subscribe(channelName: string, options?: SubscribeOptions): Promise<Reply & { seq: number }>;
 
   /**
-   * Ends a channel's events. Locks held there are then kept only for their ttl, as if this client were offline.
-   * When it is not known whether that happened (-14002) it rejects: call it again.
+   * Unsubscribes from a channel. Any locks that this client holds in the channel are then kept only for their ttl, as if the client were
+   * offline. If the call rejects with -14002, its outcome is unknown, and you should call it again.
    * @example await rtm.unsubscribe("shop");
    */
   unsubscribe(channelName: string, options?: { channelType?: ChannelType }): Promise<Reply>;
 
   /**
-   * The node replies at once: use it to measure a round trip.
+   * Sends a request that the node answers immediately. Use it to measure the round-trip time.
    * @example await rtm.ping();
    */
   ping(): Promise<Reply>;
 
   /**
-   * The locks of a channel in the shape of `navigator.locks`.
+   * Returns an object with the interface of `navigator.locks` for the locks of a channel.
    * @example await rtm.locks("shop").request("cart", async (lock) => { await save(lock.fencingToken); });
    */
   locks(channelName: string, options?: { channelType?: ChannelType }): WebLocks;
 
   /**
-   * An error of a listener goes to the console, and so does a type that does not exist.
+   * Adds an event listener. Errors thrown by a listener are logged to the console, as is an unknown event type.
    * @example rtm.addEventListener("lockLost", ({ lockName, cause, revokedBy }) => warn(`${lockName}: ${cause} ${revokedBy}`));
    * @example rtm.addEventListener("lockWanted", ({ lockName, waiters, next }) => badge(lockName, `${waiters} wait, ${next} is next`));
    * @example rtm.addEventListener("deadlock", ({ lockName, owner }) => warn(`${owner} has ${lockName} and waits for you`));
@@ -1135,15 +1250,17 @@ export default class RTM {
    */
   addEventListener<K extends keyof EventMap>(type: K, listener: (event: EventMap[K]) => void): void;
 
-  /** Removes a listener. @example rtm.removeEventListener("lock", render); */
+  /**
+   * Removes an event listener.
+   * @example rtm.removeEventListener("lock", render);
+   */
   removeEventListener<K extends keyof EventMap>(type: K, listener: (event: EventMap[K]) => void): void;
 
   /** For demonstrations and tests. */
   readonly debug: {
     /**
-     * Breaks the connection as a network would, neither logging out nor releasing; the client comes back as it always does, with
-     * several URLs at the next one.
-     * To simulate a silent connection, or one that stays away, pass your own `WebSocket`.
+     * Drops the connection as a network failure would, without logging out or releasing any locks. The client reconnects as usual, to the
+     * next URL if it has several. To simulate a connection that goes silent or stays down, pass your own `WebSocket`.
      * @example rtm.debug.dropConnection();
      */
     dropConnection(): void;

@@ -5,7 +5,7 @@ import type { AcquireOptions, LocksGrant, LocksRef } from "./rtm-locks.js";
 export type { LocksGrant, LocksRef };
 
 /**
- * Another name for `rtm.lock.withLock` with `lockNames`.
+ * Equivalent to calling `rtm.lock.withLock` with `lockNames`.
  * @example
  * await withLocks(rtm, { channel: "shop", lockNames: ["cart", "stock"], create: true }, async ({ locks: [cart, stock] }) => {
  *   await move(cart.fencingToken, stock.fencingToken);

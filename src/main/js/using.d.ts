@@ -4,8 +4,8 @@ import type RTM from "./rtm-locks.js";
 import type { AcquireOptions, Grant, LockRef } from "./rtm-locks.js";
 
 /**
- * Waits for the lock, which is released at the end of the block, whatever happens there. For Node 24 and later, and for what TypeScript 5.2
- * compiles. It waits its turn unless `retry` is false.
+ * Acquires a lock for an `await using` declaration, which releases it however the block is left. The call waits for the lock unless `retry`
+ * is false. Requires Node.js 24 or later, or code compiled by TypeScript 5.2 or later.
  * @example
  * await using grant = await holdLock(rtm, { channel: "nightly", lockName: "backup", create: true });
  * await backUp(grant.fencingToken, grant.signal);

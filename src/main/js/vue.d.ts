@@ -7,19 +7,26 @@ import type { ChannelRef, LockRef } from "./rtm-locks.js";
 export type { KeptLockRef, LockState };
 
 /**
- * Keeps a lock while the component is mounted. Components with the same lock share it.
+ * Waits for a lock and holds it while the component is mounted. Components that ask for the same lock share one grant.
  * @example const seat = useLock(rtm, { channel: "room", lockName: "seat-12" });
  */
 export function useLock(rtm: RTM, lock: KeptLockRef): Readonly<Ref<LockState>>;
 
-/** The owner of each lock of a channel, by its name; empty when it is free. @example const owners = useOwners(rtm, "documents"); */
+/**
+ * Returns an object that maps the name of each lock in a channel to its owner, or to an empty string if the lock is free.
+ * @example const owners = useOwners(rtm, "documents");
+ */
 export function useOwners(rtm: RTM, channel: string | ChannelRef): Readonly<Ref<Record<string, string>>>;
 
 /**
- * Who has mounted a component with the same lock, this user included; at most 100. Each of them shares the lock, so use it for nothing else.
+ * Returns the users who have mounted a component with the same lock, including this user, up to a maximum of 100. Each of them holds the
+ * lock in shared mode, so do not use that lock for anything else.
  * @example const viewers = useViewers(rtm, { channel: "documents", lockName: "readers of 7" });
  */
 export function useViewers(rtm: RTM, lock: LockRef): Readonly<Ref<string[]>>;
 
-/** Whether the service is in reach. @example const online = useOnline(rtm); */
+/**
+ * Returns whether the service is reachable.
+ * @example const online = useOnline(rtm);
+ */
 export function useOnline(rtm: RTM): Readonly<Ref<boolean>>;

@@ -2,61 +2,74 @@
 import type RTM from "../rtm-locks.js";
 import type { LockRef, RTMOptions } from "../rtm-locks.js";
 
-/** How the service in memory differs from a new node. */
+/** Options for the in-memory service. By default, it behaves like a newly installed node. */
 export interface LockServiceOptions {
   /**
-   * Replaces `setTimeout`, `setInterval`, `Date` and `performance.now` until `stop`: time stands still, and `advance` moves it. Without it
-   * the service lives in the time that your test has: real, or that of the fake timers of Vitest, Jest or Node.
+   * Replaces `setTimeout`, `setInterval`, `Date` and `performance.now` until you call `stop`, so that time only moves when you call
+   * `advance`. Without this option, the service uses whatever clock your test has: the real one, or the fake timers of Vitest, Jest or
+   * Node.js.
    */
   fakeTimers?: boolean;
   /**
-   * Settings of a node that change what it does, by their names in `conf/rtm-locks.yaml`.
+   * Node settings that affect the behaviour of the service, under the names that they have in `conf/rtm-locks.yaml`.
    * @example new LockService({ settings: { "limits.waitersPerLock": 1, "lock.ttlMinSeconds": 1 } });
    */
   settings?: Record<string, number>;
 }
 
 /**
- * The lock service in memory, for tests. Its clients are those of the SDK, so calls, events and errors are the same; no port is opened.
- * What a method changes has reached the clients when its promise resolves.
+ * An in-memory lock service for tests, which opens no port. It works with real SDK clients, so calls, events and errors are the same as
+ * with a node. By the time a method's promise resolves, its effects have reached the clients.
  */
 export class LockService {
   constructor(options?: LockServiceOptions);
 
-  /** A client of this user that is logged in. Each call makes another one: a tab of its own. */
+  /** Creates a client for this user and logs it in. Each call creates a new client, like a separate tab. */
   login(userId: string, options?: Partial<RTMOptions>): Promise<RTM>;
-  /** The same, not logged in. */
+  /** Creates a client for this user without logging it in. */
   client(userId: string, options?: Partial<RTMOptions>): RTM;
-  /** For clients that your app makes: the option `WebSocket`, or the global one before the app is loaded. Their URL does not matter. */
+  /**
+   * Connects clients that your app creates itself to this service, whatever their URL. Pass it as the `WebSocket` option, or install it as
+   * the global `WebSocket` before you load the app.
+   */
   readonly WebSocket: any;
 
   /**
-   * An operator takes the lock from its owner; the next waiter gets it. The owner's app is told who and why.
+   * Revokes a lock as an operator would, so that the next waiter gets it. The owner's app is told who revoked the lock and why.
    * @example await service.revoke({ channel: "room", lockName: "seat-12", revokedBy: "Ms Lee", reason: "the exam is over" });
    */
   revoke(lock: LockRef & { revokedBy?: string; reason?: string }): Promise<void>;
-  /** The ttl of the lock is over, as if its owner had been away for so long. */
+  /** Expires a lock, as if its owner had been offline for the whole ttl. */
   expire(lock: LockRef): Promise<void>;
 
-  /** Breaks the connections of a user, and lets no other one through before `reconnect`. The ttl of its locks runs. */
+  /** Drops a user's connections and blocks new ones until you call `reconnect`. The ttl of the user's locks starts to run. */
   disconnect(userId: string): Promise<void>;
-  /** The network is back. Clients that the service made are connected when this resolves, those of your app after a delay. */
+  /**
+   * Restores a user's network. Clients created by this service are connected when the promise resolves. Clients that your app created
+   * reconnect after a delay.
+   */
   reconnect(userId: string): Promise<void>;
-  /** The device of a user sleeps: nothing is sent or received before `thaw`. The service notices it after 15 s, then the ttl runs. */
+  /**
+   * Simulates a user's device going to sleep: nothing is sent or received until you call `thaw`. The service notices after 15 seconds, and
+   * then the ttl starts to run.
+   */
   freeze(userId: string): Promise<void>;
-  /** What both sides have sent since `freeze` arrives. */
+  /** Ends a `freeze`, and delivers everything that either side has sent in the meantime. */
   thaw(userId: string): Promise<void>;
 
   /**
-   * Refuses the next request of this kind. The SDK repeats by itself what may still succeed, such as after -14009.
-   * @param op as on the wire: the name of the method
-   * @param cause for `detail.cause`
+   * Makes the next request for this operation fail. Note that the SDK automatically retries temporary errors such as -14009.
+   * @param op the name of the operation in the wire protocol, which is also the name of the method
+   * @param cause the value of `detail.cause` in the error
    * @example service.refuseNext("acquireLock", -14010);
    */
   refuseNext(op: string, errorCode: number, cause?: string): void;
 
-  /** Moves the clock, and runs what is due. Needs the option `fakeTimers`. */
+  /** Advances the clock and runs the timers that become due. Requires the `fakeTimers` option. */
   advance(ms: number): Promise<void>;
-  /** Ends all connections for good, and gives the global timers back. Call it after each test, or the clients keep the process running. */
+  /**
+   * Closes all connections permanently and restores the global timers. Call it after each test, or the clients will keep the process
+   * running.
+   */
   readonly stop: () => Promise<void>;
 }
