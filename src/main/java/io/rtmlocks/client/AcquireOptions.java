@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** How to acquire a lock. Immutable: each method returns a copy. */
+/** Options for acquiring a lock. Instances are immutable: each method returns a modified copy. */
 public final class AcquireOptions {
-    /** Alone, without a time limit, and only if the lock exists. */
+    /** Acquires an existing lock in exclusive mode, with no timeout. */
     public static final AcquireOptions EXISTING = new AcquireOptions(Map.of(), null, Listeners.NONE);
 
-    /** As {@link #EXISTING}, and a missing lock is created. It is removed some minutes after its last use. */
+    /** Like {@link #EXISTING}, but creates the lock if necessary. Such a lock is removed a few minutes after its last use. */
     public static final AcquireOptions CREATE = EXISTING.with("create", true);
 
     /** Nodes of an earlier release do not know this field. The caller then holds the lock itself. */
@@ -59,17 +59,17 @@ public final class AcquireOptions {
         return new AcquireOptions(fields, timeout, next);
     }
 
-    /** Gives up after this time. */
+    /** Sets the maximum time to wait for the lock. */
     public AcquireOptions timeout(Duration limit) {
         return new AcquireOptions(fields, limit, listeners);
     }
 
-    /** Shares the lock with other clients that ask for the same. */
+    /** Acquires the lock in shared mode, so that other clients that do the same can hold it at the same time. */
     public AcquireOptions shared() {
         return with("mode", "shared");
     }
 
-    /** How many clients may share a lock that is created. */
+    /** Sets the maximum number of clients that can share the lock, if this call creates it. */
     public AcquireOptions maxHolders(int limit) {
         if (limit < 1) {
             throw new IllegalArgumentException(limit + " clients cannot share a lock");
@@ -77,68 +77,80 @@ public final class AcquireOptions {
         return with("maxHolders", limit);
     }
 
-    /** The ttl of a lock that is created: how long it waits for an owner that is offline. Whole seconds. */
+    /** Sets the ttl, in whole seconds, if this call creates the lock. The ttl is how long an owner that goes offline keeps the lock. */
     public AcquireOptions ttl(Duration ttl) {
         return with("ttl", seconds(ttl));
     }
 
-    /** The service takes the lock back after this time, and the grant ends 2 % earlier. Whole seconds. */
+    /**
+     * Sets the maximum hold time, in whole seconds. The service takes the lock back after this time, and the client considers the grant
+     * ended 2% earlier.
+     */
     public AcquireOptions maxHold(Duration limit) {
         return with("maxHoldSeconds", seconds(limit));
     }
 
     /**
-     * For so long the lock is the user's, whatever becomes of this client. When the client is closed, or loses its connection for good, the
-     * next client of the user that acquires the lock has it at once, before all who wait. Whole seconds, at most a day. Not for a shared
-     * lock.
+     * Reserves the lock for the user for the given time, regardless of what happens to this client. If the client is closed or never
+     * reconnects, the user's next client that acquires the lock gets it immediately, ahead of all waiters. The time is in whole seconds and
+     * at most one day. This option cannot be combined with {@link #shared}.
      */
     public AcquireOptions keep(Duration time) {
         return with("keepSeconds", seconds(time));
     }
 
     /**
-     * For so long nobody else has the lock, also when it is released at once: for a job that ends before other machines have asked for the
-     * lock. Whole seconds, at most a day. Not for a shared lock, nor with {@link #keep}. Nodes of an earlier release do not do this: then
-     * {@link Grant#keptFor} is zero.
+     * Keeps everybody else from getting the lock for the given time, even if you release it earlier. Use this for a job that may finish
+     * before the other machines have asked for the lock. The time is in whole seconds and at most one day. This option cannot be combined
+     * with {@link #shared} or {@link #keep}.
+     *
+     * <p>Nodes of an earlier release ignore this option, in which case {@link Grant#keptFor} is zero.
      */
     public AcquireOptions minHold(Duration time) {
         return with(MIN_HOLD, seconds(time));
     }
 
-    /** A text for everybody who sees the lock, at most 200 characters. {@link Grant#renew} changes it. */
+    /** Sets a note of at most 200 characters, shown to everybody who can see the lock. Use {@link Grant#renew} to change it. */
     public AcquireOptions note(String text) {
         return with("note", text);
     }
 
-    /** Is called with the place in the queue, at once and when it changes. 1 is next. */
+    /** Sets a listener that receives the position in the queue on joining it and whenever it changes. Position 1 is next. */
     public AcquireOptions onPosition(IntConsumer listener) {
         return onWaiting(place -> listener.accept(place.position()));
     }
 
-    /** As {@link #onPosition}, and the listener also gets an estimate of the time that is left. Of the two, the last one counts. */
+    /**
+     * Like {@link #onPosition}, but the listener also receives an estimate of the remaining wait. If you call both methods, the last call
+     * wins.
+     */
     public AcquireOptions onWaiting(Consumer<QueuePlace> listener) {
         return with("withPosition", true).with(new Listeners(listener, listeners.onWanted, listeners.onEnding));
     }
 
-    /** While this client has the lock, the listener gets who waits for it: whenever that changes, at most 4 times a second. */
+    /**
+     * Sets a listener that is told who is waiting while this client holds the lock. It is called whenever the queue changes, at most four
+     * times a second.
+     */
     public AcquireOptions onWanted(Consumer<LockWanted> listener) {
         return with("withWaiters", true).with(new Listeners(listeners.onWaiting, listener, listeners.onEnding));
     }
 
     /**
-     * While this client has the lock, the listener learns when it will lose the lock: because the longest time to hold ends, or
-     * because somebody {@linkplain #takeOver takes it over}.
+     * Sets a listener that is warned when this client is about to lose the lock, because the maximum hold time is running out or somebody
+     * is {@linkplain #takeOver taking it over}.
      */
     public AcquireOptions onEnding(Consumer<LockEnding> listener) {
         return with(new Listeners(listeners.onWaiting, listeners.onWanted, listener));
     }
 
     /**
-     * Takes the lock from its owner, before all who wait for it. The user needs the right {@code revoke}. A call of this client that waits
-     * for the lock comes first: {@linkplain LocksClient#promoteWait promote} that one instead.
+     * Takes the lock from its current owner, ahead of all waiters. The user needs the {@code revoke} right. If another call of this client
+     * is already waiting for the lock, that call goes first, so {@linkplain LocksClient#promoteWait promote} it instead.
      *
-     * @param notice how long the owner keeps the lock to finish its work; zero to take it at once. Whole seconds, at most a minute
-     * @param reason a text for the owner, at most 200 characters; may be empty
+     * @param notice how long the owner may keep the lock to finish its work, in whole seconds and at most one minute; zero takes the lock
+     *     immediately
+     * @param reason the reason that the owner is given, at most 200 characters; may be empty
      */
     public AcquireOptions takeOver(Duration notice, String reason) {
         if (notice.isNegative()) {

@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage of a channel: small texts by key. With a grant as guard, a write happens only while the lock belongs to this client; the
- * service checks that in the same step. Use {@link LocksClient#request} for revisions. Thread-safe.
+ * The storage of a channel, a small key-value store for strings. If you pass a grant as the guard of a write, the write succeeds only while
+ * this client owns that lock, which the service checks in the same step as it writes. To work with revisions, use
+ * {@link LocksClient#request}. This class is thread-safe.
  */
 public final class ChannelStorage {
     private final SessionLocks locks;
@@ -30,10 +31,10 @@ public final class ChannelStorage {
     }
 
     /**
-     * Writes all values, or none.
+     * Writes the values atomically: either all of them or none.
      *
-     * @param guard a grant of a lock of this channel, or null
-     * @throws LocksException with the code -12008 if the lock does not belong to this client any more
+     * @param guard the grant of a lock in this channel, or null to write unconditionally
+     * @throws LocksException with the code -12008 if this client no longer owns the lock
      */
     public void write(Map<String, String> values, @Nullable Grant guard) {
         List<Map<String, String>> data = values.entrySet().stream()
@@ -42,7 +43,7 @@ public final class ChannelStorage {
         change("setChannelMetadata", data, guard);
     }
 
-    /** Removes these keys. Missing ones are no error. The guard is that of {@link #write}. */
+    /** Removes the given keys, ignoring any that do not exist. The guard works as it does for {@link #write}. */
     public void remove(Collection<String> keys, @Nullable Grant guard) {
         change(
                 "removeChannelMetadata",

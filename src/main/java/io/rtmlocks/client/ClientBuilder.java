@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a {@link LocksClient}. */
+/** Configures and creates a {@link LocksClient}. */
 public final class ClientBuilder {
     /** The settings of one client. Later calls of the builder do not change them. */
     record Settings(
@@ -47,10 +47,11 @@ public final class ClientBuilder {
     }
 
     /**
-     * Adds a node. The client tries the next one whenever a connection ends or cannot be made, and after them those that the service names.
+     * Adds the URL of a node. Whenever a connection closes or cannot be established, the client tries the next URL, and after these the
+     * nodes that the service has announced.
      *
-     * @param url such as {@code wss://locks.example.com/rtm}; without a path, {@code /rtm}
-     * @throws IllegalArgumentException if it is no such URL; the message says why
+     * @param url a WebSocket URL such as {@code wss://locks.example.com/rtm}; the path defaults to {@code /rtm}
+     * @throws IllegalArgumentException if the URL is not valid; the message says why
      */
     public ClientBuilder url(String url) {
         urls.add(nodeUrl(Objects.requireNonNull(url, "url")));
@@ -71,68 +72,68 @@ public final class ClientBuilder {
         return hasPath ? uri : URI.create(scheme + "://" + uri.getRawAuthority() + "/rtm");
     }
 
-    /** The login token, for a service that asks for one. */
+    /** Sets the login token, if the service requires one. */
     public ClientBuilder token(@Nullable String loginToken) {
         token = loginToken;
         return this;
     }
 
     /**
-     * The client calls the supplier at the first login, and before a token expires. The supplier may block or fail: when it throws, or the
-     * service refuses the token, the client calls it again with backoff.
+     * Sets the source of login tokens. The client calls the supplier at the first login and before a token expires. The supplier may block.
+     * If it throws, or the service refuses its token, the client calls it again with backoff.
      */
     public ClientBuilder tokenSupplier(Supplier<String> supplier) {
         tokenSupplier = supplier;
         return this;
     }
 
-    /** The channels of this client have the type {@code STREAM}. */
+    /** Makes the client use channels of type {@code STREAM} instead of {@code MESSAGE}. */
     public ClientBuilder stream() {
         channelType = "STREAM";
         return this;
     }
 
-    /** How long an attempt to connect and log in may take. 10 seconds by default. */
+    /** Sets how long one attempt to connect and log in may take. The default is 10 seconds. */
     public ClientBuilder connectTimeout(Duration limit) {
         connectTimeout = limit;
         return this;
     }
 
-    /** How long a request may stay without a reply, also while there is no connection. 30 seconds by default. */
+    /** Sets how long to wait for the reply to a request, including any time spent disconnected. The default is 30 seconds. */
     public ClientBuilder requestTimeout(Duration limit) {
         requestTimeout = limit;
         return this;
     }
 
-    /** Decides which certificates of nodes the client trusts. Without it, those that the JDK trusts. */
+    /** Sets the TLS context that decides which node certificates to trust. By default, the client trusts those that the JDK trusts. */
     public ClientBuilder sslContext(SSLContext context) {
         tls = context;
         return this;
     }
 
     /**
-     * Connects with this {@code HttpClient}, such as for a proxy that asks for a password. The JDK finishes its handshakes on the common
-     * pool, so a program that keeps the pool busy delays them. Without this option the client uses threads of its own, and the proxy
-     * that the system properties name.
+     * Makes the client connect through the given {@code HttpClient}, for example to use a proxy that requires a password. The JDK completes
+     * that client's handshakes on the common pool, so a program that keeps the pool busy delays them. By default, the client uses its own
+     * threads and the proxy configured in the system properties.
      */
     public ClientBuilder httpClient(HttpClient client) {
         http = client;
         return this;
     }
 
-    /** Is called when the state of the connection changes, with a reason for a person. */
+    /** Sets a listener that is called whenever the state of the connection changes, with the new state and a human-readable reason. */
     public ClientBuilder onLinkChange(BiConsumer<LinkState, String> listener) {
         linkListener = listener;
         return this;
     }
 
-    /** Is called with the events for this client alone, such as {@code LOCK_LOST} and {@code LOCK_ENDING}. */
+    /** Sets a listener for the events that are addressed to this session only, such as {@code LOCK_LOST} and {@code LOCK_ENDING}. */
     public ClientBuilder onSessionEvent(Consumer<Frame> listener) {
         sessionListener = listener;
         return this;
     }
 
-    /** Returns at once. The client connects in the background, for as long as it takes, and requests wait for it. */
+    /** Creates the client and returns immediately. The client keeps trying to connect in the background, and requests wait until it has. */
     public LocksClient open() {
         Transport transport = http == null ? new SocketTransport(tls) : new HttpClientTransport(http);
         return open(new ClientThread(), transport, new Random());
@@ -152,15 +153,15 @@ public final class ClientBuilder {
     }
 
     /**
-     * Waits for the login.
+     * Creates the client and waits until it has logged in.
      *
-     * @throws LocksException if the service refuses it, or does not reply within the time limit
+     * @throws LocksException if the service refuses the login or does not reply within the timeout
      */
     public LocksClient connect() {
         return logIn(open());
     }
 
-    /** As {@link #connect()}, with a clock and a network of a test: {@code io.rtmlocks.testing} has both. */
+    /** Like {@link #connect()}, but with a simulated clock and network for tests. {@code io.rtmlocks.testing} provides both. */
     public LocksClient connect(EventLoop loop, Transport transport) {
         return logIn(open(loop, transport, new Random()));
     }

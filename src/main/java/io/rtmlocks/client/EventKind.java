@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-/** The kinds of events that a subscriber of a channel can get. protocol.md §5 and §6 describe the events. */
+/**
+ * The kinds of events that a subscriber to a channel can receive. The events are described in sections 5 and 6 of
+ * {@code src/docs/reference/protocol.md}.
+ */
 public enum EventKind {
-    /** Changes of locks; all locks of the channel first. */
+    /** A snapshot of all locks in the channel, followed by each change. */
     LOCK("withLock"),
-    /** The waiters of each lock. */
+    /** Changes to the queue of each lock. */
     QUEUE("withQueue"),
-    /** The storage of the channel, at once and after each change. */
+    /** The contents of the channel's storage, on subscribing and after each change. */
     STORAGE("withStorage");
 
     private final String option;

@@ -4,22 +4,29 @@ package io.rtmlocks.client;
 import java.util.concurrent.Executor;
 
 /**
- * The clock of a client, and the one thread on which its state changes. Any thread may call it. Only a test replaces it, see {@link
- * ClientBuilder#connect(EventLoop, Transport)}.
+ * A client's clock, and the single thread on which the client's state changes. Its methods may be called from any thread. Only tests need
+ * to supply their own implementation, through {@link ClientBuilder#connect(EventLoop, Transport)}.
  */
 public interface EventLoop {
-    /** Milliseconds of a monotonic clock that goes on while the machine is suspended. */
+    /** Returns the time in milliseconds on a monotonic clock that keeps running while the machine is suspended. */
     long nowMillis();
 
-    /** Runs the task after those before it. */
+    /** Runs the task after all tasks that were submitted earlier. */
     void execute(Runnable task);
 
-    /** Runs the code of the user, which may block. */
+    /** Returns the executor for application code, which may block. */
     Executor users();
 
-    /** @return cancels the task if it has not run yet */
+    /**
+     * Runs the task after the given delay.
+     *
+     * @return an action that cancels the task if it has not run yet
+     */
     Runnable schedule(long delayMillis, Runnable task);
 
-    /** Ends the thread after the tasks that were handed in. Later ones run at once, and are not scheduled. */
+    /**
+     * Stops the thread once the tasks already submitted have run. After that, {@link #execute} runs a task immediately, and
+     * {@link #schedule} has no effect.
+     */
     void stop();
 }

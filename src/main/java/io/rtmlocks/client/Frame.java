@@ -12,32 +12,33 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reply or an event of the service, with the fields of protocol.md.
+ * A reply or an event from the service. Its fields are described in {@code src/docs/reference/protocol.md}.
  *
- * @param fields texts, {@code Long}, {@code Double}, {@code Boolean}, lists and maps; no null
+ * @param fields the fields by name; each value is a {@code String}, {@code Long}, {@code Double}, {@code Boolean}, list or map, and never
+ *     null
  */
 public record Frame(Map<String, Object> fields) {
-    /** The field, or an empty text if it is missing. */
+    /** Returns a string field, or an empty string if it is missing. */
     public String text(String name) {
         return fields.get(name) instanceof String text ? text : "";
     }
 
-    /** The field, or 0 if it is missing. */
+    /** Returns a numeric field, or 0 if it is missing. */
     public long number(String name) {
         return fields.get(name) instanceof Number number ? number.longValue() : 0;
     }
 
-    /** The field, or false if it is missing. */
+    /** Returns a boolean field, or false if it is missing. */
     public boolean flag(String name) {
         return Boolean.TRUE.equals(fields.get(name));
     }
 
-    /** The field, or an object without fields if it is missing. */
+    /** Returns a nested object, or an empty frame if it is missing. */
     public Frame object(String name) {
         return of(fields.get(name));
     }
 
-    /** The objects of a list, such as {@code locks}; none if it is missing. */
+    /** Returns the objects in a list field such as {@code locks}, or an empty list if it is missing. */
     public List<Frame> objects(String name) {
         return fields.get(name) instanceof List<?> list
                 ? list.stream().map(Frame::of).toList()

@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * A lock that belongs to this client. Nobody else can have it while {@link #validFor} is above zero, unless somebody takes it away before
- * this client hears of it, such as by {@code revokeLock} (protocol.md, "Not promised").
+ * A lock that this client holds. Nobody else can get the lock while {@link #validFor} is above zero, unless somebody takes it away, for
+ * example with {@code revokeLock}, and this client has not yet heard of it (see {@code src/docs/concepts/guarantees.md#not-promised}).
  *
- * <p>No client can promise that a program that was suspended between a look at {@code validFor} and a write does not write late. So send
- * {@link #token} with each write, and refuse older tokens where the data is. Thread-safe.
+ * <p>A program that is paused between checking {@code validFor} and writing may still write too late, and no client can prevent that. Send
+ * the {@link #token} with each write, and have the data store refuse older tokens. This class is thread-safe.
  */
 public final class Grant implements AutoCloseable {
     private static final long RELEASE_SECONDS_MAX = 5;
@@ -48,19 +48,19 @@ public final class Grant implements AutoCloseable {
         return turns.lock().lockName();
     }
 
-    /** The fencing token: higher than that of every earlier grant of the lock. */
+    /** Returns the fencing token, which is higher than that of every earlier grant of the lock. */
     public long token() {
         return lease.fencingToken();
     }
 
-    /** How long the lock waits for this client when it is offline. */
+    /** Returns the ttl, which is how long this client keeps the lock if it goes offline. */
     public Duration ttl() {
         return Duration.ofSeconds(lease.ttlSeconds());
     }
 
     /**
-     * For how long from now nobody else can have the lock. It grows with each heartbeat of the service, but not beyond
-     * {@link #endsIn}. Once it is zero it stays zero; close the grant then, and acquire the lock again.
+     * Returns the time from now during which nobody else can get the lock. Each heartbeat from the service extends it, but never beyond
+     * {@link #endsIn}. Once it reaches zero, it stays zero: close the grant and acquire the lock again.
      */
     public Duration validFor() {
         lease.endIfOver();
@@ -68,72 +68,75 @@ public final class Grant implements AutoCloseable {
     }
 
     /**
-     * In how long the grant ends even with a good connection, because of its longest time to hold or a take-over. Nothing if it has no
-     * such end, or the nodes have an earlier release that does not state it.
+     * Returns the time until the grant ends even if the connection stays healthy, because of a maximum hold time or a take-over. The result
+     * is empty if there is no such end, or if the nodes run an earlier release that does not report it.
      */
     public Optional<Duration> endsIn() {
         return lease.endsIn();
     }
 
     /**
-     * For how long from now the lock is not free for others, whatever becomes of this client: {@link AcquireOptions#keep} or
-     * {@link AcquireOptions#minHold}. Zero for a lock that ends with its client.
+     * Returns how much longer the lock stays unavailable to others regardless of what happens to this client, as requested with
+     * {@link AcquireOptions#keep} or {@link AcquireOptions#minHold}. The result is zero for a lock that ends with its client.
      */
     public Duration keptFor() {
         return Duration.ofMillis(lease.keptMillis());
     }
 
-    /** Asks the service whether the lock still belongs to this client. If it does, {@link #validFor} then counts from this moment. */
+    /** Asks the service whether this client still owns the lock. If it does, {@link #validFor} is counted from the moment of this call. */
     public void confirm() {
         var unused = locks.scheduler()
                 .submit(() -> locks.confirm(turns.lock(), locks.requests().sendCount()));
     }
 
     /**
-     * Asks the service for another ttl and another longest time to hold, which counts from now. A shorter ttl changes nothing.
+     * Asks the service for a new ttl or a new maximum hold time, which is counted from now. A shorter ttl has no effect.
      *
-     * @param terms only {@link AcquireOptions#ttl}, {@link AcquireOptions#maxHold}, {@link AcquireOptions#keep},
-     *     {@link AcquireOptions#minHold} and {@link AcquireOptions#note} matter. With none of them this only asks whether the lock still
-     *     belongs to this client
-     * @return false if the lock does not belong to this client any more, or others wait for it and so its time to hold does not start anew
-     * @throws LocksException if the service refuses the request, or does not reply
+     * @param terms the new options, of which only {@link AcquireOptions#ttl}, {@link AcquireOptions#maxHold}, {@link AcquireOptions#keep},
+     *     {@link AcquireOptions#minHold} and {@link AcquireOptions#note} are used. If none of them is set, the call only checks that this
+     *     client still owns the lock
+     * @return false if this client no longer owns the lock, or if the hold time could not be restarted because others are waiting
+     * @throws LocksException if the service refuses the request or does not reply
      */
     public boolean renew(AcquireOptions terms) {
         return LocksClient.await(renewAsync(terms));
     }
 
-    /** As {@link #renew}, without blocking. */
+    /** Like {@link #renew}, but does not block. */
     public CompletableFuture<Boolean> renewAsync(AcquireOptions terms) {
         Objects.requireNonNull(terms, "terms");
         return locks.scheduler().submit(() -> turns.renew(this, terms));
     }
 
     /**
-     * Calls the listener when the lock is lost, at once if it is. It gets the cause: {@code REVOKED}, {@code REMOVED}, {@code OFFLINE},
-     * {@code MAX_HOLD}, {@code SESSION_LOST} when the service has forgotten this client, or {@code UNCERTAIN} when it has been silent for
-     * about the ttl of the lock. At the end of {@link #endsIn} it is called without a word from the service. After {@link #close} the
-     * listener is not called. No other listener can hold this one up.
+     * Calls the listener when the lock is lost, or immediately if it has been lost already. The listener receives the cause:
+     * {@code REVOKED}, {@code REMOVED}, {@code OFFLINE}, {@code MAX_HOLD}, {@code SESSION_LOST} if the service no longer knows this
+     * client's session, or {@code UNCERTAIN} if the service has been silent for about the lock's ttl.
+     *
+     * <p>When {@link #endsIn} runs out, the listener is called without waiting for a message from the service. Other listeners cannot delay
+     * it, and it is not called after {@link #close}.
      */
     public void onLost(Consumer<String> listener) {
         lease.onLost(cause -> locks.scheduler().callListenerAtOnce(() -> listener.accept(cause)));
     }
 
-    /** Who revoked the lock, and why; nothing unless {@link #onLost} has got {@code REVOKED}. */
+    /** Returns who revoked the lock and why. The result is empty unless {@link #onLost} has reported {@code REVOKED}. */
     public Optional<Revocation> revocation() {
         return lease.revocation();
     }
 
     /**
-     * Gives the lock to a user who waits for it, before all who have waited longer. Stop using the lock before you call this.
+     * Hands the lock over to a user who is waiting for it, ahead of those who have waited longer. Stop using the lock before you call this
+     * method.
      *
-     * @throws LocksException with the detail {@code NOT_WAITING} if no client of the user is online and waits for this lock alone. Then the
-     *     lock still belongs to this client
+     * @throws LocksException with the detail {@code NOT_WAITING} if the user has no online client that is waiting for this lock alone. In
+     *     that case, this client keeps the lock
      */
     public void handOver(String userId) {
         LocksClient.await(handOverAsync(userId));
     }
 
-    /** As {@link #handOver}, without blocking. */
+    /** Like {@link #handOver}, but does not block. */
     public CompletableFuture<Void> handOverAsync(String userId) {
         handOvers.incrementAndGet();
         return locks.scheduler()
@@ -142,21 +145,24 @@ public final class Grant implements AutoCloseable {
     }
 
     /**
-     * A signed proof for a backend that this user has the lock now: a JSON Web Token. It expires within a minute, so ask for one with each
-     * request to the backend.
+     * Requests a ticket: a signed JSON Web Token that proves to a backend that this user currently owns the lock. It expires within a
+     * minute, so get a new one for each request to the backend.
      *
-     * @throws LocksException if the lock does not belong to this client any more
+     * @throws LocksException if this client no longer owns the lock
      */
     public String ticket() {
         return LocksClient.await(ticketAsync());
     }
 
-    /** As {@link #ticket}, without blocking. */
+    /** Like {@link #ticket}, but does not block. */
     public CompletableFuture<String> ticketAsync() {
         return locks.request("getTicket", fields()).thenApply(reply -> reply.text("ticket"));
     }
 
-    /** Releases the lock, and waits a few seconds for the reply. Without a connection, the lock is released when there is one. */
+    /**
+     * Releases the lock and waits up to a few seconds for the reply. If the client is disconnected, the lock is released once it has
+     * reconnected.
+     */
     @Override
     public void close() {
         awaitRelease(releaseAsync());
@@ -172,7 +178,7 @@ public final class Grant implements AutoCloseable {
         }
     }
 
-    /** Releases the lock. Completes when the service has replied. */
+    /** Releases the lock without blocking. The future completes when the service has replied. */
     public CompletableFuture<Void> releaseAsync() {
         return locks.scheduler().submit(() -> turns.release(this));
     }

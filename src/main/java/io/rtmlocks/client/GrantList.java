@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Several locks that belong to this client. Thread-safe.
+ * Several locks that this client acquired together. This class is thread-safe.
  *
- * @param grants one for each lock, ordered by name; each has a fencing token of its own
+ * @param grants one grant for each lock, sorted by lock name, each with its own fencing token
  */
 public record GrantList(List<Grant> grants) implements AutoCloseable {
-    /** For how long from now nobody else can have any of the locks. */
+    /** Returns the time from now during which nobody else can get any of the locks. */
     public Duration validFor() {
         return grants.stream()
                 .map(Grant::validFor)
@@ -26,12 +26,12 @@ public record GrantList(List<Grant> grants) implements AutoCloseable {
         grants.forEach(grant -> grant.onLost(listener));
     }
 
-    /** Releases all locks. Completes when the service has replied. */
+    /** Releases all the locks without blocking. The future completes when the service has replied. */
     public CompletableFuture<Void> releaseAsync() {
         return CompletableFuture.allOf(grants.stream().map(Grant::releaseAsync).toArray(CompletableFuture[]::new));
     }
 
-    /** Releases all locks, and waits a few seconds for the reply. */
+    /** Releases all the locks and waits up to a few seconds for the reply. */
     @Override
     public void close() {
         Grant.awaitRelease(releaseAsync());

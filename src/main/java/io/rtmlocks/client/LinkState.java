@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-/** The connection of a client to the service. */
+/** The state of a client's connection to the service. */
 public enum LinkState {
-    /** Opens a connection. */
+    /** The client is opening a connection. */
     CONNECTING,
     CONNECTED,
-    /** The connection was lost or could not be made. The client connects again; requests wait for that. */
+    /** The connection was lost or could not be established. The client reconnects automatically, and requests wait until it has. */
     DISCONNECTED,
-    /** The service refused the login, or gave the session to another connection. The client has to be made anew. */
+    /** The service refused the login, or another connection took over the session. Create a new client to continue. */
     FAILED,
     /** {@link LocksClient#close} was called. */
     CLOSED

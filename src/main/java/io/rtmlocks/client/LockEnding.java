@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The service takes a lock from this client soon, or does not do so any more.
+ * Reports that this client is about to lose a lock, or that it keeps the lock after all.
  *
- * @param grant the lock
- * @param left how long the lock still belongs to this client, as the service counts; {@link Grant#validFor} ends a little earlier. Nothing
- *     when the lock stays, because nobody takes it over any more, or its longest time to hold was changed
- * @param revocation who takes the lock over, and why; nothing when its longest time to hold ends
+ * @param grant this client's grant of the lock
+ * @param left the time until the service takes the lock away; {@link Grant#validFor} reaches zero slightly earlier. Empty if the client
+ *     keeps the lock because the take-over was withdrawn or the maximum hold time was changed
+ * @param revocation who is taking the lock over and why, or empty if the maximum hold time is running out
  */
 public record LockEnding(Grant grant, Optional<Duration> left, Optional<Revocation> revocation) {
     static LockEnding of(Grant grant, Frame event) {

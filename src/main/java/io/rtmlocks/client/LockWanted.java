@@ -5,19 +5,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Others wait for a lock of this client, or nobody does any more.
+ * Reports that others are waiting for a lock that this client holds, or that nobody is waiting any more.
  *
- * @param grant the lock that they wait for
- * @param next the user who gets it next, or an empty text
- * @param waiters how many requests wait
- * @param queue the first 20 of them, in their order
+ * @param grant this client's grant of the lock
+ * @param next the user who gets the lock next, or an empty string if there is none
+ * @param waiters the number of waiters
+ * @param queue the first 20 waiters, in order
  */
 public record LockWanted(Grant grant, String next, int waiters, List<Waiter> queue) {
     /**
-     * A request that waits.
+     * A waiter in the queue of a lock.
      *
-     * @param online whether its client is connected; the lock passes over others
-     * @param message what its user says to the owner, or an empty text
+     * @param online whether the waiter's client is connected; offline waiters are skipped when the lock becomes free
+     * @param message the waiter's message to the owner, or an empty string
      */
     public record Waiter(String userId, Instant since, boolean online, String message) {}
 

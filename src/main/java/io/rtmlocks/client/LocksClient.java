@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with the lock service, over as many connections as it takes.
+ * A client of the lock service. It represents one session, which can span any number of connections.
  *
  * <pre>{@code
  * try (LocksClient client = LocksClient.connect("ws://localhost:8080/rtm", "backup", null);
@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The service sees a client as one owner: calls of one client for the same lock take turns. All methods are thread-safe. Methods
- * that end with {@code Async} do not block; the dependent stages of their futures run on a thread of the client, or on the calling thread.
+ * <p>The service sees a client as a single owner, so calls by one client for the same lock take turns. All methods are thread-safe. Methods
+ * whose names end in {@code Async} do not block, and the dependent stages of their futures run either on one of the client's threads or on
+ * the calling thread.
  */
 public final class LocksClient implements AutoCloseable {
     /** The client has methods for these, or does them by itself. */
@@ -53,15 +54,15 @@ public final class LocksClient implements AutoCloseable {
     /**
      * Connects and logs in.
      *
-     * @param url a node, such as {@code ws://localhost:8080/rtm}
-     * @param token the login token, or null for a service that needs none
-     * @throws LocksException if the service refuses the login, or does not reply within 10 seconds
+     * @param url the URL of a node, such as {@code ws://localhost:8080/rtm}
+     * @param token the login token, or null if the service does not require one
+     * @throws LocksException if the service refuses the login or does not reply within 10 seconds
      */
     public static LocksClient connect(String url, String userId, @Nullable String token) {
         return builder(url, userId).token(token).connect();
     }
 
-    /** For several nodes, tokens that expire, and other options. */
+    /** Returns a builder, with which you can configure several nodes, token renewal and other options. */
     public static ClientBuilder builder(String url, String userId) {
         return new ClientBuilder(userId).url(url);
     }
@@ -71,9 +72,9 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Acquires a lock. Waits until it is free, also while there is no connection.
+     * Acquires a lock, waiting until it is free. The wait continues while the client is disconnected.
      *
-     * @throws LocksException if the service refuses the request, or the time limit of the options is over
+     * @throws LocksException if the service refuses the request, or the timeout in the options expires
      */
     public Grant acquire(String channel, String lockName, AcquireOptions options) throws InterruptedException {
         return interruptibly(acquireAsync(channel, lockName, options));
@@ -91,10 +92,10 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Acquires a lock if nobody else has it, or gets it within the time limit of the options.
+     * Acquires a lock if it is free, or if it becomes free within the timeout in the options.
      *
-     * @return nothing if another client has the lock, or another call of this one
-     * @throws LocksException if the service refuses the request, or does not reply in time: its message says why
+     * @return the grant, or empty if the lock is held by another client or by another call of this client
+     * @throws LocksException if the service refuses the request or does not reply in time; the message says why
      */
     public Optional<Grant> tryAcquire(String channel, String lockName, AcquireOptions options)
             throws InterruptedException {
@@ -110,12 +111,12 @@ public final class LocksClient implements AutoCloseable {
         }
     }
 
-    /** As {@link #acquire}. Cancel the future to end the wait. */
+    /** Like {@link #acquire}, but does not block. Cancel the future to stop waiting. */
     public CompletableFuture<Grant> acquireAsync(String channel, String lockName, AcquireOptions options) {
         return start(channel, lockName, options, true);
     }
 
-    /** As {@link #acquireAsync}, but fails at once, with {@code BUSY}, if another client has the lock. */
+    /** Like {@link #acquireAsync}, but fails immediately with the detail {@code BUSY} if another client holds the lock. */
     public CompletableFuture<Grant> tryAcquireAsync(String channel, String lockName, AcquireOptions options) {
         return start(channel, lockName, options, false);
     }
@@ -127,8 +128,8 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Acquires several locks of a channel in one step: all or none. So two such calls never wait for each other, in whatever order they
-     * name their locks. Cancel the future to end the wait.
+     * Acquires several locks in one channel atomically: either all of them or none. Two such calls never deadlock, in whatever order they
+     * list their locks. Cancel the future to stop waiting.
      */
     public CompletableFuture<GrantList> acquireAllAsync(
             String channel, Collection<String> lockNames, AcquireOptions options) {
@@ -143,52 +144,53 @@ public final class LocksClient implements AutoCloseable {
         return new AcquireCall(session.locks(), locks, true, options, true).submit(Function.identity());
     }
 
-    /** As {@link #acquireAllAsync}, and waits. */
+    /** Like {@link #acquireAllAsync}, but blocks until the locks are acquired. */
     public GrantList acquireAll(String channel, Collection<String> lockNames, AcquireOptions options)
             throws InterruptedException {
         return interruptibly(acquireAllAsync(channel, lockNames, options));
     }
 
     /**
-     * Sends a message to the owner of a lock for which this client waits. It replaces the previous message, and everybody who sees the
-     * queue can read it.
+     * Sends a message to the owner of a lock that this client is waiting for. It replaces this client's previous message, and everybody who
+     * can see the queue can read it.
      *
      * @param message at most 200 characters
-     * @throws LocksException with the detail {@code NOT_WAITING} if this client does not wait for the lock
+     * @throws LocksException with the detail {@code NOT_WAITING} if this client is not waiting for the lock
      */
     public void askForLock(String channel, String lockName, String message) {
         await(request("askForLock", Map.of("channel", channel, "lockName", lockName, "message", message)));
     }
 
     /**
-     * Turns the call of this client that waits for a lock into a {@linkplain AcquireOptions#takeOver take-over}. That call gets the grant.
-     * A second promotion replaces the terms of the first, but never lengthens the notice.
+     * Turns this client's pending acquire call into a {@linkplain AcquireOptions#takeOver take-over}. The grant is still returned by that
+     * call. Promoting it again replaces the notice and the reason, but never extends the notice.
      *
-     * <p>Nodes of an earlier release cannot change a wait. There the call leaves the queue and asks again, and fails if that is refused.
+     * <p>Nodes of an earlier release cannot change a pending call. With such nodes, the call leaves the queue and sends a new request, and
+     * it fails if that request is refused.
      *
-     * @throws LocksException if the service refuses: the call then keeps its place. The detail is {@code NOT_WAITING} if no call waits for
-     *     the lock, and {@code OTHER_MODE} if it waits to share the lock, or for several
+     * @throws LocksException if the service refuses, in which case the call keeps its place in the queue. The detail is {@code NOT_WAITING}
+     *     if no call is waiting for the lock, and {@code OTHER_MODE} if the call is waiting in shared mode or for several locks
      */
     public void promoteWait(String channel, String lockName, Duration notice, String reason) {
         await(promoteWaitAsync(channel, lockName, notice, reason));
     }
 
-    /** As {@link #promoteWait}, without blocking. */
+    /** Like {@link #promoteWait}, but does not block. */
     public CompletableFuture<Void> promoteWaitAsync(String channel, String lockName, Duration notice, String reason) {
         return changeWait(channel, lockName, AcquireOptions.EXISTING.takeOver(notice, reason));
     }
 
     /**
-     * Withdraws the take-over of a call that waits. The call returns to the place that its arrival gave it; on nodes of an earlier release,
-     * to the end of the queue.
+     * Withdraws the take-over of a pending acquire call. The call returns to its original place in the queue or, with nodes of an earlier
+     * release, to the end of the queue.
      *
-     * @throws LocksException with the detail {@code NOT_WAITING} if no call waits for the lock
+     * @throws LocksException with the detail {@code NOT_WAITING} if no call is waiting for the lock
      */
     public void demoteWait(String channel, String lockName) {
         await(demoteWaitAsync(channel, lockName));
     }
 
-    /** As {@link #demoteWait}, without blocking. */
+    /** Like {@link #demoteWait}, but does not block. */
     public CompletableFuture<Void> demoteWaitAsync(String channel, String lockName) {
         return changeWait(channel, lockName, AcquireOptions.EXISTING);
     }
@@ -198,21 +200,22 @@ public final class LocksClient implements AutoCloseable {
         return session.locks().scheduler().submit(() -> session.locks().changeWait(lock, terms));
     }
 
-    /** The listener gets all locks of the channel first, then each change. */
+    /** Subscribes to the lock events of a channel. The listener receives a snapshot of all locks first, and then each change. */
     public Subscription subscribe(String channel, Consumer<Frame> listener) {
         return subscribe(channel, EnumSet.of(EventKind.LOCK), listener);
     }
 
     /**
-     * Calls the listener with the events of a channel, one after the other. After a broken connection it gets the present state again.
+     * Subscribes to the given kinds of events in a channel. The listener receives them one at a time, and gets a fresh snapshot after a
+     * reconnect.
      *
-     * @throws LocksException if the service refuses the subscription, or does not reply
+     * @throws LocksException if the service refuses the subscription or does not reply
      */
     public Subscription subscribe(String channel, Set<EventKind> kinds, Consumer<Frame> listener) {
         return await(session.listeners().subscribe(channel(channel), kinds, listener));
     }
 
-    /** The storage of a channel. */
+    /** Returns the storage of a channel. */
     public ChannelStorage storage(String channel) {
         return new ChannelStorage(session.locks(), channel(channel));
     }
@@ -222,10 +225,11 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Any other operation of protocol.md, such as {@code setLock}, {@code getLock} or {@code revokeLock}.
+     * Sends a request for an operation that has no method of its own, such as {@code setLock}, {@code getLock} or {@code revokeLock}. The
+     * operations are described in {@code src/docs/reference/protocol.md}.
      *
-     * @param fields without {@code id} and {@code op}
-     * @return the reply; fails with a {@link LocksException}
+     * @param fields the fields of the request, without {@code id} and {@code op}
+     * @return a future that completes with the reply, or fails with a {@link LocksException}
      */
     public CompletableFuture<Frame> request(String operation, Map<String, ?> fields) {
         if (OWN_OPERATIONS.contains(operation)) {
@@ -236,13 +240,13 @@ public final class LocksClient implements AutoCloseable {
         return session.locks().request(operation, all);
     }
 
-    /** Releases all locks and ends the session. Waits a few seconds for the reply of the service. */
+    /** Releases all locks and ends the session. Waits up to a few seconds for the service to reply. */
     @Override
     public void close() {
         await(closeAsync());
     }
 
-    /** As {@link #close}, without blocking. */
+    /** Like {@link #close}, but does not block. */
     public CompletableFuture<Void> closeAsync() {
         return session.close();
     }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-/** The service refused a request, or did not reply in time. protocol.md §4 explains each code. */
+/**
+ * Thrown when the service refuses a request or does not reply in time. The error codes are listed in
+ * {@code src/docs/reference/protocol.md#errors}.
+ */
 public final class LocksException extends RuntimeException {
     static final int STORAGE_OUTCOME_UNKNOWN = -12018;
     static final int TOKEN_INVALID = -10005;
@@ -57,22 +60,22 @@ public final class LocksException extends RuntimeException {
         return new LocksException(operation, code, String.valueOf(getMessage()), detail, isRetryable);
     }
 
-    /** The operation that failed, such as {@code acquireLock}; {@code login} when the service refused the client. */
+    /** Returns the operation that failed, such as {@code acquireLock}, or {@code login} if the service refused the client itself. */
     public String operation() {
         return operation;
     }
 
-    /** The error code, such as -14007. */
+    /** Returns the error code, such as -14007. */
     public int code() {
         return code;
     }
 
-    /** The cause within the code, such as {@code BUSY} or {@code TIMEOUT}; empty when there is none. */
+    /** Returns the specific cause of the error, such as {@code BUSY} or {@code TIMEOUT}, or an empty string if there is none. */
     public String detail() {
         return detail;
     }
 
-    /** Whether a new call may succeed later. */
+    /** Returns whether the call may succeed if you try again later. */
     public boolean isRetryable() {
         return isRetryable;
     }

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The place of a call in the queue of a lock.
+ * The position of a pending acquire call in the queue of a lock.
  *
- * @param lockName a call for several locks has a place in the queue of each
- * @param position 1 is next
- * @param waiters how many requests wait
- * @param expectedWait how long the call will probably still wait; nothing when that would be a guess
+ * @param lockName the name of the lock; a call for several locks has a position in each of their queues
+ * @param position the position in the queue, where 1 is next
+ * @param waiters the number of waiters
+ * @param expectedWait the estimated remaining wait, or empty if there is no reliable estimate
  */
 public record QueuePlace(String lockName, int position, int waiters, Optional<Duration> expectedWait) {
     static QueuePlace of(Frame event) {

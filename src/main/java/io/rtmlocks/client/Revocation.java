@@ -4,10 +4,10 @@ package io.rtmlocks.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who takes a lock from this client, and why.
+ * Says who is taking a lock from this client, and why.
  *
- * @param revokedBy a user, or the name that an operator gave
- * @param reason a sentence for this user, or an empty text
+ * @param revokedBy a user ID, or the name that an operator gave
+ * @param reason an explanation for this client's user, or an empty string
  */
 public record Revocation(String revokedBy, String reason) {
     static @Nullable Revocation of(Frame event) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-/** The events of a channel reach its listener until this is closed. */
+/** A subscription to the events of a channel. Its listener receives events until the subscription is closed. */
 public interface Subscription extends AutoCloseable {
     @Override
     void close();

@@ -3,22 +3,22 @@ package io.rtmlocks.client;
 
 import java.net.URI;
 
-/** Opens WebSockets to a node. Only a test replaces it. */
+/** Opens WebSocket connections to a node. Only tests need to supply their own implementation. */
 public interface Transport {
-    /** Does not block, and does not fail: its end is reported to the listener. */
+    /** An open connection. Its methods never block or throw; if the connection ends, that is reported to the listener. */
     interface Socket {
         void send(String text);
 
         void close(int code);
     }
 
-    /** Is called on any thread, one call at a time. */
+    /** Receives the events of a connection. Its methods may be called on any thread, but never concurrently. */
     interface Listener {
         void onOpen(Socket socket);
 
         void onText(String text);
 
-        /** The connection has ended, or could not be made. May be called more than once. */
+        /** Called when the connection has closed or could not be established. May be called more than once. */
         void onClose(int code, String reason);
     }
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The Java client: locks, events and storage for programs. It needs nothing but the JDK, and is a jar of its own. */
+/**
+ * The Java client, which gives programs access to locks, events and channel storage. It ships as a separate jar and depends only on the
+ * JDK.
+ */
 @NullMarked
 package io.rtmlocks.client;
 

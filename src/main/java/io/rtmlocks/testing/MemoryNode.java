@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The lock service in memory: no node, no port, several users in one test, and a clock that only the test moves. The locks follow the same
- * code as those of a node.
+ * An in-memory lock service for tests. It needs no node and opens no port, supports several users in one test, and has a clock that moves
+ * only when the test advances it. It runs the same lock logic as a real node.
  *
  * <pre>{@code
  * try (MemoryNode node = new MemoryNode()) {
@@ -21,19 +21,19 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>What a method changes has reached the clients and their listeners when it returns. Thread-safe.
+ * <p>By the time a method returns, its effects have reached the clients and their listeners. This class is thread-safe.
  */
 public final class MemoryNode implements AutoCloseable {
     private final TestClock clock = new TestClock();
     private final MemoryGateway gateway = new MemoryGateway(clock);
     private final List<LocksClient> clients = new ArrayList<>();
 
-    /** A client of this user that is logged in. Each call makes another one. */
+    /** Creates a client for this user and logs it in. Each call creates a new client. */
     public LocksClient connect(String userId) {
         return connect(LocksClient.builder("ws://in-memory/rtm", userId));
     }
 
-    /** The same with options of your own. Nodes and tokens do not matter. */
+    /** Creates a client with your own options and logs it in. The builder's URLs and tokens are ignored. */
     public LocksClient connect(ClientBuilder options) {
         LocksClient client = options.connect(clock.loopOfClient(), gateway);
         synchronized (clients) {
@@ -42,26 +42,26 @@ public final class MemoryNode implements AutoCloseable {
         return client;
     }
 
-    /** An operator takes a lock from its owner; the next waiter gets it. */
+    /** Revokes a lock as an operator would, so that the next waiter gets it. */
     public void revoke(String channel, String lockName) {
         run(() -> gateway.revoke(channel, lockName));
     }
 
-    /** Breaks the connections of a user, and lets no other one through before {@link #reconnect}. The ttl of its locks runs. */
+    /** Drops a user's connections and blocks new ones until you call {@link #reconnect}. The ttl of the user's locks starts to run. */
     public void disconnect(String userId) {
         run(() -> gateway.disconnect(userId));
     }
 
-    /** The network is back. Clients connect again within 5 seconds: {@link #advance} the clock. */
+    /** Restores a user's network. The user's clients reconnect within 5 seconds, so {@link #advance} the clock afterwards. */
     public void reconnect(String userId) {
         run(() -> gateway.reconnect(userId));
     }
 
     /**
-     * Refuses the next request of this kind. The client repeats by itself what may still succeed, such as after -14009.
+     * Makes the next request for this operation fail. Note that the client automatically retries temporary errors such as -14009.
      *
-     * @param operation as on the wire, such as {@code acquireLock}
-     * @param errorCode one of protocol.md, such as -14010
+     * @param operation the name of the operation in the wire protocol, such as {@code acquireLock}
+     * @param errorCode one of the codes in {@code src/docs/reference/protocol.md#errors}, such as -14010
      */
     public void refuseNext(String operation, int errorCode) {
         ErrorCode error = Stream.of(ErrorCode.values())
@@ -71,7 +71,7 @@ public final class MemoryNode implements AutoCloseable {
         run(() -> gateway.refuseNext(operation, error));
     }
 
-    /** Moves the clock, and does what is due, each thing at its time. */
+    /** Advances the clock, and runs each task that becomes due at its scheduled time. */
     public void advance(Duration duration) {
         clock.advance(duration.toMillis());
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The lock service in memory, for tests of programs that use the Java client. It is a jar of its own. */
+/** An in-memory lock service for testing programs that use the Java client. It ships as a separate jar. */
 @NullMarked
 package io.rtmlocks.testing;
 

@@ -18,9 +18,11 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * Lets ShedLock run a scheduled task in one process at a time. A process that stands still, dies or loses its network keeps the lock for
- * {@code lockAtMostFor}, but not for longer than the longest ttl of the service; the log says when that is shorter. The service keeps the
- * lock of a task that has ended until {@code lockAtLeastFor} is over. Thread-safe.
+ * Lets ShedLock run a scheduled task in only one process at a time.
+ *
+ * <p>A process that hangs, dies or loses its network keeps the lock for {@code lockAtMostFor}, but no longer than the service's maximum
+ * ttl. A warning is logged if that maximum is the shorter of the two. After a task has finished, the service keeps its lock until
+ * {@code lockAtLeastFor} has passed. This class is thread-safe.
  */
 public final class RtmLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = System.getLogger(RtmLockProvider.class.getName());
@@ -37,15 +39,19 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     /** The longest ttl of the service, once a task has asked for more. */
     private volatile Duration longestTtl = Duration.ofSeconds(Long.MAX_VALUE);
 
-    /** @param channel the channel of the locks, which have the names of the tasks */
+    /**
+     * Creates a provider that names each lock after its task.
+     *
+     * @param channel the channel that contains the locks
+     */
     public RtmLockProvider(LocksClient client, String channel) {
         this.client = client;
         this.channel = channel;
     }
 
     /**
-     * The grant under which the present thread runs its task, with its fencing token; of nested tasks, that of the innermost one. Nothing
-     * outside of a task, and when the lock was lost.
+     * Returns the grant, with its fencing token, of the task that the current thread is running. If tasks are nested, this is the innermost
+     * one. The result is empty outside a task, or if the lock has been lost.
      */
     public static Optional<Grant> grant() {
         Deque<Task> tasks = TASKS.get();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Locks for ShedLock, from 6 on. */
+/** A lock provider for ShedLock 6 and later. */
 @NullMarked
 package io.rtmlocks.client.shedlock;
 

@@ -16,11 +16,11 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /**
- * Locks of a channel for Spring Integration. They are reentrant. When the lock was lost, {@code tryLock} returns false
- * and {@code unlock} throws a {@link ConcurrentModificationException}; {@link RtmLock} has the details. By that a {@code
- * LockRegistryLeaderInitiator} learns that it does not lead any more.
+ * A Spring Integration lock registry for the locks of one channel. The locks are reentrant. After a lock has been lost, {@code tryLock}
+ * returns false and {@code unlock} throws a {@link ConcurrentModificationException}, which is how a {@code LockRegistryLeaderInitiator}
+ * learns that it is no longer the leader. See {@link RtmLock} for details.
  *
- * <p>An online process keeps its locks without renewing them. Thread-safe.
+ * <p>A process keeps its locks for as long as it is online, without having to renew them. This class is thread-safe.
  */
 public final class RtmLockRegistry implements RenewableLockRegistry<Lock> {
     /** Beyond this number, the registry forgets the locks that nobody uses. */
@@ -34,13 +34,19 @@ public final class RtmLockRegistry implements RenewableLockRegistry<Lock> {
     private final String channel;
     private final Map<String, RtmLock> locks = new HashMap<>();
 
-    /** @param channel the channel of the locks, which have the texts of the keys as names */
+    /**
+     * Creates a registry that names each lock after the string form of its key.
+     *
+     * @param channel the channel that contains the locks
+     */
     public RtmLockRegistry(LocksClient client, String channel) {
         this.client = client;
         this.channel = channel;
     }
 
-    /** Returns a {@link RtmLock}, which is a {@code DistributedLock} where Spring Integration knows that. */
+    /**
+     * Returns an {@link RtmLock}, which also implements {@code DistributedLock} if your version of Spring Integration has that interface.
+     */
     @Override
     public synchronized RtmLock obtain(Object lockKey) {
         if (locks.size() >= LOCKS_MAX) {
@@ -53,13 +59,13 @@ public final class RtmLockRegistry implements RenewableLockRegistry<Lock> {
                         : new RtmLock(client, channel, name));
     }
 
-    /** The grant by which the present thread has the lock, with its fencing token; nothing if it does not have it, or lost it. */
+    /** Returns the current thread's grant, with its fencing token, or empty if the thread does not hold the lock or has lost it. */
     public Optional<Grant> grant(Object lockKey) {
         return obtain(lockKey).grant();
     }
 
     /**
-     * Asks the service whether the present thread still has the lock.
+     * Checks with the service that the current thread still holds the lock.
      *
      * @throws IllegalStateException if it does not
      */
@@ -69,9 +75,9 @@ public final class RtmLockRegistry implements RenewableLockRegistry<Lock> {
     }
 
     /**
-     * The same, and gives the lock this ttl if that is longer.
+     * Checks that the current thread still holds the lock, and raises the lock's ttl to the given value if it is shorter.
      *
-     * @param ttl how long the lock waits for this process when it is offline. Whole seconds
+     * @param ttl how long this process keeps the lock if it goes offline, in whole seconds
      */
     @Override
     public void renewLock(Object lockKey, Duration ttl) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Locks for Spring Integration, from 6.5 on. */
+/** A lock registry for Spring Integration 6.5 and later. */
 @NullMarked
 package io.rtmlocks.client.spring;
 

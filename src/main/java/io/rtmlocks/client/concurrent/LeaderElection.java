@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several processes leads. Each takes part with an election of its own, under the same names.
+ * Elects one leader among several processes. Each process joins the election with the same channel and lock name.
  *
  * <pre>{@code
  * LeaderElection election = LeaderElection.join(client, "orders", "leader", grant -> {
@@ -21,19 +21,20 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p>The leader's thread is interrupted when the leadership is lost: before another process can lead, unless somebody takes the lock
- * away without a notice that arrives in time. Code that does not stop in time is stopped by its fencing token, where the data is. An
- * election goes on while the service is down. Thread-safe.
+ * <p>The leader's thread is interrupted when it loses the leadership. This happens before another process can become the leader, unless
+ * somebody takes the lock away without a notice that arrives in time. To guard against code that does not stop in time, have the data store
+ * check the fencing token. A process stays in the election while the service is down. This class is thread-safe.
  */
 public final class LeaderElection implements AutoCloseable {
-    /** The work of the leader. */
+    /** The work that a process does while it is the leader. */
     @FunctionalInterface
     public interface Leader {
         /**
-         * Runs as long as this process leads. When it returns or fails, another process leads, and this one takes part again.
+         * Does the leader's work. When this method returns or throws, the leadership passes to another process, and this one rejoins the
+         * election.
          *
-         * @param grant has the fencing token, and says in {@link Grant#validFor} whether the process still leads
-         * @throws InterruptedException when the leadership is lost, or the election is closed
+         * @param grant provides the fencing token, and tells you through {@link Grant#validFor} whether this process is still the leader
+         * @throws InterruptedException when the leadership is lost or the election is closed
          */
         void lead(Grant grant) throws InterruptedException;
     }
@@ -59,14 +60,14 @@ public final class LeaderElection implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Takes part until the election is closed. Returns at once. */
+    /** Joins the election and returns immediately. The process remains a candidate until you call {@link #close}. */
     public static LeaderElection join(LocksClient client, String channel, String name, Leader leader) {
         LeaderElection election = new LeaderElection(client, channel, name, leader);
         election.thread.start();
         return election;
     }
 
-    /** The grant by which this process leads; nothing if it does not. */
+    /** Returns the grant that makes this process the leader, or empty if it is not the leader. */
     public synchronized Optional<Grant> grant() {
         return Optional.ofNullable(leadership).filter(held -> !held.validFor().isZero());
     }
@@ -142,7 +143,10 @@ public final class LeaderElection implements AutoCloseable {
         TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
     }
 
-    /** Ends the leadership, and waits a few seconds until the leader has returned. The lock is released after that. */
+    /**
+     * Leaves the election. If this process is the leader, interrupts its work and waits up to a few seconds for it to return. The lock is
+     * released once it has returned.
+     */
     @Override
     public void close() {
         isClosed = true;

@@ -15,19 +15,20 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock of the service as a {@link Lock} of Java: one thread of all processes has it. It is reentrant.
+ * A reentrant {@link Lock} backed by the lock service. At most one thread across all processes holds it.
  *
- * <p>The service can revoke the lock, and the lock can expire while the client is offline. After such a loss:
+ * <p>The lock can be revoked, and it can expire while the client is offline. After such a loss:
  *
  * <ul>
  *   <li>{@link #grant} is empty.
- *   <li>{@code tryLock} returns false. The thread has no hold of the lock any more, and its next call may acquire the lock anew.
- *   <li>{@code lock} acquires the lock anew, under a new fencing token.
+ *   <li>{@code tryLock} returns false. The thread then no longer holds the lock, and its next call can acquire it again.
+ *   <li>{@code lock} acquires the lock again, with a new fencing token.
  *   <li>{@code unlock} throws a {@link ConcurrentModificationException} for each hold that was lost.
  * </ul>
  *
- * <p>All methods that acquire throw a {@link LocksException} when the service refuses the request. {@code tryLock} also throws it when no
- * service answers, and so returns false only if somebody else has the lock. Thread-safe.
+ * <p>All methods that acquire the lock throw a {@link LocksException} if the service refuses the request. {@code tryLock} also throws it if
+ * the service does not answer, so false means that somebody else holds the lock, apart from the loss described above. This class is
+ * thread-safe.
  */
 public class RtmLock implements Lock {
     private interface Attempt {
@@ -48,12 +49,16 @@ public class RtmLock implements Lock {
     /** Belongs to the thread that has the local lock. */
     private @Nullable Grant grant;
 
-    /** A lock that is created if it is missing. */
+    /** Uses the named lock, which is created in the service if it does not exist. */
     public RtmLock(LocksClient client, String channel, String name) {
         this(client, channel, name, AcquireOptions.CREATE);
     }
 
-    /** @param options for each grant; their time limit does not matter */
+    /**
+     * Uses the named lock with the given options.
+     *
+     * @param options the options for each acquisition; their timeout is ignored
+     */
     public RtmLock(LocksClient client, String channel, String name, AcquireOptions options) {
         this.client = client;
         this.channel = channel;
@@ -62,8 +67,8 @@ public class RtmLock implements Lock {
     }
 
     /**
-     * The grant by which the present thread has the lock, with its fencing token; nothing if it does not have the lock, or lost it. Other
-     * threads may use the grant as well, such as for {@link Grant#validFor}.
+     * Returns the current thread's grant, with its fencing token, or empty if the thread does not hold the lock or has lost it. The grant
+     * can be passed to other threads, for example to check {@link Grant#validFor}.
      */
     public Optional<Grant> grant() {
         return local.isHeldByCurrentThread()
@@ -71,7 +76,7 @@ public class RtmLock implements Lock {
                 : Optional.empty();
     }
 
-    /** Whether a thread of this process has the lock or waits for it. */
+    /** Returns whether any thread in this process holds the lock or is waiting for it. */
     public boolean isInUse() {
         return local.isLocked() || local.hasQueuedThreads();
     }
@@ -81,7 +86,11 @@ public class RtmLock implements Lock {
         lock(options);
     }
 
-    /** @param ttl how long the lock waits for this process when it is offline. Whole seconds */
+    /**
+     * Acquires the lock with the given ttl, waiting until it is free.
+     *
+     * @param ttl how long this process keeps the lock if it goes offline, in whole seconds
+     */
     public void lock(Duration ttl) {
         lock(options.ttl(ttl));
         extend(ttl);
@@ -129,9 +138,9 @@ public class RtmLock implements Lock {
     }
 
     /**
-     * Acquires the lock if it gets free in time.
+     * Acquires the lock if it becomes free within the given time.
      *
-     * @param ttl how long the lock waits for this process when it is offline. Whole seconds
+     * @param ttl how long this process keeps the lock if it goes offline, in whole seconds
      */
     public boolean tryLock(Duration time, Duration ttl) throws InterruptedException {
         boolean isAcquired = tryLock(time.toNanos(), options.ttl(ttl));
@@ -215,7 +224,7 @@ public class RtmLock implements Lock {
         return new ConcurrentModificationException("the lock " + this + " was lost before it was released");
     }
 
-    /** A distributed lock has none. */
+    /** Not supported, because a distributed lock has no conditions. */
     @Override
     public Condition newCondition() {
         throw new UnsupportedOperationException("a distributed lock has no conditions");

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A number of permits for the clients of all processes. A permit is a {@link Grant}: close it to give it back.
+ * A semaphore whose permits are shared by the clients of all processes. A permit is a {@link Grant}; close it to release it.
  *
  * <pre>{@code
  * RtmSemaphore downloads = new RtmSemaphore(client, "shop", "downloads", 3);
@@ -20,8 +20,9 @@ import java.util.concurrent.ExecutionException;
  * }
  * }</pre>
  *
- * <p>A client has one permit at most: its threads take turns. Make a client for each thread that shall have a permit of its own. Each
- * semaphore sets the number of permits at its first use; a smaller number takes no permit away. Thread-safe.
+ * <p>A client holds at most one permit, so threads that share a client take turns. Create a separate client for each thread that needs its
+ * own permit. Each instance sets the number of permits when it is first used. Lowering the number does not revoke permits that are already
+ * held. This class is thread-safe.
  */
 public final class RtmSemaphore {
     private final LocksClient client;
@@ -31,7 +32,11 @@ public final class RtmSemaphore {
     private final AcquireOptions options;
     private volatile boolean isNumberSet;
 
-    /** @param permits from 1 to 1,000,000 */
+    /**
+     * Creates a semaphore backed by the named lock.
+     *
+     * @param permits the number of permits, from 1 to 1,000,000
+     */
     public RtmSemaphore(LocksClient client, String channel, String name, int permits) {
         this.client = client;
         this.channel = channel;
@@ -41,7 +46,7 @@ public final class RtmSemaphore {
     }
 
     /**
-     * Waits for a permit, also while there is no connection.
+     * Waits for a permit. The wait continues while the client is disconnected.
      *
      * @throws LocksException if the service refuses the request
      */
@@ -51,11 +56,11 @@ public final class RtmSemaphore {
     }
 
     /**
-     * Takes a permit if there is one in time.
+     * Acquires a permit if one becomes available within the given time.
      *
-     * @param time zero not to wait
-     * @return nothing if others have all permits
-     * @throws LocksException if the service refuses the request, or does not reply
+     * @param time the maximum time to wait, or zero to not wait at all
+     * @return the permit, or empty if others hold all the permits
+     * @throws LocksException if the service refuses the request or does not reply
      */
     public Optional<Grant> tryAcquire(Duration time) throws InterruptedException {
         setNumber();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Locks, semaphores and leader elections of the service in the shape of {@code java.util.concurrent}. */
+/** Distributed locks, semaphores and leader elections in the style of {@code java.util.concurrent}. */
 @NullMarked
 package io.rtmlocks.client.concurrent;
 
