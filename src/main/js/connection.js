@@ -159,7 +159,7 @@ export function createConnection(options) {
     try {
       socket = new WebSocket(url, "rtm-locks.v1");
     } catch (error) {
-      const reason = WebSocket ? `cannot connect to ${url}: ${error}` : "no WebSocket here: hand one in";
+      const reason = WebSocket ? `cannot connect to ${url}: ${error}` : "this runtime has no WebSocket: pass one in the WebSocket option";
       return lose(BAD_FRAMES, reason, refusal("login", FAILED, reason));
     }
     listen(socket, now(), url);
@@ -193,7 +193,7 @@ export function createConnection(options) {
       if (mine === socket) run(event);
     };
     const sendLogin = ifCurrent(() => transmit(loginText()));
-    const onTokenError = ifCurrent((error) => lose(COMES_BACK, `no token: ${error}`));
+    const onTokenError = ifCurrent((error) => lose(COMES_BACK, `could not get a login token: ${error}`));
     mine.onopen = () => {
       isOpen = true;
       hooks.prepareLogin().then(sendLogin, onTokenError);

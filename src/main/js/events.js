@@ -24,7 +24,7 @@ export const createEvents = () => {
     },
     add(type = "", /** @type {any} */ listener) {
       requireFunction(listener);
-      if (!listeners.has(type) && !TYPES.includes(type)) console.warn(`rtm-locks: no event "${type}", but ${TYPES}`);
+      if (!listeners.has(type) && !TYPES.includes(type)) console.warn(`rtm-locks: unknown event "${type}"; expected one of ${TYPES}`);
       if (!listeners.has(type)) listeners.set(type, new Map());
       listeners.get(type)?.set(listener, inItsZone(listener));
     },

@@ -73,7 +73,7 @@ export function createLockApi(session) {
     if (isAbandoned) return giveBack(reply);
     if (reply.mode && reply.mode !== modeOf(fields)) {
       giveBack(reply);
-      throw refusal("acquireLock", BUSY, `the page before waited in the mode "${reply.mode}": ask again`, "OTHER_MODE");
+      throw refusal("acquireLock", BUSY, `the previous page was waiting in "${reply.mode}" mode: try again`, "OTHER_MODE");
     }
     if (releases.crosses(reply, request)) {
       giveBack(reply);
@@ -130,7 +130,7 @@ export function createLockApi(session) {
 
   // Hold
 
-  const inUse = () => refusal("acquireLock", BUSY, "in use by another call", "TIMEOUT");
+  const inUse = () => refusal("acquireLock", BUSY, "the lock is in use by another call", "TIMEOUT");
 
   /**
    * Waits for its turn among this client's calls, and acquires. While other clients wait, it does not join the calls that share the lock.

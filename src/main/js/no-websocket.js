@@ -25,7 +25,7 @@ const RETRY_MS = 30_000;
 const TRY_WEBSOCKET = 4000;
 
 /** The cause with which the client goes on over HTTP. */
-export const ONLY_HTTP = "the node answers, but no WebSocket gets through";
+export const ONLY_HTTP = "the node is reachable, but WebSocket connections are blocked";
 
 /** URLs whose cause is in the console. */
 const explained = new Set();
@@ -48,18 +48,18 @@ const doesWebSocketAnswer = (/** @type {string} */ url, withinMs = ANSWERS_WITHI
 
 const findCause = async (/** @type {string} */ url) => {
   const { document, location, navigator } = /** @type {any} */ (globalThis);
-  if (!/\/rtm(\?|$)/.test(url)) return "the path of a node ends with /rtm";
-  if (/^ws:/.test(url) && location?.protocol === "https:") return "a page with https: needs wss:";
+  if (!/\/rtm(\?|$)/.test(url)) return "the URL of a node must end with /rtm";
+  if (/^ws:/.test(url) && location?.protocol === "https:") return "an https: page must use a wss: URL";
   if (!location) return `to see why, open ${toHttp(url)}`;
   const sentAt = now();
   const reply = await fetch(toHttp(url), { method: "POST", body: "{}" }).catch(ignore);
   const withinMs = Math.max(ANSWERS_WITHIN_MS, ROUND_TRIPS * since(sentAt));
   if (reply?.status === BAD_REQUEST) return (await doesWebSocketAnswer(url, withinMs)) ? "" : ONLY_HTTP;
-  if (reply) return `no node, but HTTP status ${reply.status}`;
+  if (reply) return `the server is not an rtm-locks node (HTTP status ${reply.status})`;
   // Only now: a frame of another site never has the permission, and needs none for most nodes.
   for (const name of document ? LOCAL_NETWORK : []) {
     const permission = await navigator.permissions?.query({ name }).catch(ignore);
-    if (permission?.state === "denied") return "the browser keeps this page from your network: see the site's settings";
+    if (permission?.state === "denied") return "the browser blocks this page's access to the local network: check the site settings";
   }
   return `to see why, open ${toHttp(url)}`;
 };
@@ -67,7 +67,7 @@ const findCause = async (/** @type {string} */ url) => {
 /** Why no WebSocket gets through to this URL, as far as the page can find out; empty if one does. */
 export const explore = async (/** @type {string} */ url, needsWebSocket = false) => {
   const cause = await findCause(url);
-  const outcome = cause === ONLY_HTTP && !needsWebSocket ? "goes on over HTTP with" : "cannot connect to";
+  const outcome = cause === ONLY_HTTP && !needsWebSocket ? "falling back to HTTP for" : "cannot connect to";
   if (cause && !explained.has(url)) console.warn(`rtm-locks: ${outcome} ${url}: ${cause}`);
   explained.add(url);
   return cause;
@@ -80,7 +80,7 @@ export class SubstituteSocket {
     const retry = async (/** @type {number} */ delayMs) => {
       if (!socket.onclose || socket.readyState > 1) return;
       if (!socket.canWait?.() || !(await doesWebSocketAnswer(url))) startTimer(retry, delayMs, 2 * delayMs);
-      else socket.onclose({ code: TRY_WEBSOCKET, reason: "a WebSocket gets through" });
+      else socket.onclose({ code: TRY_WEBSOCKET, reason: "switching back to WebSocket" });
     };
     startTimer(retry, RETRY_MS, 2 * RETRY_MS);
     return socket;

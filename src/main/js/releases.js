@@ -43,7 +43,7 @@ export function createReleases({ requests, grants, start, onReleased }) {
     const { to, keep, lockNames, locks = lockNames && locksIn(fields) } = fields;
     if (locks) return (await Promise.all(locks.map((/** @type {any} */ lock) => release({ keep, ...lock }))))[0];
     // The `next` of an event when nobody waits online.
-    if (to === "") throw refusal("releaseLock", BUSY, "nobody waits", "NOT_WAITING");
+    if (to === "") throw refusal("releaseLock", BUSY, "nobody is waiting for the lock", "NOT_WAITING");
     const lock = lockRefOf(fields);
     lock.fencingToken ??= grants.get(lock)?.lock.fencingToken;
     const onReply = (/** @type {any} */ reply) => {

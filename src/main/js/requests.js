@@ -124,7 +124,7 @@ export function createRequests({ timeoutMs, nextId, send }) {
   };
 
   const warnOnce = (/** @type {RtmError} */ { message }) => {
-    if (!isWarned) console.warn(`rtm-locks: the service throttles this client: ${message}`);
+    if (!isWarned) console.warn(`rtm-locks: the service is throttling this client: ${message}`);
     isWarned = true;
   };
 

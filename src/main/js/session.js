@@ -174,7 +174,7 @@ export function createSession({ options, emit }) {
   };
 
   const onLoginTimeout = (/** @type {boolean} */ isFirst) => {
-    const reason = `no login at ${urls} within ${connectTimeoutMs} ms: ${lastFailure.reason ?? lastFailure}`;
+    const reason = `could not log in at ${urls} within ${connectTimeoutMs} ms: ${lastFailure.reason ?? lastFailure}`;
     const error = lastFailure.error ? lastFailure : refusal("login", UNAVAILABLE, reason);
     if (isFirst) connection.close({ state: "FAILED", reason, cause: error });
     else endLoginWait("reject", error);
@@ -279,7 +279,7 @@ export function createSession({ options, emit }) {
     lifecycle.listenLast();
     withoutQuorum = quorum ? 0 : withoutQuorum + 1;
     // The node may be cut off from the others, while another one serves.
-    if (withoutQuorum >= WITHOUT_QUORUM_MAX) return connection.drop("the node is cut off");
+    if (withoutQuorum >= WITHOUT_QUORUM_MAX) return connection.drop("the node has no quorum");
     for (const lock of grants.needingProof()) askShard(lock).catch(ignore);
   };
 

@@ -23,7 +23,7 @@ const ATTEMPTS_MAX = 1000;
 const LEAVING_MS = 50;
 const LEAVING_MS_MAX = 1000;
 
-const SECOND_CLIENT = "rtm-locks: this page has two clients";
+const SECOND_CLIENT = "rtm-locks: this page has created two clients";
 
 /** The clients of this page, by their place. @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>} */
 const places = new Map();

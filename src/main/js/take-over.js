@@ -66,7 +66,7 @@ export function createTakeOver({ session, wish, isOver, onRefusal }) {
     /** @param {Terms} [how] */
     request(how) {
       if (isOver() || grants.get(wish)) return;
-      if (modeOf(wish) === "shared") onRefusal(refusal("changeWait", BUSY, "a shared lock takes nothing over", "OTHER_MODE"));
+      if (modeOf(wish) === "shared") onRefusal(refusal("changeWait", BUSY, "a shared request cannot take over", "OTHER_MODE"));
       else promote((wish.takeOver = { ...how }));
     },
 

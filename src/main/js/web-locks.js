@@ -13,9 +13,9 @@ const EXCLUSIVE = "exclusive";
 const SHARED = "shared";
 
 const checkOptions = (/** @type {any} */ { mode = EXCLUSIVE, ifAvailable, steal, signal }) => {
-  if (mode !== EXCLUSIVE && mode !== SHARED) throw new TypeError(`no such mode: ${mode}`);
+  if (mode !== EXCLUSIVE && mode !== SHARED) throw new TypeError(`unknown mode: ${mode}`);
   if ((steal && (mode === SHARED || ifAvailable)) || (signal && (ifAvailable || steal)))
-    throw new DOMException("these options", "NotSupportedError");
+    throw new DOMException("this combination of options is not supported", "NotSupportedError");
 };
 
 /**

@@ -178,7 +178,7 @@ test("badUrl_failsTheLogin_notForATimeOnly", inWorld(async (world) => {
 
 test("noWebSocket_failsTheLogin_sayingWhatToDo", inWorld(async (world) => {
   const rtm = (await world.page()).client({ WebSocket: undefined });
-  await assert.rejects(rtm.login(), { errorCode: -14001, retryable: false, message: /no WebSocket here: hand one in/ });
+  await assert.rejects(rtm.login(), { errorCode: -14001, retryable: false, message: /this runtime has no WebSocket: pass one/ });
 }));
 
 test("drainingNode_1001_reconnectsAtOnceToTheNextUrl", inWorld(async (world) => {
@@ -474,7 +474,7 @@ test("upgradeRefused_failsTheLoginInTime_sayingWhatItMayBe_andIsLeftAtThat", inW
     await world.time.advance(100);
   }
   assert.equal(refused.errorCode, -14009);
-  assert.match(refused.message, /no login at ws:\/\/one\/rtm within 3000 ms: cannot connect to .*open http:\/\/one\/rtm$/);
+  assert.match(refused.message, /could not log in at ws:\/\/one\/rtm within 3000 ms: cannot connect to .*open http:\/\/one\/rtm$/);
   assert.equal(rtm.linkState, "FAILED");
   const { length } = world.server.connections;
   await world.time.advance(600_000);
@@ -483,7 +483,7 @@ test("upgradeRefused_failsTheLoginInTime_sayingWhatItMayBe_andIsLeftAtThat", inW
 
 test("originRefused_4403_isFinal_andSaysWhatTheNodeSays", inWorld(async (world) => {
   const rtm = (await world.page()).client();
-  const message = "pages of this origin may not connect: see http.allowedOrigins";
+  const message = "this origin is not allowed to connect: see http.allowedOrigins";
   const refused = assert.rejects(rtm.login(), { errorCode: -14001, retryable: false, message });
   await world.last.accept();
   await world.last.hangUp(4403, message);

@@ -143,7 +143,7 @@ test("nodeThatIsDown_isNotLookedForOverHttp", inNetwork(Refused, async ({ world,
 }));
 
 test("webSocketOfTheApp_isTheOnlyWay", inNetwork(Refused, async ({ world, http, newClient }) => {
-  const refused = assert.rejects(newClient({ WebSocket: Refused }).login(), { reason: /but no WebSocket gets through/ });
+  const refused = assert.rejects(newClient({ WebSocket: Refused }).login(), { reason: /but WebSocket connections are blocked/ });
   await world.time.advance(10_000);
   await refused;
   assert.equal(http.open.length, 0);

@@ -281,7 +281,7 @@ test("addEventListener_forATypeThereIsNot_warnsOnce_andDoesNoHarm", inWorld(asyn
   await world.last.say({ event: "lock", eventType: "SET", ...LOCK });
   console.warn = warn;
   assert.equal(said.length, 3);
-  assert.match(said[2], /no event "lcok", but lock,storage/);
+  assert.match(said[2], /unknown event "lcok"; expected one of lock,storage/);
 }));
 
 test("eventBeforeReply_lockLost_refusesTheGrantThatComesAfterIt", inWorld(async (world) => {
@@ -360,7 +360,7 @@ test("throttled_isSaidInTheConsole_once", inWorld(async (world) => {
   await turn();
   for (const frame of world.last.received.splice(0)) await world.last.refuse(frame, -10021, { reason: "raise limits.opsPerSecond" });
   console.warn = warn;
-  assert.deepEqual(said, ["rtm-locks: the service throttles this client: raise limits.opsPerSecond"]);
+  assert.deepEqual(said, ["rtm-locks: the service is throttling this client: raise limits.opsPerSecond"]);
 }));
 
 for (const timeoutMs of [2 ** 31, Infinity]) {

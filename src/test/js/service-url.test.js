@@ -35,7 +35,7 @@ test("firstConnectionFails_isExplainedInTheConsole_once", inWorld(async (world) 
   globalThis.location = { href: "https://shop.example/", protocol: "https:" };
   for (const [url, explanation] of [
     ["wss://one:8080", /cannot connect to wss:\/\/one:8080\/: the path of a node ends with \/rtm/],
-    ["ws://one/rtm", /needs wss:/],
+    ["ws://one/rtm", /must use a wss: URL/],
     ["wss://one/rtm", /to see why, open https:\/\/one\/rtm$/],
   ]) {
     await connectsTo(world, url);
@@ -69,9 +69,9 @@ test("firstConnectionFails_thePageFindsOutWhy_andTheLoginSaysSo", inWorld(async 
   globalThis.location = { href: "https://shop.example/", protocol: "https:" };
   globalThis.document = {};
   for (const [found, cause, its = {}] of [
-    [{ status: 502 }, /no node, but HTTP status 502/],
+    [{ status: 502 }, /not an rtm-locks node \(HTTP status 502\)/],
     [undefined, /to see why, open https:\/\/one\/locks\/rtm/],
-    [undefined, /the browser keeps this page from your network/, PERMISSION_DENIED],
+    [undefined, /the browser blocks this page's access to the local network/, PERMISSION_DENIED],
   ]) {
     const asked = new Set();
     globalThis.fetch = async (url) => (asked.add(url), found ?? Promise.reject(new TypeError("failed")));

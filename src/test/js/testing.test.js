@@ -157,7 +157,7 @@ test("estimate_endingWithinAMillisecond_isValidForAWholeOne", () =>
 test("writeWithAnEmptyTicket_isRefused", withService({}, async (service) => {
   const backend = await service.login("backend");
   const write = backend.storage.setChannelMetadata({ channel: "room", data: [{ key: "title", value: "Hamlet" }], ticket: "" });
-  await assert.rejects(write, { errorCode: -12008, message: "the ticket is refused: it is empty" });
+  await assert.rejects(write, { errorCode: -12008, message: "the ticket was refused: it is empty" });
 }));
 
 test("refuseNext_refusesOnce", withService({}, async (service) => {
@@ -173,7 +173,7 @@ test("settings_areThoseOfANode", withService({ settings: { "limits.waitersPerLoc
   const [alice, bob] = await Promise.all([service.login("alice"), service.login("bob")]);
   await alice.lock.acquireLock(SEAT);
   await assert.rejects(bob.lock.acquireLock({ ...SEAT, retry: true }), ({ detail }) => detail.cause === "QUEUE_FULL");
-  assert.throws(() => new LockService({ settings: { waitersPerLock: 0 } }), /no such setting: waitersPerLock, but limits/);
+  assert.throws(() => new LockService({ settings: { waitersPerLock: 0 } }), /unknown setting waitersPerLock; expected one of limits/);
 }));
 
 test("advance_withoutFakeTimers_saysWhatToDo", withService({}, async (service) => {

@@ -45,7 +45,7 @@ export class Channel {
     const { channels, settings } = this.service;
     const isUsed = (/** @type {Channel} */ { locks, storage }) => locks.size > 0 || storage.items.size > 0;
     if (!isUsed(this) && [...channels.values()].filter(isUsed).length >= settings["limits.channelsPerShard"])
-      throw new Refusal(-14001, "the shard has as many channels as limits.channelsPerShard allows", { cause: "TOO_MANY_CHANNELS" });
+      throw new Refusal(-14001, "the shard has reached its channel limit (limits.channelsPerShard)", { cause: "TOO_MANY_CHANNELS" });
   }
 
   // Events

@@ -66,10 +66,12 @@ export class Lock {
   ownerText() {
     const { owners } = this;
     const next = this.nextWaiter();
-    if (!owners.length) return next ? `'${next.session.userId}' waits for the lock with others` : "the lock is free";
+    if (!owners.length) return next ? `'${next.session.userId}' is waiting for this lock together with other locks` : "the lock is free";
     const [{ session: { userId }, isLeft, keep }] = owners;
     if (!isLeft) return `the lock is owned by '${userId}'${owners[1] ? ` and ${owners.length - 1} more` : ""}`;
-    return keep?.isForUser ? `the lock is kept for '${userId}'` : `'${userId}' has released the lock, and it becomes free later`;
+    return keep?.isForUser
+      ? `the lock is kept for '${userId}'`
+      : `'${userId}' has released the lock, but its minimum hold time has not passed yet`;
   }
 
   /** A refusal that names the present owner. @param {number} errorCode @param {string} reason @param {string} [cause] */

@@ -50,7 +50,7 @@ export const OPERATIONS = {
     const locks = namesIn(request).map((name) => channel.locks.get(name) ?? new Lock(channel, name, request));
     const waiter = new Waiter(session, request, locks);
     const awaited = locks.find((lock) => lock.waiterOf(session));
-    if (awaited) throw new Refusal(-14003, "you already wait for this lock", undefined, awaited.ref.lockName);
+    if (awaited) throw new Refusal(-14003, "you are already waiting for this lock", undefined, awaited.ref.lockName);
     if (!create) for (const name of namesIn(request)) channel.lock(name);
     const isOwner = locks.some((lock) => lock.ownerOf(session));
     if (!isOwner) checkMayOwn(waiter);
@@ -77,9 +77,9 @@ export const OPERATIONS = {
   changeWait(session, request, channel) {
     const lock = channel.lock(request.lockName);
     const waiter = waitMeant(lock, session, request);
-    if (!waiter) throw lock.refusal(-14007, "you do not wait for this lock", "NOT_WAITING");
+    if (!waiter) throw lock.refusal(-14007, "you are not waiting for this lock", "NOT_WAITING");
     if (request.takeOver && (waiter.isShared || waiter.request.lockNames))
-      throw lock.refusal(-14007, "only a wait for one lock in 'exclusive' mode can take it over", "OTHER_MODE");
+      throw lock.refusal(-14007, "only a request that is waiting for a single lock in 'exclusive' mode can take it over", "OTHER_MODE");
     session.reply(request);
     waiter.change(request.takeOver);
   },
@@ -87,7 +87,7 @@ export const OPERATIONS = {
   askForLock(session, request, channel) {
     const lock = channel.lock(request.lockName);
     const waiter = lock.waiterOf(session);
-    if (!waiter) throw lock.refusal(-14007, "you do not wait for this lock", "NOT_WAITING");
+    if (!waiter) throw lock.refusal(-14007, "you are not waiting for this lock", "NOT_WAITING");
     waiter.message = request.message;
     session.reply(request);
     for (const each of waiter.locks) each.notifier.changed();
@@ -138,7 +138,7 @@ export const OPERATIONS = {
   subscribe(session, request, channel) {
     const { subscriptions } = session;
     if (!subscriptions.has(channel) && subscriptions.size >= channel.service.settings["limits.subscriptionsPerSession"]) {
-      const limit = "as many as limits.subscriptionsPerSession allows: unsubscribe from a channel first";
+      const limit = "the most that limits.subscriptionsPerSession allows: unsubscribe from a channel first";
       const reason = `the session has ${subscriptions.size} subscriptions, ${limit}`;
       throw new GatewayRefusal(-14001, reason, { cause: "TOO_MANY_SUBSCRIPTIONS" });
     }
@@ -188,12 +188,12 @@ const checkMayWait = ({ service, session: { userId }, request, locks }, busy) =>
   if (!request.retry) throw busy.refusal(-14007, busy.ownerText(), "BUSY");
   const full = locks.find(({ waiters }) => waiters.length >= waitersMax);
   if (full) {
-    const count = `${full.waiters.length} waiters, as many as limits.waitersPerLock allows`;
+    const count = `${full.waiters.length} waiters, the most that limits.waitersPerLock allows`;
     throw full.refusal(-14007, `${full.ownerText()} and its queue is full: ${count}`, "QUEUE_FULL");
   }
   const waits = service.locks.flatMap(({ waiters }) => waiters).filter(({ session }) => session.userId === userId).length;
   if (waits + locks.length > waitsMax) {
-    const count = `your sessions already wait for ${waits} locks, as many as limits.waitersPerUser allows`;
+    const count = `your sessions are already waiting for ${waits} locks, the most that limits.waitersPerUser allows`;
     throw busy.refusal(-14007, `${busy.ownerText()}, and ${count}`, "TOO_MANY_WAITS");
   }
 };
@@ -213,14 +213,14 @@ const grantToRelease = (lock, session, { fencingToken, keep, acquireId = Infinit
   const own = lock.ownerOf(session) ?? (keep ? undefined : kept);
   const [owner] = lock.owners;
   if (!own) {
-    if (kept) throw lock.refusal(-14006, "none of your sessions has the lock, and it is kept for you already");
+    if (kept) throw lock.refusal(-14006, "none of your sessions holds the lock; it is already being kept for you");
     const isOwn = owner?.session.userId === session.userId && !owner.isLeft;
     throw lock.refusal(-14006, !owner ? "nobody owns the lock" : isOwn ? "another session of yours owns the lock" : lock.ownerText());
   }
   if (fencingToken && fencingToken !== own.token)
     throw lock.refusal(-14006, `you own the lock with token ${own.token}, not ${fencingToken}`);
   if (own.session === session && own.acquireId > acquireId)
-    throw lock.refusal(-14006, "you have acquired the lock again since the request that 'acquireId' names");
+    throw lock.refusal(-14006, "'acquireId' refers to an earlier request, and you have acquired the lock again since then");
   return own;
 };
 
@@ -231,7 +231,8 @@ const heirOf = (owner, to) => {
   const heir = lock.waiters.find((waiter) =>
     waiter.session.isOnline && waiter.session.userId === to && !waiter.request.lockNames && lock.hasRoom(waiter, others));
   if (heir) return heir;
-  throw lock.refusal(-14007, `you keep the lock: '${to}' is not online, does not wait for it, or not for it alone`, "NOT_WAITING");
+  const reason = `you still own the lock: '${to}' is offline, is not waiting for it, or is waiting for several locks`;
+  throw lock.refusal(-14007, reason, "NOT_WAITING");
 };
 
 /** The grant that guards a write, or that a ticket proves. @param {Session} session @param {any} request @param {Channel} channel */

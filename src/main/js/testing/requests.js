@@ -58,9 +58,10 @@ const faultOfName = (text) => {
   const found = /[\p{Control}\p{Surrogate}]/u.exec(text);
   const number = found && found[0].charCodeAt(0);
   const code = number?.toString(16).toUpperCase().padStart(4, "0");
-  if (found) return `has ${Number(number) < 256 ? "a control" : "half a"} character (U+${code}) at position ${found.index + 1}`;
+  if (found)
+    return `has ${Number(number) < 256 ? "a control character" : "an unpaired surrogate"} (U+${code}) at position ${found.index + 1}`;
   const bytes = utf8Length(text);
-  return bytes > NAME_BYTES_MAX ? `has ${bytes} bytes of UTF-8, ${NAME_BYTES_MAX} are allowed` : undefined;
+  return bytes > NAME_BYTES_MAX ? `has ${bytes} bytes in UTF-8, but the limit is ${NAME_BYTES_MAX}` : undefined;
 };
 
 /** @typedef {(frame: any) => void} Check throws a refusal, or sets a default */
@@ -82,7 +83,7 @@ const required = (field) => (frame) => {
 /** @type {(field: string, standard?: boolean) => Check} */
 const flag = (field, standard = false) => (frame) => {
   if (frame[field] === undefined) frame[field] = standard;
-  if (typeof frame[field] !== "boolean") throw malformed(`'${field}' is true or false`);
+  if (typeof frame[field] !== "boolean") throw malformed(`'${field}' must be true or false`);
 };
 
 /** @type {(field: string, min?: number, max?: number, range?: string) => Check} */
@@ -90,7 +91,7 @@ const integer = (field, min = -Number.MAX_SAFE_INTEGER, max = Number.MAX_SAFE_IN
   (frame) => {
     const value = frame[field];
     const isLegal = value === undefined || (Number.isSafeInteger(value) && value >= min && value <= max);
-    if (!isLegal) throw malformed(`'${field}' is an integer${range}`);
+    if (!isLegal) throw malformed(`'${field}' must be an integer${range}`);
   };
 
 /** @type {(field: string, lengthMax?: number) => Check} */
@@ -120,9 +121,9 @@ const channel = (frame) => {
 const list = (frame) => {
   const { lockNames } = frame;
   if (lockNames === undefined) return;
-  if (frame.lockName !== undefined) throw malformed("a request has 'lockName' or 'lockNames', not both");
+  if (frame.lockName !== undefined) throw malformed("'lockName' and 'lockNames' cannot be used together");
   if (!Array.isArray(lockNames) || !lockNames.length || lockNames.length > LOCK_NAMES_MAX)
-    throw malformed(`'lockNames' is a list of 1 to ${LOCK_NAMES_MAX} names`);
+    throw malformed(`'lockNames' must be a list of 1 to ${LOCK_NAMES_MAX} names`);
   for (const [i, each] of lockNames.entries()) {
     checkName(each, `name ${i + 1} of 'lockNames'`, -14005);
     if (lockNames.indexOf(each) < i) throw malformed(`'lockNames' has '${each}' twice`);
@@ -132,19 +133,21 @@ const list = (frame) => {
 
 /** The options of a release that are for one lock. @type {Check} */
 const tokenAndHeir = (frame) => {
-  if (frame.lockNames && frame.fencingToken !== undefined) throw malformed("'fencingToken' goes with 'lockName', not with 'lockNames'");
+  if (frame.lockNames && frame.fencingToken !== undefined)
+    throw malformed("'fencingToken' can be used with 'lockName', but not with 'lockNames'");
   if (frame.to === undefined) return;
   name("to", -10014)(frame);
-  if (frame.lockNames) throw malformed("'to' goes with 'lockName', not with 'lockNames'");
+  if (frame.lockNames) throw malformed("'to' can be used with 'lockName', but not with 'lockNames'");
 };
 
 /** @type {Check} */
 const guard = (frame) => {
-  if (frame.lockNames !== undefined) throw malformed("a write has one guard: 'lockName', not 'lockNames'");
+  if (frame.lockNames !== undefined) throw malformed("a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'");
   text("ticket", TOKEN_LENGTH_MAX)(frame);
-  if (frame.ticket !== undefined && frame.lockName !== undefined) throw malformed("a write has 'lockName' or 'ticket', not both");
+  if (frame.ticket !== undefined && frame.lockName !== undefined)
+    throw malformed("'lockName' and 'ticket' cannot be used together in a write");
   if (frame.lockName !== undefined) lockName(frame);
-  else if (frame.fencingToken !== undefined) throw malformed("'fencingToken' says nothing without 'lockName'");
+  else if (frame.fencingToken !== undefined) throw malformed("'fencingToken' requires 'lockName'");
 };
 
 /** @type {Check} */
@@ -152,11 +155,11 @@ const data = (frame) => {
   const isRemoval = frame.op === "removeChannelMetadata";
   if (isRemoval && frame.data === undefined) return;
   const isList = Array.isArray(frame.data) && frame.data.length > 0 && frame.data.every(isObject);
-  if (!isList) throw malformed("'data' is a list of at least one item {key, value, revision?}");
+  if (!isList) throw malformed("'data' must be a list of at least one item {key, value, revision?}");
   for (const item of frame.data) {
-    if (typeof item.key !== "string") throw malformed("each item of 'data' has a 'key', a string");
+    if (typeof item.key !== "string") throw malformed("each item in 'data' must have a string 'key'");
     if (typeof item.value !== "string" && !(isRemoval && item.value === undefined))
-      throw malformed("the 'value' of an item of 'data' is a string");
+      throw malformed("the 'value' of an item in 'data' must be a string");
     revision("revision")(item);
   }
 };
@@ -164,7 +167,7 @@ const data = (frame) => {
 /** @type {Check} */
 const takeOverTerms = ({ takeOver: terms }) => {
   if (terms === undefined) return;
-  if (!isObject(terms)) throw malformed("'takeOver' is an object {noticeSeconds?, reason?}");
+  if (!isObject(terms)) throw malformed("'takeOver' must be an object {noticeSeconds?, reason?}");
   integer("noticeSeconds", 0, NOTICE_SECONDS_MAX)(terms);
   text("reason", MESSAGE_LENGTH_MAX)(terms);
 };
@@ -172,17 +175,17 @@ const takeOverTerms = ({ takeOver: terms }) => {
 /** Which acquires may take a lock over. @type {Check} */
 const takeOver = ({ takeOver: terms, mode, lockNames, retry }) => {
   if (terms === undefined) return;
-  if (mode === "shared" || lockNames) throw malformed("'takeOver' is for one lock, and not for the mode \"shared\"");
-  if (terms.noticeSeconds && !retry) throw malformed("'noticeSeconds' needs 'retry', because the request waits");
+  if (mode === "shared" || lockNames) throw malformed("'takeOver' cannot be used with several locks or with the mode \"shared\"");
+  if (terms.noticeSeconds && !retry) throw malformed("'noticeSeconds' requires 'retry', because the request has to wait");
 };
 
 /** A lock outlives its session for one reason, and for one owner. @type {Check} */
 const outliving = (frame) => {
   for (const field of ["keepSeconds", "minHoldSeconds"]) integer(field, 1, KEEP_SECONDS_MAX)(frame);
   const { keepSeconds, minHoldSeconds, mode } = frame;
-  if (keepSeconds && minHoldSeconds) throw malformed("a request has 'keepSeconds' or 'minHoldSeconds', not both");
+  if (keepSeconds && minHoldSeconds) throw malformed("'keepSeconds' and 'minHoldSeconds' cannot be used together");
   if ((keepSeconds || minHoldSeconds) && mode === "shared")
-    throw malformed(`'${keepSeconds ? "keepSeconds" : "minHoldSeconds"}' does not go with the mode "shared"`);
+    throw malformed(`'${keepSeconds ? "keepSeconds" : "minHoldSeconds"}' cannot be used with the mode "shared"`);
 };
 
 const revision = (/** @type {string} */ field) => integer(field, -1, undefined, " from -1");
@@ -230,14 +233,14 @@ export const parse = (frame) => {
   } catch {
     throw malformed("the frame is not JSON");
   }
-  if (!isObject(parsed)) throw malformed("a frame is one JSON object");
+  if (!isObject(parsed)) throw malformed("a frame must be a single JSON object");
   return parsed;
 };
 
 /** Throws when the frame is no request at all. @param {any} frame */
 export const checkShape = ({ id, op }) => {
-  if (!isOperation(op)) throw malformed("'op' names no operation");
-  if (op !== "heartbeat" && !(Number.isSafeInteger(id) && id >= 1)) throw malformed("'id' is an integer from 1 to 2^53-1");
+  if (!isOperation(op)) throw malformed("'op' is not a known operation");
+  if (op !== "heartbeat" && !(Number.isSafeInteger(id) && id >= 1)) throw malformed("'id' must be an integer from 1 to 2^53-1");
 };
 
 /** The request with its defaults. Throws for the first thing that is wrong with it. @param {any} frame @returns {any} */

@@ -22,8 +22,8 @@ export const TAKEN_OVER = 4409;
 const CLOSE_REASONS = {
   [NORMAL]: "done",
   [TRY_AGAIN]: "overloaded: reconnect later",
-  [NO_LOGIN]: "no login in time",
-  [TAKEN_OVER]: "the session has another connection now",
+  [NO_LOGIN]: "login timed out",
+  [TAKEN_OVER]: "the session was resumed on another connection",
 };
 
 /** The longest time for which locks wait for a page that reloads. */
@@ -216,7 +216,7 @@ export class Service {
   onFrame(/** @type {Connection} */ connection, /** @type {any} */ frame) {
     const { session } = connection;
     const { op, id } = frame;
-    if (op === "login" && session) throw new Refusal(-10017, "the connection is logged in: open another one");
+    if (op === "login" && session) throw new Refusal(-10017, "this connection is already logged in: open a new one to log in again");
     if (op !== "login" && !session) throw new Refusal(-10002, "log in first");
     const request = readRequest(frame);
     const planned = this.refusals.get(op)?.shift();
@@ -244,7 +244,7 @@ export class Service {
     const resumed = found?.userId === userId;
     const session = resumed && found ? found : this.newSession(userId);
     if (attempt && used === session.resumedBy.token && attempt < session.resumedBy.attempt) {
-      const reason = "the session has had a login with a later attempt: use that connection";
+      const reason = "a newer login attempt has taken over this session: use that connection";
       this.refuseFrame(connection, request, new Refusal(-14009, reason, { cause: "OUTDATED_LOGIN" }));
       return this.close(connection, TRY_AGAIN);
     }

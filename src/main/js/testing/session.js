@@ -67,7 +67,7 @@ export class Session {
       return waiter.locks.forEach((lock) => lock.notifier.sendPosition(waiter));
     }
     if (this.waiters().length >= service.settings["limits.inFlightPerSession"]) {
-      const reason = "more requests without a reply than limits.inFlightPerSession allows: wait for some replies";
+      const reason = "too many requests in flight (limits.inFlightPerSession): wait for some replies first";
       throw new Refusal(-10021, reason, { cause: "TOO_MANY_IN_FLIGHT" });
     }
     this.requests.set(request.id, request);

@@ -12,8 +12,8 @@ const bytesOf = (/** @type {Iterable<[string, any]>} */ items) =>
 const checkKeys = (data) => {
   const seen = new Set();
   for (const { key } of data) {
-    if (!IS_KEY.test(key)) throw new Refusal(-12011, `key ${seen.size + 1} of this write is not 1 to 32 printable ASCII characters`);
-    if (seen.has(key)) throw new Refusal(-12013, `the key '${key}' is named twice`, { key });
+    if (!IS_KEY.test(key)) throw new Refusal(-12011, `key ${seen.size + 1} of this write must be 1 to 32 printable ASCII characters`);
+    if (seen.has(key)) throw new Refusal(-12013, `the key '${key}' appears more than once`, { key });
     seen.add(key);
   }
 };
@@ -69,6 +69,6 @@ const checkRevisions = (storage, { op, changes, majorRevision }) => {
 const checkSize = (items, bytesMax) => {
   const tooLarge = (/** @type {string} */ size) => new Refusal(-12012, `the channel's metadata would have ${size}`);
   const bytes = bytesOf(items);
-  if (items.length > KEYS_MAX) throw tooLarge(`${items.length} keys, ${KEYS_MAX} are allowed`);
-  if (bytes > bytesMax) throw tooLarge(`${bytes} bytes, limits.metadataBytes allows ${bytesMax}`);
+  if (items.length > KEYS_MAX) throw tooLarge(`${items.length} keys, but the limit is ${KEYS_MAX}`);
+  if (bytes > bytesMax) throw tooLarge(`${bytes} bytes, but limits.metadataBytes allows ${bytesMax}`);
 };

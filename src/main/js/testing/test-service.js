@@ -15,7 +15,7 @@ const OPERATOR = "_admin";
 /** @param {any} RTM the class of clients @param {{ fakeTimers?: boolean, settings?: object }} [options] @returns {any} */
 export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {}) => {
   for (const name of Object.keys(settings))
-    if (!(name in SETTINGS)) throw new Error(`no such setting: ${name}, but ${Object.keys(SETTINGS).join(", ")}`);
+    if (!(name in SETTINGS)) throw new Error(`unknown setting ${name}; expected one of ${Object.keys(SETTINGS).join(", ")}`);
   const clock = fakeTimers ? new FakeTimers().install() : undefined;
   const service = new Service(settings);
   const cut = new Set();
@@ -92,7 +92,7 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {} } = {
     },
 
     async advance(/** @type {number} */ ms) {
-      if (!clock) throw new Error("this service has no clock: pass { fakeTimers: true }, or move the fake timers of your test tool");
+      if (!clock) throw new Error("this service has no clock: pass { fakeTimers: true }, or advance your test framework's fake timers");
       await clock.advance(ms);
     },
 

@@ -7,9 +7,9 @@ import { GatewayRefusal, Refusal } from "./requests.js";
 const LIFE_MS_MAX = 60_000;
 const CLOCK_DIFFERENCE_MS = 2000;
 const LEEWAY_MS = 3_600_000;
-const EXPIRED = "the token has expired: get a new one. If it is new, the clocks of its issuer and of this server differ";
+const EXPIRED = "the token has expired: get a new one. If it was just issued, check the clocks of the issuer and this server";
 
-const refused = (/** @type {string} */ reason) => new GatewayRefusal(-12008, `the ticket is refused: ${reason}`);
+const refused = (/** @type {string} */ reason) => new GatewayRefusal(-12008, `the ticket was refused: ${reason}`);
 
 const base64Url = (/** @type {unknown} */ part) => {
   const ascii = JSON.stringify(part).replace(/[^\x00-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
@@ -20,15 +20,16 @@ const claimsOf = (/** @type {string} */ ticket) => {
   try {
     return JSON.parse(atob(ticket.split(".")[1].replace(/-/g, "+").replace(/_/g, "/")));
   } catch {
-    throw refused(ticket ? "it is not one of this service" : "it is empty");
+    throw refused(ticket ? "it was not issued by this service" : "it is empty");
   }
 };
 
 export const ticketOf = (/** @type {import("./owner.js").Owner} */ owner) => {
   const { service: { now }, session, lock, token, ttl } = owner;
-  if (owner.isUnsubscribed) throw new GatewayRefusal(-14001, "you unsubscribed from the channel, so the lock expires: subscribe again");
+  if (owner.isUnsubscribed) throw new GatewayRefusal(-14001, "you unsubscribed from the channel, so the lock will expire: subscribe again");
   const lifeMs = Math.min(LIFE_MS_MAX, ttl * 1000, owner.endsInMs() ?? Infinity) - CLOCK_DIFFERENCE_MS;
-  if (lifeMs < 1000) throw new GatewayRefusal(-14001, `the lock has a ttl of ${ttl} s, or its time to hold ends: a ticket needs 3 s`);
+  if (lifeMs < 1000)
+    throw new GatewayRefusal(-14001, `the lock has a ttl of ${ttl} s or is about to reach its maximum hold time, but a ticket needs at least 3 s`);
   const times = { iat: Math.floor(now / 1000), exp: Math.floor((now + lifeMs) / 1000) };
   const claims = { sub: session.userId, iss: "rtm-locks", ...lock.ref, fencingToken: token, mayWriteStorage: true, ...times };
   return [{ alg: "ES256", typ: "JWT" }, claims, "unsigned"].map(base64Url).join(".");
@@ -48,6 +49,6 @@ export const readTicket = (request, { service, ref }) => {
 export const userOfTicket = ({ sub, lockName, fencingToken }, { locks }) => {
   const [owner] = locks.get(lockName)?.owners ?? [];
   if (owner?.token !== fencingToken || owner.session.userId !== sub)
-    throw new Refusal(-12008, `the ticket is outdated: '${sub}' does not own the lock '${lockName}' with its token`);
+    throw new Refusal(-12008, `the ticket is outdated: '${sub}' does not own the lock '${lockName}' with the ticket's fencing token`);
   return sub;
 };

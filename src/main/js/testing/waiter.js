@@ -91,7 +91,7 @@ export class Waiter {
     }
     const missing = locks.find((lock) => !lock.ownerOf(session));
     if (missing) {
-      const reason = "you own some of these locks, but not this one: release them first, or name only the others";
+      const reason = "you own some of these locks, but not this one: release them first, or request only the ones you do not own";
       throw missing.refusal(-14007, reason, "PARTLY_OWNED");
     }
     for (const owner of owners) {

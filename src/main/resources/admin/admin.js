@@ -179,7 +179,7 @@ function drain(node) {
 function remove(node) {
   run(
     `Remove ${node}?`,
-    "Other nodes get all its replicas, while it goes on serving clients. Then it can be stopped for good. It stays if it starts again.",
+    "Its replicas move to other nodes while it keeps serving clients. You can then shut it down for good. A restart cancels the removal.",
     "Remove",
     `nodes/${encodeURIComponent(node)}/remove`,
     {},

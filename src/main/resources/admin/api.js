@@ -25,9 +25,9 @@ async function request(path, options = {}) {
     response = await fetch(ROOT + path, { ...options, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
     body = await response.json();
   } catch {
-    throw new ApiError(0, "the node does not answer");
+    throw new ApiError(0, "the node is not responding");
   }
-  if (!response.ok) throw new ApiError(response.status, body.error ?? `the node answered with HTTP status ${response.status}`);
+  if (!response.ok) throw new ApiError(response.status, body.error ?? `the node responded with HTTP status ${response.status}`);
   return body;
 }
 

@@ -12,7 +12,7 @@ const CAUSES = {
   LOGOUT: "its client logged out",
   OFFLINE: "its client was offline for the whole ttl",
   REMOVED: "the lock was removed",
-  MAX_HOLD: "the longest time to hold it was over",
+  MAX_HOLD: "the maximum hold time was reached",
 };
 const by = ({ publisher }) => (publisher === "_admin" ? "an operator" : publisher || "the service");
 const revocation = ({ publisher, revokedBy = publisher, reason }) =>
@@ -46,12 +46,12 @@ export class LockView {
     this.channel = el("a");
     const facts = [
       ["Owner", this.facts.owner],
-      ["Says", this.facts.note],
+      ["Note", this.facts.note],
       ["Since", this.facts.since],
       ["Fencing token", this.facts.token],
       ["Session", this.facts.session],
       ["Expires", this.facts.expiry],
-      ["Must end", this.facts.end],
+      ["Hold ends", this.facts.end],
       ["ttl", this.facts.ttl],
     ];
     const queue = el("div");
@@ -78,15 +78,15 @@ export class LockView {
       queue,
       "Waiting",
       [
-        { label: "Place", text: ({ position }) => position },
+        { label: "Position", text: ({ position }) => position },
         { label: "User", text: ({ userId, online }) => (online ? [userId, "good"] : [`${userId} (offline, skipped)`, "away"]) },
-        { label: "Says", text: ({ message = "" }) => message },
+        { label: "Message", text: ({ message = "" }) => message },
         { label: "For", number, text: ({ since }) => duration(Date.now() - since) },
         { label: "Node", text: ({ node }) => node },
         { label: "Session", text: ({ sessionId }) => [sessionId, "number"] },
       ],
       ({ sessionId }) => sessionId,
-      "No client waits.",
+      "No clients are waiting.",
     );
     this.holds = new Table(
       holds,
@@ -100,7 +100,7 @@ export class LockView {
         { label: "Token", number, text: ({ fencingToken }) => fencingToken },
       ],
       ({ fencingToken }) => fencingToken,
-      "No owner is recorded.",
+      "No owners recorded.",
     );
     this.moreHolds = moreButton(holds, () => {
       this.#holdsMax = Infinity;
@@ -116,7 +116,7 @@ export class LockView {
         { label: "Event", number, text: ({ seq }) => [seq, "quiet"] },
       ],
       ({ seq }) => seq,
-      "No event is recorded.",
+      "No events recorded.",
     );
   }
 
@@ -156,7 +156,7 @@ export class LockView {
     const next = waiters ? "The next waiter gets the lock at once." : holderCount > 1 ? "The others keep it." : "The lock becomes free.";
     run(
       `Revoke ${this.#key.lockName}?`,
-      `${owner} loses the lock and gets an event. ${next} Changes that ${owner} has made under the lock stay.`,
+      `${owner} loses the lock and is notified. ${next} Changes that ${owner} made while holding the lock are not undone.`,
       "Revoke",
       `${lockPath(this.#key)}/revoke`,
       { owner },

@@ -25,7 +25,7 @@ export function locksTable() {
       { label: "Waiting", number: true, text: ({ waiters }) => [waiters, waiters ? "away" : "quiet"] },
     ],
     place,
-    "No lock matches.",
+    "No matching locks.",
   );
 }
 
@@ -41,13 +41,13 @@ export function channelsTable() {
       { label: "Waiting", number: true, text: ({ waiters }) => waiters },
     ],
     place,
-    "No channel matches.",
+    "No matching channels.",
   );
 }
 
 const nodeState = ({ answers, ready, why, leaving, shards = [] }) =>
   leaving
-    ? [shards.length ? `leaving: ${shards.length} replicas to give away` : "without replicas: it can be stopped", "away"]
+    ? [shards.length ? `leaving: ${shards.length} replicas left to move` : "no replicas left: safe to stop", "away"]
     : ready ? ["ready", "good"] : [answers ? `not ready: ${why}` : `no answer: ${why}`, "bad"];
 
 export function nodesTable(drain, remove) {
@@ -71,7 +71,7 @@ export function nodesTable(drain, remove) {
       { label: "", node: button("Remove", remove, ({ leaving }) => leaving) },
     ],
     ({ node, address }) => `${node} ${address}`,
-    "No node.",
+    "No nodes.",
   );
 }
 
@@ -94,14 +94,14 @@ export function shardsTable() {
       { label: "Replicas", text: ({ replicas }) => replicas.map(replica).join(" · ") },
     ],
     ({ shard }) => shard,
-    "No shard.",
+    "No shards.",
   );
 }
 
 export function actionsTable() {
   return new Table(
     byId("actions"),
-    "Actions of operators",
+    "Operator actions",
     [
       { label: "When", text: ({ timestamp }) => time(timestamp) },
       { label: "What", text: ({ action }) => action },
@@ -111,7 +111,7 @@ export function actionsTable() {
       { label: "By", text: ({ revokedBy, who, from, node }) => `${revokedBy ? `${revokedBy}, ` : ""}${who} from ${from}, at ${node}` },
     ],
     ({ timestamp, node, action, target }) => `${timestamp} ${node} ${action} ${target}`,
-    "No action since the nodes started.",
+    "No actions since the nodes started.",
   );
 }
 
@@ -123,13 +123,13 @@ export function problems(nodes, shards) {
   const behind = replicas.filter(({ lag }) => lag > LAG_MAX).length;
   const learning = replicas.filter(({ votes }) => !votes).length;
   return [
-    !nodes.majority && `${nodes.askedNode} does not reach a quorum of nodes: check the network between them.`,
+    !nodes.majority && `${nodes.askedNode} cannot reach a quorum of nodes: check the network between them.`,
     withoutLeader > 0 && `${withoutLeader} of ${shards.shards.length} shards have no leader: requests for their locks are refused.`,
-    thin > 0 && `${thin} shards lack a replica: start the nodes that are down, or add one.`,
+    thin > 0 && `${thin} shards are missing a replica: start the nodes that are down, or add one.`,
     ...nodes.nodes.filter(({ ready, leaving }) => !ready || leaving).map((node) => `${node.node}: ${nodeState(node)[0]}.`),
     learning > 0 && `${learning} replicas are catching up and do not vote yet.`,
     behind > 0 && `${behind} replicas are more than ${LAG_MAX} entries behind.`,
-    ...nodes.differentSettings.map((setting) => `${setting}. The stricter value applies until all nodes have the same.`),
+    ...nodes.differentSettings.map((setting) => `${setting}. The stricter value applies until all nodes agree.`),
   ].filter(Boolean);
 }
 

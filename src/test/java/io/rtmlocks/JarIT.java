@@ -99,7 +99,7 @@ class JarIT {
             output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.waitFor()).as(output).isZero();
         }
-        assertThat(output).contains("no login within 1000 ms");
+        assertThat(output).contains("could not log in within 1000 ms");
         try (JarFile jar = new JarFile("target/rtm-locks-client.jar")) {
             assertThat(jar.stream().map(entry -> entry.getName()).filter(name -> name.endsWith(".class")))
                     .allMatch(name ->

@@ -91,7 +91,7 @@ public final class Admin implements Handler<HttpServerRequest> {
         String operator = access.authorizeRequest(request, match.route());
         if (openRequests >= CONCURRENT_REQUESTS_MAX) {
             throw new AdminException(
-                    503, "the node already handles " + CONCURRENT_REQUESTS_MAX + " requests: try again");
+                    503, "the node is already handling " + CONCURRENT_REQUESTS_MAX + " requests: try again");
         }
         openRequests++;
         AdminRequest.readBody(vertx, request)
@@ -147,7 +147,7 @@ public final class Admin implements Handler<HttpServerRequest> {
             return known;
         }
         LogEvent.ADMINISTRATION_FAILED.on(LOG).setCause(failure).log();
-        return new AdminException(500, "internal error: the log of the node has the details");
+        return new AdminException(500, "internal error: see the node's log for details");
     }
 
     private static void sendError(HttpServerRequest request, AdminException failure) {

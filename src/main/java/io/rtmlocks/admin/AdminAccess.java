@@ -49,8 +49,7 @@ final class AdminAccess {
         HostAndPort host = request.authority();
         if (host == null || !HostAddress.isLoopback(host.host())) {
             throw new AdminException(
-                    403,
-                    "without management.token, /admin is available only under http://127.0.0.1 and http://localhost");
+                    403, "without management.token, /admin is available only at http://127.0.0.1 and http://localhost");
         }
     }
 
@@ -88,7 +87,7 @@ final class AdminAccess {
         boolean isCrossOrigin = (fetchSite != null && !fetchSite.equals("same-origin") && !fetchSite.equals("none"))
                 || (origin != null && !isSameOrigin(origin, request.authority()));
         if (isCrossOrigin) {
-            throw new AdminException(403, "pages of other origins may not do this: use /admin of this node");
+            throw new AdminException(403, "cross-origin requests are not allowed: use this node's /admin page");
         }
     }
 

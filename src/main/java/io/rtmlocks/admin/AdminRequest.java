@@ -76,7 +76,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     String node() {
         String node = pathParameter("node");
         if (!ConfigKey.NODE_NAME.accepts(node)) {
-            throw AdminException.badRequest("node is not a valid name of a node");
+            throw AdminException.badRequest("node is not a valid node name");
         }
         return node;
     }
@@ -90,7 +90,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         List<String> allowed = route.bodyFields();
         if (!allowed.containsAll(body.fieldNames())) {
             throw AdminException.badRequest(
-                    "the body has unknown fields: allowed are " + (allowed.isEmpty() ? "none" : allowed));
+                    "the body has unknown fields; the allowed fields are " + (allowed.isEmpty() ? "none" : allowed));
         }
         List.of("owner", "revokedBy", "userId", "sessionId").forEach(this::checkName);
         checkMessage("reason");
@@ -115,7 +115,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         Object value = body.getValue(field);
         if (value != null && !(value instanceof String text && text.length() <= RequestFrame.MESSAGE_LENGTH_MAX)) {
             throw AdminException.badRequest(
-                    field + " is not a text of at most " + RequestFrame.MESSAGE_LENGTH_MAX + " characters");
+                    field + " must be a string of at most " + RequestFrame.MESSAGE_LENGTH_MAX + " characters");
         }
     }
 
@@ -123,7 +123,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     JsonObject listFilter() {
         if (!LIST_PARAMETERS.containsAll(queryParameters.names())) {
             throw AdminException.badRequest(
-                    "the query has unknown parameters: allowed are channel, channelType, contains, held, after and limit");
+                    "the query has unknown parameters; the allowed ones are channel, channelType, contains, held, after and limit");
         }
         return new JsonObject()
                 .put("in", onlyChannel())
@@ -137,7 +137,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         String name = queryParameters.get("channel");
         String type = queryParameters.get("channelType");
         if (name == null && type != null) {
-            throw AdminException.badRequest("channelType needs the parameter channel");
+            throw AdminException.badRequest("channelType requires the channel parameter");
         }
         ChannelType channelType = type == null ? ChannelType.MESSAGE : channelType(type);
         return name == null ? null : NodeQuery.position(new ChannelKey(channelType, legalName("channel", name)), "");
@@ -146,7 +146,8 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     private String containsText() {
         String text = queryParameters.contains("contains") ? queryParameters.get("contains") : "";
         if (text.length() > NameRules.BYTES_MAX) {
-            throw AdminException.badRequest("contains is too long: " + NameRules.BYTES_MAX + " characters are allowed");
+            throw AdminException.badRequest(
+                    "contains is too long: the limit is " + NameRules.BYTES_MAX + " characters");
         }
         return text;
     }

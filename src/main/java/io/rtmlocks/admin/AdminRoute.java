@@ -59,8 +59,8 @@ enum AdminRoute {
             allowedMethod = pathParameters == null ? allowedMethod : route.method.name();
         }
         throw allowedMethod.isEmpty()
-                ? new AdminException(404, "no such operation: /admin/openapi.yaml lists all")
-                : new AdminException(405, "this operation needs the method " + allowedMethod);
+                ? new AdminException(404, "no such operation: see /admin/openapi.yaml")
+                : new AdminException(405, "this operation requires the method " + allowedMethod);
     }
 
     private @Nullable Map<String, String> matchPath(List<String> segments) {

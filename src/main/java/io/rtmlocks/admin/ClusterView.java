@@ -290,7 +290,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     /** Tells all nodes to move the replicas away from a node. Idempotent. */
     Future<JsonObject> removeNode(String name) {
         if (node.members().stream().noneMatch(each -> each.name().equals(name))) {
-            return Future.failedFuture(new AdminException(404, "no node of this name belongs to the cluster"));
+            return Future.failedFuture(new AdminException(404, "the cluster has no node with this name"));
         }
         String problem = node.removalProblem(name);
         if (problem != null) {

@@ -55,7 +55,7 @@ final class KeyParser {
     static ParsedKeys ticketKeys(String text) {
         List<TokenKey> keys = parsePem(text, PRIVATE);
         if (keys.isEmpty() || keys.stream().anyMatch(key -> key.algorithm() != TokenAlgorithm.ES256)) {
-            throw new IllegalArgumentException("the file must contain private keys on the curve P-256 and no others: "
+            throw new IllegalArgumentException("the file must contain only P-256 private keys; generate one with: "
                     + "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256");
         }
         return new ParsedKeys(keys, List.of());

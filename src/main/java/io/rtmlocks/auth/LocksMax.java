@@ -21,7 +21,7 @@ record LocksMax(Glob channelPattern, int count) {
         }
         if (LockPath.split(line.substring(0, equals)).size() > 1) {
             throw new IllegalArgumentException(
-                    "\"" + line + "\" names a lock: the number is for all locks of a channel");
+                    "\"" + line + "\" names a lock, but the limit applies to a whole channel");
         }
         return new LocksMax(Glob.parse(line.substring(0, equals)), Integer.parseInt(number));
     }

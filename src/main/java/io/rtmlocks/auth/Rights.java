@@ -102,7 +102,8 @@ public record Rights(
         return operationsOf(request).stream()
                 .flatMap(operation -> Right.requiredFor(operation).stream())
                 .map(Right::tokenName)
-                .collect(Collectors.joining(", ", "your token does not give the rights for this here: ", ""));
+                .collect(Collectors.joining(
+                        ", ", "your token does not grant the required rights for this channel or lock: ", ""));
     }
 
     /**

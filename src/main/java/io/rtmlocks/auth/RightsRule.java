@@ -41,7 +41,7 @@ record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
                 rights.addAll(Arrays.asList(Right.values()));
             } else {
                 rights.add(Right.ofTokenName(rightName)
-                        .orElseThrow(() -> new IllegalArgumentException("\"" + rightName + "\" is not a right")));
+                        .orElseThrow(() -> new IllegalArgumentException("\"" + rightName + "\" is not a known right")));
             }
         }
         return List.copyOf(rights);

@@ -97,13 +97,14 @@ public final class TicketSigner {
     /** @return why there can be no ticket for this lock, null if there can be one */
     public @Nullable String refusal(LockView lock) {
         if (keys().isEmpty()) {
-            return "the cluster has no key for tickets: set a cluster.secret of at least 32 bytes, or auth.ticketKeysFile";
+            return "the cluster has no key to sign tickets with: set a cluster.secret of at least 32 bytes, or auth.ticketKeysFile";
         }
         if (!lock.owner().online()) {
-            return "you unsubscribed from the channel, so the lock expires: subscribe again";
+            return "you unsubscribed from the channel, so the lock will expire: subscribe again";
         }
         return lifeMillis(lock) < TimeUnit.SECONDS.toMillis(1)
-                ? "the lock has a ttl of " + lock.ttlSeconds() + " s, or its time to hold ends: a ticket needs 3 s"
+                ? "the lock has a ttl of " + lock.ttlSeconds()
+                        + " s or is about to reach its maximum hold time, but a ticket needs at least 3 s"
                 : null;
     }
 
@@ -161,7 +162,7 @@ public final class TicketSigner {
                         .put("use", "sig");
                 return new TicketKey(TokenKey.of(id, key), TokenKey.of(id, publicKeyAt(point)), publicKey);
             } catch (GeneralSecurityException e) {
-                throw new IllegalArgumentException("the key cannot sign: " + e.getMessage(), e);
+                throw new IllegalArgumentException("cannot sign with this key: " + e.getMessage(), e);
             }
         }
 

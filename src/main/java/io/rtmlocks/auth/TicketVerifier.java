@@ -38,7 +38,7 @@ public final class TicketVerifier {
         ChannelKey channel = write.channel();
         if (!(claims.getValue("lockName") instanceof String lockName)
                 || !(claims.getValue("fencingToken") instanceof Number fencingToken)) {
-            throw refusal("it names no lock");
+            throw refusal("it does not name a lock");
         }
         if (!channel.name().equals(claims.getValue("channel"))
                 || !channel.type().name().equals(claims.getValue("channelType"))) {
@@ -46,7 +46,7 @@ public final class TicketVerifier {
         }
         if (!Boolean.TRUE.equals(claims.getValue(MAY_WRITE_STORAGE))) {
             throw new LoginRefusedException(
-                    ErrorCode.FORBIDDEN, "the user of the ticket has no right to write to this storage");
+                    ErrorCode.FORBIDDEN, "the ticket's user is not allowed to write to this storage");
         }
         return write.inNameOf(verified.userId(), lockName, fencingToken.longValue());
     }
@@ -63,6 +63,6 @@ public final class TicketVerifier {
     }
 
     private static LoginRefusedException refusal(String reason) {
-        return new LoginRefusedException(ErrorCode.STORAGE_LOCK_GUARD, "the ticket is refused: " + reason);
+        return new LoginRefusedException(ErrorCode.STORAGE_LOCK_GUARD, "the ticket was refused: " + reason);
     }
 }

@@ -91,7 +91,7 @@ public final class TokenBuilder {
         try {
             return key.algorithm().sign(key.key(), signed);
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("the key cannot sign: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot sign with this key: " + e.getMessage(), e);
         }
     }
 

@@ -49,7 +49,7 @@ public record TokenKey(@Nullable String id, TokenAlgorithm algorithm, Key key) {
         if (key instanceof ECKey ec && ec.getParams().getCurve().equals(P_256.getCurve())) {
             return new TokenKey(id, TokenAlgorithm.ES256, key);
         }
-        throw new IllegalArgumentException("a key must be RSA or on the curve P-256");
+        throw new IllegalArgumentException("the key must be an RSA key or an EC key on the P-256 curve");
     }
 
     private static ECParameterSpec curve() {

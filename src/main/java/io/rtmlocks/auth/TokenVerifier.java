@@ -52,7 +52,7 @@ public final class TokenVerifier {
     /** The accepted difference between the clocks of the signer and of this node. */
     static final long LEEWAY_MS = 5_000;
 
-    private static final String IF_NEW = "If it is new, the clocks of its issuer and of this server differ";
+    private static final String IF_NEW = "If it was just issued, check the clocks of the issuer and this server";
 
     private final Requirements requirements;
     private final Supplier<List<TokenKey>> keys;
@@ -104,7 +104,7 @@ public final class TokenVerifier {
         String keyId = keyId(header);
         byte[] signed = (parts[0] + '.' + parts[1]).getBytes(StandardCharsets.US_ASCII);
         if (candidates(algorithm, keyId).stream().noneMatch(key -> isSignedBy(key, signed, signature))) {
-            throw refusal("no key of this server matches the token's signature");
+            throw refusal("the token's signature does not match any of this server's keys");
         }
         JsonObject claims = json("content", content);
         String userId = checkClaims(claims, nowUtcMillis);

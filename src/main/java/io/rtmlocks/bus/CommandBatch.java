@@ -35,7 +35,7 @@ public record CommandBatch(
 
     /** Why a shard does not take a command that is not {@linkplain #isKnown known}. */
     public static final String NOT_KNOWN_REASON =
-            "some nodes have an earlier release that does not know this request: nothing happened, send it again after the upgrade";
+            "some nodes run an older release that does not support this request, so nothing changed: send it again after the upgrade";
 
     private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
 

@@ -32,9 +32,8 @@ final class AdminApiOptions extends ConsoleCommand {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description =
-                    "The node's management.token. Prefer the variable RTM_MANAGEMENT_TOKEN: every user of this machine can "
-                            + "read the arguments of a process.")
+            description = "The node's management.token. Prefer the RTM_MANAGEMENT_TOKEN environment variable, because"
+                    + " other users of this machine can read process arguments.")
     private @Nullable String token;
 
     /** @param path the path and query below {@code /admin/api/v1/} */
@@ -66,7 +65,7 @@ final class AdminApiOptions extends ConsoleCommand {
             JsonObject body = new JsonObject(response.body());
             if (response.statusCode() != 200) {
                 throw new FailedException(
-                        body.getString("error", "the node answered with HTTP status " + response.statusCode()));
+                        body.getString("error", "the node responded with HTTP status " + response.statusCode()));
             }
             return body;
         } catch (IOException e) {

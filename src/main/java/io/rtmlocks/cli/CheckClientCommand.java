@@ -14,14 +14,14 @@ import picocli.CommandLine.Parameters;
         name = "check-client",
         sortOptions = false,
         description = {
-            "Checks a client that you have written, in about 15 seconds.",
-            "Plays the service for a program that keeps the lock 'l' of the channel 'c': breaks its connection, is silent, forgets its"
-                    + " session, takes the lock away. write-a-client.md explains each step."
+            "Tests your own client implementation against the protocol. Takes about 15 seconds.",
+            "Acts as the service for a program that keeps lock 'l' in channel 'c'. It drops the connection,"
+                    + " stops responding, forgets the session and revokes the lock. write-a-client.md explains each step."
         },
         footer = {
             "",
-            "The program finds the URL in the variable RTM_URL, and prints 'held TOKEN' when it may use the lock and 'lost' when it may"
-                    + " not any more. Then it acquires the lock again.",
+            "The program reads the URL from the RTM_URL environment variable. It must print 'held TOKEN' when it"
+                    + " may use the lock and 'lost' when it no longer may, and then acquire the lock again.",
             "",
             "Example: rtm-locks check-client --frames -- python3 keep_lock.py"
         })

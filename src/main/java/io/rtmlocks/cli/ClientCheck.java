@@ -66,16 +66,16 @@ final class ClientCheck {
     boolean run() throws InterruptedException {
         return step("logs in with its first frame", () -> welcome(expectLogin(START_LIMIT), "first", false))
                 && step("answers heartbeats at once", this::repliesToHeartbeats)
-                && step("acquires the lock with a higher id, and ignores what it does not know", this::acquires)
-                && step("comes back at once after a close with 1001, and resumes its session", this::resumes)
-                && step("sends a request without a reply again, with its id", this::repeats)
+                && step("acquires the lock with a higher id, and ignores unknown frames and fields", this::acquires)
+                && step("reconnects at once after close code 1001, and resumes its session", this::resumes)
+                && step("resends an unanswered request with the same id", this::repeats)
                 && step("uses the lock when it is granted", () -> expectOutput("held 7", LIMIT))
                 && step("keeps the lock when the session is resumed with it", this::keepsLock)
-                && step("leaves a silent connection without ending its session", this::leavesSilentConnection)
-                && step("stops using the lock before its ttl is over", this::stopsInTime)
-                && step("begins anew when the service has forgotten its session", this::beginsAnew)
+                && step("drops an unresponsive connection without ending its session", this::leavesSilentConnection)
+                && step("stops using the lock before its ttl expires", this::stopsInTime)
+                && step("starts over when the service has forgotten its session", this::beginsAnew)
                 && step("stops using the lock on LOCK_LOST, unless it is about an older grant", this::stopsOnLoss)
-                && step("does not come back after a close with 4409", this::staysAway);
+                && step("does not reconnect after close code 4409", this::staysAway);
     }
 
     private boolean step(String name, Step step) throws InterruptedException {
@@ -244,7 +244,7 @@ final class ClientCheck {
     private void expectQuiet() throws Failure, InterruptedException {
         String printed = output.poll(QUIET.toMillis(), TimeUnit.MILLISECONDS);
         if (printed != null) {
-            throw new Failure("expected that it goes on, got '" + printed + "'");
+            throw new Failure("expected it to keep the lock, got '" + printed + "'");
         }
     }
 }

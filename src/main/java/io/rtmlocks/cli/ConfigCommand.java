@@ -41,9 +41,10 @@ final class ConfigCommand extends ConsoleCommand implements Runnable {
     @Command(
             name = "check",
             description = {
-                "Lists every problem of the settings.",
-                "If there is none, also prints why a node would not start on this machine now: a port is in use, or this user may "
-                        + "not write to data.dir. The exit status is 0 then. Run it as the user of the node."
+                "Validates the configuration and lists every problem.",
+                "If the configuration is valid, the exit status is 0, and the command also reports what would"
+                        + " keep a node from starting on this machine right now: a port in use, or no write access to"
+                        + " data.dir. Run it as the user that runs the node."
             })
     void check(@Mixin FileOption config) {
         Config settings = config.read();
@@ -58,12 +59,14 @@ final class ConfigCommand extends ConsoleCommand implements Runnable {
             obstacles.add(String.valueOf(e.getMessage()));
         }
         if (!obstacles.isEmpty()) {
-            err().println("But on this machine a node would not start now:");
+            err().println("However, a node could not start on this machine right now:");
             obstacles.forEach(each -> err().println("- " + each));
         }
     }
 
-    @Command(name = "show", description = "Prints every setting with its value and source; secrets only by length.")
+    @Command(
+            name = "show",
+            description = "Prints every setting with its value and source. For secrets, prints only the length.")
     void show(@Mixin FileOption config) {
         ResolvedSettings settings = config.resolve();
         settings.toConfig();

@@ -55,7 +55,7 @@ abstract class ConsoleCommand {
             return ValueRule.parseDuration(text, ChronoUnit.SECONDS)
                     .filter(this::isAllowed)
                     .orElseThrow(() -> new TypeConversionException(
-                            "'" + text + "' is not a time such as 500ms, 90s, 30m, 1h or 7d"));
+                            "'" + text + "' is not a duration such as 500ms, 90s, 30m, 1h or 7d"));
         }
 
         boolean isAllowed(Duration time) {

@@ -19,9 +19,10 @@ import picocli.CommandLine.Parameters;
 /** The commands {@code data check}, {@code data backup} and {@code data restore}. */
 @Command(name = "data", description = "Checks, backs up and restores the data folder of a node.")
 final class DataCommand extends ConsoleCommand implements Runnable {
-    private static final String START_NODE = "Start the node: the others send it what is damaged.";
-    private static final String EMPTY_FOLDER = "Start the node with an empty folder: the others send it everything.";
-    private static final String USE_BACKUP = "Restore a backup: nothing else has what is damaged.";
+    private static final String START_NODE = "Start the node: it will fetch the damaged data from the other nodes.";
+    private static final String EMPTY_FOLDER =
+            "Start the node with an empty folder: it will fetch all data from the other nodes.";
+    private static final String USE_BACKUP = "Restore a backup: there is no other copy of the damaged data.";
 
     @Override
     public void run() {
@@ -31,10 +32,11 @@ final class DataCommand extends ConsoleCommand implements Runnable {
     @Command(
             name = "check",
             description = {
-                "Verifies a data folder, or a backup, and changes nothing. No process may use it.",
-                "Prints what it holds, what the next start would cut off, and what is damaged. The exit status is 1 if something is."
+                "Verifies a data folder or a backup without changing it. The folder must not be in use.",
+                "Prints what it contains, what the next start would truncate, and what is damaged. The exit"
+                        + " status is 1 if anything is damaged."
             })
-    int check(@Parameters(paramLabel = "FOLDER", description = "The folder in data.dir.") Path folder)
+    int check(@Parameters(paramLabel = "FOLDER", description = "The data folder, as set in data.dir.") Path folder)
             throws StorageException {
         StoredNode node = StoredNode.read(folder);
         print(node);
@@ -43,27 +45,28 @@ final class DataCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "backup",
-            description = "Copies a data folder to a new folder, also while its node runs, and checks the copy.")
+            description = "Copies a data folder to a new folder and verifies the copy. The node can keep running.")
     void backup(
-            @Parameters(paramLabel = "FOLDER", description = "The folder in data.dir.") Path folder,
+            @Parameters(paramLabel = "FOLDER", description = "The data folder, as set in data.dir.") Path folder,
             @Parameters(paramLabel = "BACKUP", description = "The new folder.") Path backup)
             throws StorageException {
         FolderBackup.create(folder, backup);
-        out().println("The backup is whole: " + backup);
+        out().println("Backup created and verified: " + backup);
     }
 
     @Command(
             name = "restore",
             description = {
-                "Makes a new data folder of a backup. For a cluster, makes one for each node, named like it: copy each to its node.",
-                "Start nodes with them when all nodes have been stopped for the longest ttl of a lock: clients may trust their locks until "
-                        + "then."
+                "Creates a new data folder from a backup. For a cluster, creates one folder per node, named"
+                        + " after the node; copy each folder to its node.",
+                "Before you start the restored nodes, keep all nodes stopped for the longest ttl of any lock,"
+                        + " because clients may still rely on their locks until then."
             })
     void restore(
             @Parameters(
                             paramLabel = "BACKUP",
                             arity = "1..*",
-                            description = "The backup; several for a cluster of more than three nodes.")
+                            description = "The backup. Give several for a cluster of more than three nodes.")
                     List<Path> backups,
             @Option(
                             names = "--to",
@@ -83,7 +86,7 @@ final class DataCommand extends ConsoleCommand implements Runnable {
         if (nodes != null) {
             restore.writeCluster(folder, nodes);
         } else if (restore.isOfCluster()) {
-            throw usageError("The backup is of a cluster: name its nodes with --nodes");
+            throw usageError("This is a backup of a cluster: list its nodes with --nodes");
         } else {
             restore.writeSingleNode(folder);
         }
@@ -99,7 +102,7 @@ final class DataCommand extends ConsoleCommand implements Runnable {
             out.println("shards    " + node.shardCount()
                     + (node.isClusterMember() ? " of a cluster" : " of a single node"));
         } else {
-            out.println("shards    unknown: what the folder says about the node is damaged");
+            out.println("shards    unknown: the node's metadata is damaged");
         }
         node.shards()
                 .forEach((number, shard) -> out.println("shard %-4d%s"
@@ -107,11 +110,11 @@ final class DataCommand extends ConsoleCommand implements Runnable {
         for (FileReport file : node.folder().files()) {
             switch (file.finding()) {
                 case GOOD -> {}
-                case UNFINISHED -> out.println(file + ", which the next start cuts off");
-                case DAMAGED -> out.println(file + (isWhole ? ", but nothing there is needed any more" : ""));
+                case UNFINISHED -> out.println(file + ", which will be truncated at the next start");
+                case DAMAGED -> out.println(file + (isWhole ? ", but that data is no longer needed" : ""));
             }
         }
-        out.println(isWhole ? "The folder is whole." : remedy(node));
+        out.println(isWhole ? "No corruption found." : remedy(node));
     }
 
     private static String positions(ShardContents shard) {
@@ -121,7 +124,7 @@ final class DataCommand extends ConsoleCommand implements Runnable {
 
     private static String remedy(StoredNode node) {
         if (!node.isNodeKnown()) {
-            return "A node of a cluster: " + EMPTY_FOLDER + " A single node: " + USE_BACKUP;
+            return "For a cluster node: " + EMPTY_FOLDER + " For a single node: " + USE_BACKUP;
         }
         return node.isClusterMember() ? START_NODE : USE_BACKUP;
     }

@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
         description = {
             "Runs a node or a cluster for development.",
             "Only this machine can connect.",
-            "Clients need no login token. With RTM_AUTH_MODE=jwt they do, and the command prints how to make one.",
-            "Reads no configuration file. Environment variables (RTM_…) change the settings; with --nodes, all but the ports."
+            "Clients do not need a login token unless you set RTM_AUTH_MODE=jwt, in which case the command prints how to create one.",
+            "Does not read a configuration file. Use environment variables (RTM_…) to change settings; with"
+                    + " --nodes, they cannot change the ports."
         })
 final class DevCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(
@@ -33,8 +34,8 @@ final class DevCommand extends ConsoleCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             description = {
-                "The number of nodes. Default: 1. Several nodes form a cluster. Their ports for clients begin at PORT, and "
-                        + "their ports for each other at PORT + 2000 and PORT + 2100."
+                "The number of nodes. Default: 1. Several nodes form a cluster. Their client ports start at"
+                        + " PORT, and their cluster ports at PORT + 2000 and PORT + 2100."
             },
             defaultValue = "1")
     private int nodes;
@@ -42,8 +43,8 @@ final class DevCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(
             names = "--lan",
             description = {
-                "Lets other devices in the networks of this machine connect, such as a phone. Everybody there can then log in as any user "
-                        + "and take every lock: use it only in a network that you trust."
+                "Let other devices on this machine's networks connect, such as a phone. Anyone on those networks"
+                        + " can then log in as any user and take any lock, so use this only on a network that you trust."
             })
     private boolean isForOtherDevices;
 

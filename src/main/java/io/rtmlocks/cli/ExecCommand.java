@@ -26,21 +26,21 @@ import picocli.CommandLine.Parameters;
         name = "exec",
         sortOptions = false,
         description = {
-            "Runs a command while it holds a lock.",
-            "Resumes its session after a broken connection. Terminates the command, with all processes that it has"
-                    + " started, if the lock is lost."
+            "Runs a command while holding a lock.",
+            "Reconnects and resumes its session if the connection drops. If the lock is lost, terminates the"
+                    + " command and every process that it started."
         },
         footer = {
             "",
-            "The command gets the variables RTM_FENCING_TOKEN, RTM_LOCK_CHANNEL and RTM_LOCK_NAME. Send the fencing"
-                    + " token with every write: after a revoke or a removal, the command can run on for the time of"
-                    + " --grace while another client owns the lock.",
+            "The command receives the environment variables RTM_FENCING_TOKEN, RTM_LOCK_CHANNEL and RTM_LOCK_NAME. Send the fencing"
+                    + " token with every write: if the lock is revoked or removed, the command can keep running"
+                    + " for the --grace period while another client owns the lock.",
             "",
-            "The exit status is that of the command, or 128 plus the signal that ended it, or",
-            "   69  no lock: the service does not answer, or refuses; --create creates a missing lock",
+            "The exit status is that of the command, 128 plus the number of the signal that ended it, or one of:",
+            "   69  the service is unreachable or refused the request (use --create if the lock does not exist)",
             "   75  another client owns the lock",
             "   76  the lock was lost, and the command was terminated",
-            "   77  the login was refused, or the user has no right to the lock",
+            "   77  the login was refused, or the user is not allowed to acquire the lock",
             "  126  the command is not executable",
             "  127  the command does not exist",
             "",
@@ -68,27 +68,26 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             splitSynopsisLabel = ",",
             defaultValue = "ws://127.0.0.1:8080/rtm",
             description =
-                    "The address of a node; wss:// for TLS. Give several nodes with commas, or the option several times."
+                    "The URL of a node; use wss:// for TLS. For several nodes, separate the URLs with commas or repeat the option."
                             + " Default: ${DEFAULT-VALUE}")
     private List<String> urls = List.of();
 
     @Option(
             names = {"-u", "--user"},
             paramLabel = "USER",
-            description = "The user id that owns the lock. Default: the name of the user who runs this.")
+            description = "The user id that owns the lock. Default: the name of the current operating system user.")
     private @Nullable String user;
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description =
-                    "The login token. Prefer the variable RTM_LOGIN_TOKEN: every user of this machine can read the"
-                            + " arguments of a process.")
+            description = "The login token. Prefer the RTM_LOGIN_TOKEN environment variable, because other users of"
+                    + " this machine can read process arguments.")
     private @Nullable String token;
 
     @Option(
             names = "--create",
-            description = "Create the lock if it does not exist; it is removed some minutes after its last use.")
+            description = "Create the lock if it does not exist; it is removed a few minutes after its last use.")
     private boolean create;
 
     @Option(
@@ -99,10 +98,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
                     "The ttl of a lock that --create creates: how long it stays owned after the connection is lost.")
     private @Nullable Duration ttl;
 
-    @Option(names = "--stream", description = "The channel has the type STREAM.")
+    @Option(names = "--stream", description = "Use the STREAM channel of that name instead of the MESSAGE channel.")
     private boolean stream;
 
-    @Option(names = "--wait", description = "Wait in the queue without a limit. This is the default.")
+    @Option(names = "--wait", description = "Wait in the queue indefinitely. This is the default.")
     private boolean wait;
 
     @Option(
@@ -122,28 +121,27 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             paramLabel = "STATUS",
             defaultValue = "" + ExitStatus.LOCK_BUSY,
             description =
-                    "The exit status if another client owns the lock. With 0 there is no message either. Default: ${DEFAULT-VALUE}")
+                    "The exit status if another client owns the lock. With 0, no message is printed either. Default: ${DEFAULT-VALUE}")
     private int busyStatus;
 
     @Option(
             names = "--take-over",
             paramLabel = "TIME",
             converter = NoticeConverter.class,
-            description =
-                    "Take the lock from its owner after this time, such as 20s, or at once with 0s, before all who wait."
-                            + " Needs the right to revoke it.")
+            description = "Take the lock from its owner, ahead of all waiters, after this notice period (such as 20s,"
+                    + " or 0s for no notice). Requires the revoke right.")
     private @Nullable Duration takeOver;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "With --take-over: what the owner is told.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "With --take-over: the reason to show to the owner.")
     private String reason = "";
 
     @Option(
             names = "--min-hold",
             paramLabel = "TIME",
             converter = TimeConverter.class,
-            description =
-                    "Keep the lock for at least this time, whatever becomes of the command, so that a short job runs on one of"
-                            + " several machines that start it at the same time. Default: 10s with --no-wait, else 0s.")
+            description = "Keep the lock for at least this time, even if the command ends sooner, so that a short job"
+                    + " runs on only one of several machines that start it at the same time. Default: 10s with"
+                    + " --no-wait, else 0s.")
     private @Nullable Duration minHold;
 
     @Option(
@@ -158,9 +156,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Option(
             names = "--leave-running",
-            description =
-                    "Leave processes running that the command has started in the background when it ends. They go on"
-                            + " without the lock. By default they are terminated first.")
+            description = "When the command ends, let its background processes keep running without the lock. By"
+                    + " default they are terminated before the lock is released.")
     private boolean leaveRunning;
 
     @Parameters(index = "0", paramLabel = "CHANNEL/LOCK", description = "The channel and the name of the lock.")
@@ -191,7 +188,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         List<String> names = lockNames(lock);
         List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
         if (commandLine.isEmpty()) {
-            throw usageError("missing command: write it after --");
+            throw usageError("missing command: put it after --");
         }
         LockedCommand locked =
                 new LockedCommand(lock, new LockedCommand.Options(grace, minHold(), leaveRunning), err()::println);
@@ -292,10 +289,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             throw usageError("use only one of --wait, --timeout and --no-wait");
         }
         if (takeOver == null && !reason.isEmpty()) {
-            throw usageError("--reason goes with --take-over");
+            throw usageError("--reason requires --take-over");
         }
         if (noWait && takeOver != null && !takeOver.isZero()) {
-            throw usageError("--no-wait takes a lock over at once: use --take-over 0s");
+            throw usageError("--no-wait cannot wait for a notice period: use --take-over 0s");
         }
         if (busyStatus < 0 || busyStatus > EXIT_STATUS_MAX) {
             throw usageError("--conflict-exit-code " + busyStatus + ": expected 0 to " + EXIT_STATUS_MAX);

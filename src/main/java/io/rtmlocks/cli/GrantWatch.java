@@ -64,7 +64,8 @@ final class GrantWatch {
         ExpiryNotice ofEnd = endNotice.of(endsInMillis);
         boolean isEndFirst = endsInMillis <= remainingMillis;
         if (isEndFirst && ofEnd.isDue(remainingMillis)) {
-            lost.complete(new Loss("its time is almost over", ofEnd.usableMillis(remainingMillis)));
+            lost.complete(new Loss(
+                    "its maximum hold time or take-over notice is about to end", ofEnd.usableMillis(remainingMillis)));
         } else if (!isEndFirst && notice.isDue(remainingMillis)) {
             lost.complete(new Loss(reasonOf("UNCERTAIN"), notice.usableMillis(remainingMillis)));
         } else if (notice.beginCheckIfDue(remainingMillis)) {
@@ -79,7 +80,7 @@ final class GrantWatch {
                 "no answer from the service, so another client may own the lock soon (" + lastFailure.get() + ")";
             case "SESSION_LOST" -> "the lock expired while the connection was broken";
             default ->
-                "the service took the lock: " + cause
+                "the service ended the grant: " + cause
                         + grant.revocation().map(GrantWatch::explanation).orElse("");
         };
     }

@@ -16,9 +16,7 @@ import picocli.CommandLine.Option;
 /** The command {@code health}: asks a node whether it is ready, for container health checks and scripts. */
 @Command(
         name = "health",
-        description = {
-            "Checks whether a node is ready.",
-            "The exit status is 0 if the node of this configuration is ready, else 1."
+        description = {"Checks whether a node is ready.", "The exit status is 0 if the node is ready, and 1 otherwise."
         })
 final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int TIMEOUT_MS = 3_000;
@@ -31,7 +29,7 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
             paramLabel = "URL",
             description =
                     "The management address of the node, such as http://127.0.0.1:9080, or the URL of one of its health "
-                            + "checks. By default the configured one.")
+                            + "checks. Default: the address in the configuration.")
     private @Nullable URI url;
 
     @Override
@@ -53,7 +51,8 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
         connection.setConnectTimeout(TIMEOUT_MS);
         connection.setReadTimeout(TIMEOUT_MS);
         if (connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND) {
-            throw new IOException("there is no health check. Check that --url is the management port of a node");
+            throw new IOException(
+                    "no health check was found at this URL. Check that --url is the management port of a node");
         }
         boolean isReady = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
         try (InputStream body = isReady ? connection.getInputStream() : connection.getErrorStream()) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Acquires the lock of a command, and tells the user why that takes long or fails. */
 final class LockAcquisition {
     private static final String NEVER_CONNECTED = "no connection yet";
-    private static final String UNDECIDED = "the service does not decide. See: rtm-locks nodes list";
+    private static final String UNDECIDED = "the service has not answered the request. See: rtm-locks nodes list";
 
     /** After this time, the user learns why a wait without a limit may take long. */
     private static final int NOTICE_SECONDS = 5;
@@ -99,7 +99,7 @@ final class LockAcquisition {
                 ending.left().map(each -> " in " + each.toSeconds() + " s").orElse("");
         String by = ending.revocation().map(GrantWatch::explanation).orElse("");
         messages.accept(
-                left.isEmpty() ? "Nobody takes " + lock + " over any more." : "Losing " + lock + left + by + '.');
+                left.isEmpty() ? "The take-over of " + lock + " was cancelled." : "Losing " + lock + left + by + '.');
     }
 
     private Grant awaitWithNotice(CompletableFuture<Grant> granted) throws InterruptedException, ExecutionException {

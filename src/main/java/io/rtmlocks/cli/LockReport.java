@@ -66,10 +66,10 @@ record LockReport(ConsoleCommand command) {
         List<List<String>> facts = new ArrayList<>();
         facts.add(List.of("ttl", textOf(lock, "ttl") + " s"));
         if (lock.containsKey("maxHoldSeconds")) {
-            facts.add(List.of("longest hold", textOf(lock, "maxHoldSeconds") + " s"));
+            facts.add(List.of("max hold", textOf(lock, "maxHoldSeconds") + " s"));
         }
         if (lock.containsKey("maxHolders")) {
-            facts.add(List.of("most owners", textOf(lock, "maxHolders")));
+            facts.add(List.of("max owners", textOf(lock, "maxHolders")));
         }
         JsonObject owner = lock.getJsonObject("heldBy");
         if (owner == null) {
@@ -81,7 +81,7 @@ record LockReport(ConsoleCommand command) {
             facts.add(List.of("session", textOf(owner, "sessionId") + " at " + textOf(owner, "node")));
         }
         addCountdown(facts, owner == null ? "removed" : "expires", lock.getLong("expiresInMs"));
-        addCountdown(facts, "must end", lock.getLong("endsInMs"));
+        addCountdown(facts, "hold ends", lock.getLong("endsInMs"));
         return facts;
     }
 

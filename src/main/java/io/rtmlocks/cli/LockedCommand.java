@@ -119,7 +119,7 @@ final class LockedCommand {
         Set<ProcessHandle> survivors = child.terminate(
                 leftMillis == 0 ? options.grace : Duration.ofMillis(Math.min(leftMillis, options.grace.toMillis())));
         if (!survivors.isEmpty()) {
-            messages.accept("Could not end " + namesOf(survivors) + ", still running without the lock.");
+            messages.accept("Could not terminate " + namesOf(survivors) + " (still running without the lock).");
         }
         // A silent service may still keep the lock for this session, until somebody else gets it.
         phase = Phase.SURVIVED;
@@ -149,7 +149,8 @@ final class LockedCommand {
         if (survivors.isEmpty()) {
             return true;
         }
-        messages.accept("Could not end " + namesOf(survivors) + ", still running: keeping " + lock + " until then.");
+        messages.accept("Could not terminate " + namesOf(survivors) + " (still running): keeping " + lock
+                + " in the meantime.");
         phase = Phase.SURVIVED;
         for (; !survivors.isEmpty(); survivors = child.running()) {
             if (grant.lost().isDone()) {

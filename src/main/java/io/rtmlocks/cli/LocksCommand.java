@@ -49,13 +49,13 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         @Option(names = "--channel", paramLabel = "CHANNEL", description = "Only the locks of this channel.")
         private @Nullable String channel;
 
-        @Option(names = "--stream", description = "The channel has the type STREAM.")
+        @Option(names = "--stream", description = "Use the STREAM channel of that name instead of the MESSAGE channel.")
         private boolean stream;
 
         @Option(
                 names = "--contains",
                 paramLabel = "TEXT",
-                description = "Only locks with this text in the name of the channel, the lock or the owner.")
+                description = "Only locks whose channel, name or owner contains this text.")
         private @Nullable String contains;
 
         @Option(names = "--held", description = "Only locks that have an owner.")
@@ -79,7 +79,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
 
     /** The lock that a command is about. */
     static final class Target extends ConsoleCommand {
-        @Option(names = "--stream", description = "The channel has the type STREAM.")
+        @Option(names = "--stream", description = "Use the STREAM channel of that name instead of the MESSAGE channel.")
         private boolean stream;
 
         @Parameters(paramLabel = "CHANNEL/LOCK", description = "The channel and the name of the lock.")
@@ -117,7 +117,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         if (!isComplete(listing)) {
             warnOfIncomplete(listing);
         } else if (locks.isEmpty()) {
-            err().println("No lock matches.");
+            err().println("No matching locks.");
         }
     }
 
@@ -162,7 +162,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
 
     private void warnOfIncomplete(JsonObject listing) {
         err().println("Incomplete: " + listing.getInteger("shardsWithoutLeader")
-                + " shards have no leader that answers, so their locks are missing here. See: rtm-locks nodes list");
+                + " shards have no reachable leader, so their locks are not listed. See: rtm-locks nodes list");
     }
 
     @Command(
@@ -186,7 +186,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             name = "watch",
             description = {
                 "Prints the locks, then every lock whose owner or number of waiters has changed.",
-                "Polls the service: of several changes between two polls it shows only the last."
+                "Polls the service, so if a lock changes several times between two polls, only the last state is shown."
             },
             footer = {"", "Example: rtm-locks locks watch --channel nightly --json | jq .owner"})
     void watch(
@@ -204,7 +204,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                             names = "--times",
                             paramLabel = "N",
                             defaultValue = "0",
-                            description = "The number of polls. Default: 0, without a limit")
+                            description = "The number of polls. Default: 0 (unlimited)")
                     int rounds)
             throws FailedException, InterruptedException {
         Map<String, JsonObject> previous = new LinkedHashMap<>();
@@ -269,9 +269,12 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--owner", paramLabel = "USER", description = "Revoke only if this user owns the lock.")
                     @Nullable
                     String owner,
-            @Option(names = "--reason", paramLabel = "TEXT", description = "What the owner is told.") @Nullable
+            @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to show to the owner.") @Nullable
                     String reason,
-            @Option(names = "--by", paramLabel = "NAME", description = "Who revokes the lock. The owner is told.")
+            @Option(
+                            names = "--by",
+                            paramLabel = "NAME",
+                            description = "Who is revoking the lock. The owner sees this name.")
                     @Nullable
                     String revokedBy,
             @Mixin Target target,

@@ -31,7 +31,7 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = "Prints the nodes of the cluster, also those that are down.",
+            description = "Prints the nodes of the cluster, including those that are down.",
             footer = {"", "Example: rtm-locks nodes list"})
     void list(
             @Mixin AdminApiOptions admin,
@@ -71,8 +71,9 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
     @Command(
             name = "remove",
             description = {
-                "Gives all replicas of a node to others, and says when it can be stopped for good.",
-                "The node serves its clients meanwhile. It can be down. The command can be interrupted and repeated."
+                "Moves all replicas off a node, and reports when it can be shut down permanently.",
+                "The node keeps serving its clients in the meantime. This also works for a node that is down."
+                        + " You can interrupt the command and run it again."
             },
             footer = {"", "Example: rtm-locks nodes remove node-4"})
     void remove(
@@ -81,7 +82,7 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
             throws FailedException, InterruptedException {
         JsonObject node = find(admin, name)
                 .orElseThrow(() -> new FailedException(
-                        "No node " + name + " belongs to the cluster: nodes list prints all names."));
+                        "The cluster has no node named " + name + ". Run nodes list to see all names."));
         requestRemoval(admin, name);
         int idlePolls = 0;
         for (Set<Integer> left = shardsOf(node); !left.isEmpty(); ) {
@@ -94,7 +95,7 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
                 requestRemoval(admin, name);
             }
         }
-        out().println(name + " has no replicas any more: it can be stopped for good.");
+        out().println(name + " has no replicas left and can be shut down permanently.");
     }
 
     private static void requestRemoval(AdminApiOptions admin, String name)
@@ -107,7 +108,8 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
             throws FailedException, InterruptedException {
         Optional<JsonObject> node = find(admin, name);
         if (node.isPresent() && isOther(node.get().getString("incarnation"), incarnation)) {
-            throw new FailedException(name + " has started again, and stays: repeat the command to remove it.");
+            throw new FailedException(
+                    name + " has restarted, which cancelled its removal. Run the command again to remove it.");
         }
         return node.map(NodesCommand::shardsOf).orElse(Set.of());
     }
@@ -127,7 +129,7 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
     private void printProgress(Set<Integer> before, Set<Integer> now) {
         for (int shard : before) {
             if (!now.contains(shard)) {
-                out().println("Shard " + shard + " has left; " + now.size() + " to go.");
+                out().println("Shard " + shard + " has moved; " + now.size() + " to go.");
             }
         }
         out().flush();

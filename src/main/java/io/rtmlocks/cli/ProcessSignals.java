@@ -85,7 +85,7 @@ final class ProcessSignals {
             // With -Xrs, Java leaves signals alone.
             return () -> {};
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this Java lacks the module jdk.unsupported", e);
+            throw new IllegalStateException("this Java runtime does not include the jdk.unsupported module", e);
         }
     }
 
@@ -128,7 +128,7 @@ final class ProcessSignals {
                     .onExit()
                     .join();
         } catch (IOException e) {
-            throw new IllegalStateException("every system with signals has sh", e);
+            throw new IllegalStateException("cannot run sh to send a signal", e);
         }
     }
 }

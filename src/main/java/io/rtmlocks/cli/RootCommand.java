@@ -142,7 +142,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
             for (String name : names) {
                 CommandLine subcommand = command.getSubcommands().get(name);
                 if (subcommand == null) {
-                    throw new ParameterException(command, "There is no command " + name);
+                    throw new ParameterException(command, "Unknown command: " + name);
                 }
                 command = subcommand;
             }

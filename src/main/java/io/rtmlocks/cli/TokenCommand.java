@@ -54,7 +54,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 names = "--not-before",
                 paramLabel = "TIME",
                 converter = TimeConverter.class,
-                description = "The time until the token becomes valid. Default: it is valid at once")
+                description = "The delay before the token becomes valid. Default: none")
         private Duration notBeforeDelay = Duration.ZERO;
 
         @Option(
@@ -71,7 +71,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 names = "--at-most",
                 paramLabel = "CHANNEL=NUMBER",
                 description = {
-                    "How many locks of the channel the user may have or wait for, in all sessions together. * in CHANNEL matches "
+                    "How many locks in the channel the user may own or wait for, across all sessions. * in CHANNEL matches "
                             + "any text. The option can be repeated."
                 })
         private @Nullable List<String> atMost;
@@ -80,7 +80,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 names = "--private-key",
                 paramLabel = "FILE",
                 description =
-                        "A PEM file with the key that signs the token: RSA for RS256, or on the curve P-256 for ES256.")
+                        "A PEM file with the key that signs the token: an RSA key for RS256, or a P-256 key for ES256.")
         private @Nullable Path privateKey;
 
         @Option(
@@ -130,7 +130,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
             name = "create",
             description = {
                 "Prints a login token.",
-                "Signs it with auth.hmacSecret of the configuration (HS256), or with --private-key (RS256 or ES256)."
+                "Signs it with the configured auth.hmacSecret (HS256), or with --private-key (RS256 or ES256)."
             })
     void create(@Mixin ConfigCommand.FileOption config, @Mixin NewToken token) {
         if (!NameRules.isLegal(token.user)) {
@@ -148,9 +148,8 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
             name = "check",
             description = {
                 "Checks whether a node with this configuration accepts a login token, and prints its user and rights.",
-                "If the node would refuse the token, prints the reason, and the exit status is 1.",
-                "Reads the token from standard input unless it is an argument: every user of this machine can read the arguments of a "
-                        + "process."
+                "If the node would refuse the token, prints the reason and exits with status 1.",
+                "Reads the token from standard input unless you pass it as an argument, where other users of this machine can read it."
             })
     void check(
             @Mixin ConfigCommand.FileOption config,

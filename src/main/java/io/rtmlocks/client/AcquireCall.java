@@ -249,7 +249,7 @@ final class AcquireCall {
             return CompletableFuture.failedFuture(notWaiting());
         }
         if (terms.takesOver() && (isList || options.isShared())) {
-            String reason = "a wait for a shared lock or for several locks cannot take over";
+            String reason = "a request for a shared lock or for several locks cannot take over";
             return CompletableFuture.failedFuture(
                     new LocksException("changeWait", LocksException.NOT_ACQUIRED, reason, "OTHER_MODE"));
         }
@@ -288,7 +288,7 @@ final class AcquireCall {
     }
 
     static LocksException notWaiting() {
-        String reason = "no call of this client waits for the lock";
+        String reason = "this client is not waiting for the lock";
         return new LocksException("changeWait", LocksException.NOT_ACQUIRED, reason, "NOT_WAITING");
     }
 
@@ -336,7 +336,7 @@ final class AcquireCall {
     private void failAsUnavailable(String notAcquired, @Nullable LocksException outage) {
         LocksException cause = outage != null
                 ? outage
-                : new LocksException("acquireLock", LocksException.UNAVAILABLE, "the service does not answer", "");
+                : new LocksException("acquireLock", LocksException.UNAVAILABLE, "the service is not responding", "");
         grants.completeExceptionally(new LocksException(
                 "acquireLock", cause.code(), notAcquired + ": " + cause.getMessage(), cause.detail()));
     }

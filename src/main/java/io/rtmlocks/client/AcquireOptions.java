@@ -72,7 +72,7 @@ public final class AcquireOptions {
     /** Sets the maximum number of clients that can share the lock, if this call creates it. */
     public AcquireOptions maxHolders(int limit) {
         if (limit < 1) {
-            throw new IllegalArgumentException(limit + " clients cannot share a lock");
+            throw new IllegalArgumentException("maxHolders must be at least 1, but is " + limit);
         }
         return with("maxHolders", limit);
     }
@@ -154,7 +154,7 @@ public final class AcquireOptions {
      */
     public AcquireOptions takeOver(Duration notice, String reason) {
         if (notice.isNegative()) {
-            throw new IllegalArgumentException("a notice of " + notice + " would end before it begins");
+            throw new IllegalArgumentException("the notice period must not be negative: " + notice);
         }
         return with(TAKE_OVER, Map.of("noticeSeconds", notice.toSeconds(), "reason", reason));
     }

@@ -93,7 +93,7 @@ final class ClientThread implements EventLoop {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.log(System.Logger.Level.ERROR, "a task of the client failed", e);
+                LOG.log(System.Logger.Level.ERROR, "an internal client task failed", e);
             }
         };
     }

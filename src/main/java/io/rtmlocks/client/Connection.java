@@ -111,7 +111,7 @@ final class Connection {
         Attempt attempt = new Attempt();
         current = attempt;
         URI url = urls.get(attempts % urls.size());
-        setTimer(attemptMillis(), () -> lose(COMES_BACK, url + " does not answer"));
+        setTimer(attemptMillis(), () -> lose(COMES_BACK, url + " is not responding"));
         become(LinkState.CONNECTING, "connecting", 0);
         transport.open(url, attempt);
     }
@@ -266,7 +266,7 @@ final class Connection {
                             if (failure == null) {
                                 opened.send(Frame.write(frame));
                             } else {
-                                lose(COMES_BACK, "no token: " + failure.getMessage());
+                                lose(COMES_BACK, "could not get a login token: " + failure.getMessage());
                             }
                         }));
             });

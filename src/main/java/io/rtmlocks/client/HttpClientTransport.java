@@ -29,11 +29,11 @@ record HttpClientTransport(HttpClient http) implements Transport {
     private static String reasonOf(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof WebSocketHandshakeException refusal) {
-            return "the server answers with HTTP status "
+            return "the server responded with HTTP status "
                     + refusal.getResponse().statusCode();
         }
         String message = cause == null ? null : cause.getMessage();
-        return message == null ? "nobody listens there, or the host name does not resolve" : message;
+        return message == null ? "nothing is listening there, or the host name does not resolve" : message;
     }
 
     /** One connection. Sends one text after the other, as the JDK demands, and joins the parts of each text that arrives. */

@@ -132,7 +132,7 @@ final class LockTurns {
             waiting.add(call);
             advance();
         } else {
-            String reason = "another call of this client has the lock";
+            String reason = "another call on this client holds the lock";
             call.fail(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "BUSY"));
         }
     }
@@ -311,7 +311,7 @@ final class LockTurns {
     /** Releases the grant to a user who waits. Fails if the user does not wait; the client then keeps the lock. */
     CompletableFuture<Void> handOver(Grant given, String userId) {
         if (!given.equals(grant)) {
-            String reason = "the lock does not belong to this client any more";
+            String reason = "this client no longer owns the lock";
             return CompletableFuture.failedFuture(
                     new LocksException("releaseLock", LocksException.NOT_OWNER, reason, ""));
         }
@@ -345,8 +345,8 @@ final class LockTurns {
                     advance();
                 })
                 .copy();
-        LocksException timeout =
-                new LocksException("acquireLock", LocksException.UNAVAILABLE, "no answer in time", "TIMEOUT");
+        LocksException timeout = new LocksException(
+                "acquireLock", LocksException.UNAVAILABLE, "timed out waiting for a reply", "TIMEOUT");
         locks.scheduler().onTimeout(result, requests.timeoutMillis(), () -> result.completeExceptionally(timeout));
         return result;
     }

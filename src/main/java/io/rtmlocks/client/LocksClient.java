@@ -134,7 +134,7 @@ public final class LocksClient implements AutoCloseable {
     public CompletableFuture<GrantList> acquireAllAsync(
             String channel, Collection<String> lockNames, AcquireOptions options) {
         if (lockNames.isEmpty()) {
-            throw new IllegalArgumentException("no names of locks");
+            throw new IllegalArgumentException("at least one lock name is required");
         }
         List<LockRef> locks = lockNames.stream()
                 .distinct()
@@ -233,7 +233,8 @@ public final class LocksClient implements AutoCloseable {
      */
     public CompletableFuture<Frame> request(String operation, Map<String, ?> fields) {
         if (OWN_OPERATIONS.contains(operation)) {
-            throw new IllegalArgumentException(operation + ": use the methods of LocksClient and Grant");
+            throw new IllegalArgumentException(
+                    operation + " cannot be sent directly: use the methods of LocksClient and Grant");
         }
         Map<String, Object> all = new LinkedHashMap<>(Map.of("channelType", channelType));
         all.putAll(fields);

@@ -99,7 +99,8 @@ final class RequestPace {
             warnMillis = now + WARNING_PERIOD_MILLIS;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0} requests wait, because the service takes about {1} a second from a client: raise {2}, or use more clients",
+                    "{0} requests are queued because the service accepts about {1} per second from each client:"
+                            + " raise {2}, or use more clients",
                     waiting.size(),
                     Math.round(PAUSE_MILLIS_MAX / pauseMillis),
                     limit);

@@ -151,7 +151,7 @@ final class Requests {
     /** Makes a request that fails when there is no reply in time. */
     Request start(String operation, Map<String, ?> fields) {
         Request request = startWithoutTimeout(operation, fields);
-        scheduler.onTimeout(request, timeoutMillis, () -> fail(request, "no answer in time"));
+        scheduler.onTimeout(request, timeoutMillis, () -> fail(request, "timed out waiting for a reply"));
         return request;
     }
 
@@ -239,7 +239,7 @@ final class Requests {
                 refusal.code() == LocksException.UNAVAILABLE && refusal.detail().isEmpty();
         request.unavailableReplies = isUnreachable ? request.unavailableReplies + 1 : 0;
         if (request.unavailableReplies >= UNAVAILABLE_REPLIES_MAX) {
-            connection.leaveNode("the node reaches no shard: " + refusal.getMessage());
+            connection.leaveNode("the node cannot reach any shard: " + refusal.getMessage());
         }
     }
 
@@ -260,7 +260,7 @@ final class Requests {
         if (request == null || request.isInFlight || request.isDone()) {
             return null;
         }
-        String reason = "the service limits the rate of requests, and this one has not had its turn";
+        String reason = "the request was still queued because of the service's rate limit";
         return request.undecided == null
                 ? new LocksException(request.operation, LocksException.RATE_LIMITED, reason, "")
                 : request.undecided;

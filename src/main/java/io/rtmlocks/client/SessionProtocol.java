@@ -72,7 +72,7 @@ final class SessionProtocol {
     CompletableFuture<Void> awaitLogin() {
         long limitMillis = settings.connectTimeout().toMillis();
         scheduler.onTimeout(loggedIn, limitMillis, () -> {
-            String reason = "no login within " + limitMillis + " ms: " + lastReason;
+            String reason = "could not log in within " + limitMillis + " ms: " + lastReason;
             loggedIn.completeExceptionally(new LocksException("login", LocksException.UNAVAILABLE, reason, ""));
         });
         return loggedIn;

@@ -107,7 +107,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
             throw new IOException("the server does not speak HTTP");
         }
         if (!status[1].equals("101")) {
-            throw new IOException("the server answers with HTTP status " + status[1]);
+            throw new IOException("the server responded with HTTP status " + status[1]);
         }
         byte[] hash =
                 MessageDigest.getInstance("SHA-1").digest((key + ACCEPT_SUFFIX).getBytes(StandardCharsets.US_ASCII));
@@ -127,7 +127,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         while (head.indexOf(END_OF_HEAD, head.length() - END_OF_HEAD.length()) < 0) {
             int next = in.read();
             if (next < 0 || head.length() == HEAD_CHARS_MAX) {
-                throw new EOFException("the server ends its answer too early or too late");
+                throw new EOFException("the server's handshake response is truncated or too long");
             }
             head.append((char) next);
         }
@@ -148,7 +148,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
                     onClose(ByteBuffer.wrap(payload), listener);
                     return;
                 }
-                default -> throw new IOException("a WebSocket frame of the kind " + (first & OPCODE));
+                default -> throw new IOException("an unexpected WebSocket frame with opcode " + (first & OPCODE));
             }
         }
     }

@@ -236,8 +236,8 @@ public final class Cluster extends VerticleBase {
                 .sorted()
                 .toList();
         if (!silentNodes.isEmpty() && mayBegin()) {
-            return "no message of " + silentNodes
-                    + " has arrived yet: they must reach this node at its cluster.host and cluster.busPort";
+            return "no message has arrived from " + silentNodes
+                    + " yet: check that they can reach this node at its cluster.host and cluster.busPort";
         }
         long replyMillis = membership.authenticator().replyMillis();
         return replyMillis <= REPLY_MILLIS_MAX

@@ -73,7 +73,7 @@ public record ClusterMap(
     /** Why not all replicas of a node can be given away now; null if they can. */
     public @Nullable String removalProblem(String node) {
         if (nodes.stream().noneMatch(each -> !each.name().equals(node) && each.isPresent() && each.isStaying())) {
-            return "no other node is up that stays: start another one first";
+            return "every other node is down or being removed: start another node first";
         }
         List<ClusterNode> without = nodes.stream()
                 .map(each -> each.name().equals(node)

@@ -58,7 +58,7 @@ final class JoinHandshake {
     private static final byte[] ACCEPTOR_ROLE = {'a'};
     private static final int BYTES_AFTER_NAME = 2 * Integer.BYTES + VERSIONS_BYTES + NONCE_BYTES;
     private static final int PROOF_BYTES = 32;
-    private static final String OTHER_SECRET = "it has another cluster.secret, or none" + SAME_EVERYWHERE;
+    private static final String OTHER_SECRET = "it has a different cluster.secret, or none" + SAME_EVERYWHERE;
 
     private final Socket socket;
     private final long deadlineNanos;
@@ -105,8 +105,8 @@ final class JoinHandshake {
             case WELCOME -> {}
             case OTHER_ADDRESS ->
                 throw new RefusedException(
-                        "its cluster.host is another address: set it there to " + address.getHostString());
-            default -> throw new RefusedException("it has another cluster.secret" + SAME_EVERYWHERE);
+                        "its cluster.host is a different address: on that node, set it to " + address.getHostString());
+            default -> throw new RefusedException("it has a different cluster.secret" + SAME_EVERYWHERE);
         }
         long replyNanos = System.nanoTime() - sentNanos;
         byte[] expected = proof(ACCEPTOR_ROLE, keys.get(0), address);
@@ -164,7 +164,7 @@ final class JoinHandshake {
         }
         return firstDifference >= PROTOCOL_NAME_BYTES
                 ? "its release cannot share a cluster with this one: install the same release on all nodes"
-                : "it does not use the protocol of the nodes";
+                : "it does not speak the cluster protocol";
     }
 
     private byte[] greeting(SecureRandom random) {
@@ -188,7 +188,7 @@ final class JoinHandshake {
             return receiveGreeting();
         } catch (EOFException e) {
             throw new EOFException(
-                    "it closed the connection at once: its release may be one that cannot share a cluster with this one");
+                    "it closed the connection immediately: its release may be incompatible with this one");
         }
     }
 
@@ -208,10 +208,10 @@ final class JoinHandshake {
             return "its cluster.shards is " + shards + " and not " + cluster.shards() + SAME_EVERYWHERE;
         }
         if (otherVersion < Math.max(requiredVersion, FormatVersion.OLDEST)) {
-            return "its release is too old for this cluster: install the release of this node there";
+            return "its release is too old for this cluster: upgrade it to the release that this node runs";
         }
         return otherRequiredVersion > FormatVersion.OWN
-                ? "its cluster uses what this release does not know: install the release of the other nodes"
+                ? "its cluster uses features that this release does not support: install the release that the other nodes run"
                 : null;
     }
 

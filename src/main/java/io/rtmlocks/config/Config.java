@@ -272,17 +272,18 @@ public record Config(
         List<String> warnings = new ArrayList<>();
         long ttlMinMillis = TimeUnit.SECONDS.toMillis(lockTable.ttlMinSeconds());
         if (ttlMinMillis < ConfigRules.HEARTBEATS_MIN * session.heartbeatMs) {
-            warnings.add(
-                    "lock.ttlMinSeconds is shorter than two heartbeats, so clients give up locks with such a ttl between them: "
-                            + "raise it, or lower session.heartbeatMs");
+            warnings.add("lock.ttlMinSeconds is shorter than two heartbeats, so clients give up locks with such a"
+                    + " short ttl between heartbeats: "
+                    + "raise it, or lower session.heartbeatMs");
         }
         if (!data.dir.isEmpty() && session.rememberedMs < Times.RETURN_MILLIS) {
             warnings.add("session.rememberedMs is shorter than " + Times.RETURN_MILLIS
                     + ", so clients lose locks with a short ttl when the node restarts: raise it");
         }
         if (session.leaveGraceMs > Times.RELOAD_MILLIS_MAX) {
-            warnings.add("session.leaveGraceMs is longer than " + Times.RELOAD_MILLIS_MAX
-                    + ", so the lock of a closed page stays taken: lower it, pages say themselves how long they need");
+            warnings.add(
+                    "session.leaveGraceMs is longer than " + Times.RELOAD_MILLIS_MAX
+                            + ", so a closed page holds its locks for a long time: lower it (a slow page asks for more time itself)");
         }
         return warnings;
     }

@@ -31,7 +31,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         settings.require(
                 !config.data().dir().startsWith("~"),
                 ConfigKey.DATA_DIR,
-                "only a shell knows what ~ is: write the whole path");
+                "~ is only expanded by a shell: use the full path");
         validateManagement();
         validateLogin();
         validateTimes();
@@ -157,7 +157,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         settings.require(
                 files.certificate().isEmpty() == files.key().isEmpty(),
                 files.key().isEmpty() ? keySetting : certificateSetting,
-                "a certificate and its key are used together: set both, or none");
+                "a certificate requires its key: set both or neither");
         if (files.isSet()) {
             try {
                 Credentials unused = files.read();
@@ -193,7 +193,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                 memberCount == 0
                         ? "it must be 1 without cluster.members"
                         : "it must be more than half of the " + memberCount
-                                + " cluster.members: else two clusters can begin",
+                                + " cluster.members, or two separate clusters could form",
                 ConfigKey.CLUSTER_MEMBERS);
     }
 
@@ -206,7 +206,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         settings.require(
                 memberHosts().noneMatch(HostAddress::isWildcard),
                 ConfigKey.CLUSTER_MEMBERS,
-                "it contains a wildcard address: write the cluster.host of each node");
+                "it contains a wildcard address: use the cluster.host of each node");
         settings.require(
                 !HostAddress.isWildcard(cluster.host()),
                 ConfigKey.CLUSTER_HOST,
@@ -216,7 +216,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                 !HostAddress.isLoopback(cluster.host())
                         || memberHosts().filter(HostAddress::isIpAddress).allMatch(HostAddress::isLoopback),
                 ConfigKey.CLUSTER_HOST,
-                "other machines cannot reach a loopback address: write the address of this node in cluster.members");
+                "other machines cannot reach a loopback address: use this node's address from cluster.members");
     }
 
     private void validateClusterPorts() {
@@ -232,7 +232,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                 busPort == 0 || (busPort != port && !otherPorts.contains(busPort) && busPort <= PORT_MAX),
                 ConfigKey.CLUSTER_BUS_PORT,
                 "the node would use port " + busPort + " for messages between nodes: choose a port up to " + PORT_MAX
-                        + " that the node does not use otherwise");
+                        + " that the node does not already use");
     }
 
     /** A cluster on one machine needs no secret. */

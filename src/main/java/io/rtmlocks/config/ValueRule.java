@@ -104,7 +104,7 @@ public record ValueRule(
     private static ValueRule duration(long min, long max, ChronoUnit unit, String examples) {
         String unitName = unit.toString().toLowerCase(Locale.ROOT);
         return new ValueRule(
-                "a time from " + min + " to " + max + " " + unitName + ", such as " + examples,
+                "a duration from " + min + " to " + max + " " + unitName + ", such as " + examples,
                 integer(min, max).condition,
                 text -> asNumberOf(unit, text),
                 false);

@@ -78,7 +78,7 @@ final class ClientConnection implements ClientSocket.Listener {
 
     private void onFrame(RequestFrame frame) throws BadFrameException {
         if (socket.isOverByteRate() && frame.operation() != Operation.HEARTBEAT) {
-            String reason = "more bytes in a second than limits.bytesPerSecond allows: send fewer";
+            String reason = "the connection exceeded limits.bytesPerSecond: send less data";
             refuseForRate(frame, Limit.BYTES_PER_SECOND, reason, "TOO_MANY_BYTES");
         } else if (session != null) {
             onRequest(session, frame);
@@ -96,7 +96,11 @@ final class ClientConnection implements ClientSocket.Listener {
                 session.delivery().onHeartbeatAcknowledged(frame.heartbeatNumber());
             }
             case PING -> succeed(frame);
-            case LOGIN -> fail(frame, ErrorCode.ALREADY_LOGGED_IN, "the connection is logged in: open another one");
+            case LOGIN ->
+                fail(
+                        frame,
+                        ErrorCode.ALREADY_LOGGED_IN,
+                        "this connection is already logged in: open a new one to log in again");
             case LOGOUT -> gateway.presence().logout(session, CloseCode.DONE, () -> succeed(frame));
             case RENEW_TOKEN -> renewToken(session, frame);
             default -> requestHandler.onRequest(this, session, frame);

@@ -100,7 +100,7 @@ final class Login {
         }
         Claims claims = gateway.sessions().findElsewhere(resumeToken, userId);
         if (gateway.shardSender().isCutOff(gateway.timers().millis())) {
-            refuse("this node is cut off from most of the cluster: log in at another one, or again later", null);
+            refuse("this node cannot reach a quorum of the cluster: log in at another node, or try again later", null);
         } else if (claims != null) {
             takeOver(claims);
         } else {
@@ -166,12 +166,12 @@ final class Login {
         session.setPendingLogin(null);
         session.ignoreLastClosure();
         if (session.isConnectedBy(connection.socket())) {
-            refuse("the shards did not report the session in time: log in again", null);
+            refuse("timed out while loading the session from the shards: log in again", null);
         }
     }
 
     private void refuseAsOutdated() {
-        refuse("the session has had a login with a later attempt: use that connection", "OUTDATED_LOGIN");
+        refuse("a newer login attempt has taken over this session: use that connection", "OUTDATED_LOGIN");
     }
 
     /** @param cause for {@code detail.cause}, or null */

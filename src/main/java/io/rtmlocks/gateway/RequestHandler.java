@@ -77,7 +77,7 @@ final class RequestHandler {
     private static void refuseForRate(ClientConnection connection, RequestFrame frame) {
         boolean isAcquire = frame.operation() == Operation.ACQUIRE_LOCK;
         String setting = isAcquire ? "limits.acquirePerSecond" : "limits.opsPerSecond";
-        String reason = "more requests than " + setting + " and limits.requestBurst allow: send fewer";
+        String reason = "rate limit exceeded (" + setting + " and limits.requestBurst): send fewer requests";
         connection.refuseForRate(frame, isAcquire ? Limit.ACQUIRE_PER_SECOND : Limit.OPS_PER_SECOND, reason, null);
     }
 
@@ -109,8 +109,7 @@ final class RequestHandler {
             return false;
         }
         if (earlier == null && session.requests().size() >= limits.inFlightPerSession()) {
-            String reason =
-                    "more requests without a reply than limits.inFlightPerSession allows: wait for some replies";
+            String reason = "too many requests in flight (limits.inFlightPerSession): wait for some replies first";
             connection.refuseForRate(frame, Limit.IN_FLIGHT_PER_SESSION, reason, "TOO_MANY_IN_FLIGHT");
             return false;
         }
@@ -166,13 +165,13 @@ final class RequestHandler {
         if (count >= limits.subscriptionsPerSession()) {
             meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_SESSION);
             return "the session has " + count
-                    + " subscriptions, as many as limits.subscriptionsPerSession allows: unsubscribe from a channel first";
+                    + " subscriptions, the most that limits.subscriptionsPerSession allows: unsubscribe from a channel first";
         }
         int userCount = subscriptions.countOf(session.userId());
         if (userCount >= limits.subscriptionsPerUser()) {
             meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_USER);
             return "your sessions have " + userCount
-                    + " subscriptions, as many as limits.subscriptionsPerUser allows: unsubscribe from a channel first";
+                    + " subscriptions, the most that limits.subscriptionsPerUser allows: unsubscribe from a channel first";
         }
         return null;
     }
@@ -219,7 +218,10 @@ final class RequestHandler {
             boolean shouldFail = isLate || stream.isLeaderLost(nowMillis);
             if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasReply()) {
                 each.remove();
-                if (fail(next, ErrorCode.UNAVAILABLE, "no shard took the request, nothing changed: send it again")) {
+                if (fail(
+                        next,
+                        ErrorCode.UNAVAILABLE,
+                        "no shard accepted the request, so nothing changed: send it again")) {
                     subscriptions.onReply(next.session, next.pending, true);
                 }
             } else if (isLate && next.pending.isWaitingAcquire()) {
@@ -237,7 +239,7 @@ final class RequestHandler {
             trackedRequests.remove();
             if (!oldest.pending.hasReply() && !oldest.pending.isWaitingAcquire()) {
                 oldest.session.requests().markOutcomeUnknown(oldest.pending.id());
-                String reason = "no reply in time, the request may have been applied: send it again with the same id";
+                String reason = "the request timed out and may have been applied: send it again with the same id";
                 if (fail(oldest, ErrorCode.OUTCOME_UNKNOWN, reason)) {
                     subscriptions.onOutcomeUnknown(oldest.session, oldest.pending);
                 }

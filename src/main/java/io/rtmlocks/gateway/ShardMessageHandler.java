@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
 
     private static final String GRANTS_HELD_REASON =
-            "the service has lost most disks, and former owners may trust their locks: send it again until they do not";
+            "the service lost most of its disks and grants no locks until all earlier grants have expired: try again later";
 
     private final Gateway gateway;
     private final SessionRegistry sessions;
@@ -216,7 +216,7 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
             session.requests().markOutcomeUnknown(effect.requestId());
         }
         ErrorCode error = isOutcomeUnknown ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAVAILABLE;
-        String reason = "the disk of the service is full: send it again when there is space";
+        String reason = "the service's disk is full: try again once space has been freed";
         refuse(session, pending, error, reason, "DISK_FULL");
     }
 

@@ -77,7 +77,7 @@ final class Channel {
         return isOwned
                 ? null
                 : "the ticket is outdated: '" + guard.ticketUserId() + "' does not own the lock '" + guard.lockName()
-                        + "' with its token";
+                        + "' with the ticket's fencing token";
     }
 
     /**

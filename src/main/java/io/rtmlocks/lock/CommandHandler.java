@@ -37,7 +37,7 @@ final class CommandHandler implements Command.Visitor {
     }
 
     private void rejectReusedId(Session session, long requestId, Request request) {
-        String reason = "id " + requestId + " was used for another request of this session";
+        String reason = "id " + requestId + " was already used for a different request in this session";
         Reply reply = Reply.Rejected.of(request, Rejection.of(Rejection.Kind.ID_REUSED, reason));
         context.send(session, requestId, context.stamp(reply));
     }

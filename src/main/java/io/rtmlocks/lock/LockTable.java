@@ -208,8 +208,8 @@ public final class LockTable {
     /** @throws IllegalStateException if this release is too old for the cluster, or for the data of a later release */
     void raiseVersion(int newVersion) {
         if (newVersion > FormatVersion.OWN) {
-            throw new IllegalStateException("a later release wrote this (version " + newVersion + ", this one knows "
-                    + FormatVersion.OWN + "): install that release again");
+            throw new IllegalStateException("this state was written by a newer release (version " + newVersion
+                    + ", but this release supports up to " + FormatVersion.OWN + "): install that release again");
         }
         version = Math.max(version, newVersion);
     }

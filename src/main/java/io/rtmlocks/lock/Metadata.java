@@ -79,12 +79,12 @@ public final class Metadata {
         for (Change change : changes == null ? List.<Change>of() : changes) {
             if (!isLegalKey(change.key)) {
                 String reason =
-                        "key " + (seenKeys.size() + 1) + " of this write is not 1 to 32 printable ASCII characters";
+                        "key " + (seenKeys.size() + 1) + " of this write must be 1 to 32 printable ASCII characters";
                 return Rejection.of(Rejection.Kind.KEY_NOT_LEGAL, reason);
             }
             if (!seenKeys.add(change.key)) {
                 return change.rejection(
-                        Rejection.Kind.DUPLICATE_KEY, null, "the key '" + change.key + "' is named twice");
+                        Rejection.Kind.DUPLICATE_KEY, null, "the key '" + change.key + "' appears more than once");
             }
         }
         return null;
@@ -170,13 +170,13 @@ public final class Metadata {
     }
 
     private static Rejection tooManyKeys(int keys) {
-        String reason = "the channel's metadata would have " + keys + " keys, " + KEYS_MAX + " are allowed";
+        String reason = "the channel's metadata would have " + keys + " keys, but the limit is " + KEYS_MAX;
         return Rejection.of(Rejection.Kind.METADATA_TOO_LARGE, reason);
     }
 
     private static Rejection tooLarge(long bytes, int bytesMax) {
         String reason =
-                "the channel's metadata would have " + bytes + " bytes, limits.metadataBytes allows " + bytesMax;
+                "the channel's metadata would have " + bytes + " bytes, but limits.metadataBytes allows " + bytesMax;
         return Rejection.of(Rejection.Kind.METADATA_TOO_LARGE, reason);
     }
 

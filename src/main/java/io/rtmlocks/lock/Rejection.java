@@ -90,12 +90,12 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
     /** @param isCauseKnown whether all nodes can read the cause */
     static Rejection internalError(boolean isCauseKnown) {
-        String reason = "internal error: the request had no effect. The log of the service has the details";
+        String reason = "internal error: the request had no effect. See the service's log for details";
         return isCauseKnown ? of(Kind.FAILED, Cause.INTERNAL_ERROR, reason) : of(Kind.FAILED, reason);
     }
 
     static Rejection alreadyWaiting() {
-        return of(Kind.ALREADY_WAITING, "you already wait for this lock");
+        return of(Kind.ALREADY_WAITING, "you are already waiting for this lock");
     }
 
     static Rejection noSuchLock(String name) {
@@ -107,7 +107,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     }
 
     static Rejection forbidden() {
-        return of(Kind.FORBIDDEN, "your token no longer gives the rights for this request");
+        return of(Kind.FORBIDDEN, "your token no longer grants the rights that this request needs");
     }
 
     // Limits
@@ -116,7 +116,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         return of(
                 Kind.FAILED,
                 Cause.TOO_MANY_CHANNELS,
-                "the shard has as many channels as limits.channelsPerShard allows");
+                "the shard has reached its channel limit (limits.channelsPerShard)");
     }
 
     static Rejection tooManyLocks(Channel channel, TableLimits limits) {
@@ -133,7 +133,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
     static Rejection tooManyInChannel(long locksMax, int others) {
         String reason = "your login token allows " + locksMax
-                + " locks of the channel at a time, and your sessions have or wait for " + others
+                + " locks in this channel at a time, and your sessions already own or are waiting for " + others
                 + " others: release some first";
         return of(Kind.FAILED, Cause.TOO_MANY_IN_CHANNEL, reason);
     }
@@ -142,14 +142,15 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
     static Rejection busy(Lock lock) {
         String reason = lock.owner() == null && lock.queue.isEmpty()
-                ? "the node has restarted, and the lock may have an owner from before"
+                ? "the node has restarted, and a client from before the restart may still hold the lock"
                 : ownerText(lock);
         return notAcquired(lock, Cause.BUSY, reason);
     }
 
     /** @param lock one that the session does not own */
     static Rejection partlyOwned(Lock lock) {
-        String reason = "you own some of these locks, but not this one: release them first, or name only the others";
+        String reason =
+                "you own some of these locks, but not this one: release them first, or request only the ones you do not own";
         return notAcquired(lock, Cause.PARTLY_OWNED, reason);
     }
 
@@ -160,32 +161,37 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     }
 
     static Rejection notWaiting(Lock lock) {
-        return notAcquired(lock, Cause.NOT_WAITING, "you do not wait for this lock");
+        return notAcquired(lock, Cause.NOT_WAITING, "you are not waiting for this lock");
     }
 
     static Rejection notPromotable(Lock lock) {
-        return notAcquired(lock, Cause.OTHER_MODE, "only a wait for one lock in 'exclusive' mode can take it over");
+        return notAcquired(
+                lock,
+                Cause.OTHER_MODE,
+                "only a request that is waiting for a single lock in 'exclusive' mode can take it over");
     }
 
     static Rejection laterGrant(Lock lock) {
-        return notOwner(lock, "you have acquired the lock again since the request that 'acquireId' names");
+        return notOwner(
+                lock, "'acquireId' refers to an earlier request, and you have acquired the lock again since then");
     }
 
     /** @param userId the user to whom the owner wants to release the lock */
     static Rejection noHeir(Lock lock, String userId) {
-        String reason = "you keep the lock: '" + userId + "' is not online, does not wait for it, or not for it alone";
+        String reason = "you still own the lock: '" + userId
+                + "' is offline, is not waiting for it, or is waiting for several locks";
         return notAcquired(lock, Cause.NOT_WAITING, reason);
     }
 
     static Rejection queueFull(Lock lock) {
         String reason = ownerText(lock) + " and its queue is full: " + lock.queue.size()
-                + " waiters, as many as limits.waitersPerLock allows";
+                + " waiters, the most that limits.waitersPerLock allows";
         return notAcquired(lock, Cause.QUEUE_FULL, reason);
     }
 
     static Rejection tooManyWaits(Lock lock, Session session) {
-        String reason = ownerText(lock) + ", and your sessions already wait for " + session.usage.waiters
-                + " locks, as many as limits.waitersPerUser allows";
+        String reason = ownerText(lock) + ", and your sessions are already waiting for " + session.usage.waiters
+                + " locks, the most that limits.waitersPerUser allows";
         return notAcquired(lock, Cause.TOO_MANY_WAITS, reason);
     }
 
@@ -199,7 +205,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
             return notOwner(lock, "nobody owns the lock");
         }
         if (owner.isKeptFor(session.userId)) {
-            return notOwner(lock, "none of your sessions has the lock, and it is kept for you already");
+            return notOwner(lock, "none of your sessions holds the lock; it is already being kept for you");
         }
         boolean isOfSameUser = owner.session.userId.equals(session.userId) && !owner.hasLeft();
         return notOwner(lock, isOfSameUser ? "another session of yours owns the lock" : ownerText(lock));
@@ -219,12 +225,15 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         Owner owner = lock.owner();
         if (owner == null) {
             Waiter next = lock.queue.firstOnline();
-            return next == null ? "the lock is free" : "'" + next.session.userId + "' waits for the lock with others";
+            return next == null
+                    ? "the lock is free"
+                    : "'" + next.session.userId + "' is waiting for this lock together with other locks";
         }
         if (owner.hasLeft()) {
             return owner.isKeptFor(owner.session.userId)
                     ? "the lock is kept for '" + owner.session.userId + "'"
-                    : "'" + owner.session.userId + "' has released the lock, and it becomes free later";
+                    : "'" + owner.session.userId
+                            + "' has released the lock, but its minimum hold time has not passed yet";
         }
         int others = lock.owners.size() - 1;
         return "the lock is owned by '" + owner.session.userId + "'" + (others == 0 ? "" : " and " + others + " more");

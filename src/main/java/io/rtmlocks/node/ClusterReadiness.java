@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterReadiness {
 
-    static final Readiness DISK_STALLED = Readiness.notReady("the disk with data.dir does not answer");
+    static final Readiness DISK_STALLED = Readiness.notReady("the disk with data.dir is not responding");
     static final long FIRST_LOG_AFTER_MILLIS = 3_000;
     static final long LOG_INTERVAL_MILLIS = 10_000;
     static final long MISSING_LOG_MILLIS = 60_000;
@@ -68,8 +68,8 @@ final class ClusterReadiness {
             return Readiness.notReady("no quorum of nodes is reachable" + remedy(cluster.missingNodes));
         }
         if (!cluster.hasBegun) {
-            return Readiness.notReady(
-                    "waiting for the other nodes; those here: " + new TreeSet<>(cluster.presentNodes) + hint(cluster));
+            return Readiness.notReady("waiting for the other nodes; present so far: "
+                    + new TreeSet<>(cluster.presentNodes) + hint(cluster));
         }
         if (!cluster.isCaughtUp) {
             return Readiness.notReady("catching up with the other nodes");
@@ -81,7 +81,7 @@ final class ClusterReadiness {
         Set<String> missing = new TreeSet<>(cluster.missingNodes());
         return missing.isEmpty()
                 ? Readiness.READY
-                : new Readiness(true, "shards have fewer replicas, because these nodes are missing: " + missing);
+                : new Readiness(true, "shards are under-replicated because these nodes are missing: " + missing);
     }
 
     private static String hint(Observation cluster) {

@@ -118,7 +118,8 @@ final class DataFolder extends VerticleBase {
     private static String remedy(ClusterSettings cluster) {
         return cluster.isSingleNode()
                 ? ". Restore the folder from a backup with data restore"
-                : ". Start with an empty folder: the others send everything. Keep this one until the cluster is ready";
+                : ". Start the node with an empty folder to fetch all data from the other nodes. Keep this folder"
+                        + " until the cluster is ready";
     }
 
     private NodeState readOrCreate(ShardContents stored, ClusterSettings cluster) throws StorageException {
@@ -134,20 +135,20 @@ final class DataFolder extends VerticleBase {
     private void checkState(Disk disk, ClusterSettings cluster) throws StorageException {
         if (state.shardCount() != cluster.shards()) {
             throw new StorageException(
-                    "%s was written with %d shards, cluster.shards is %d: set it back, or choose another data.dir"
+                    "%s was written with %d shards, but cluster.shards is %d: change it back, or choose another data.dir"
                             .formatted(disk, state.shardCount(), cluster.shards()),
                     null);
         }
         if (state.isClusterMember() == cluster.isSingleNode()) {
             throw new StorageException(
-                    "%s was written by %s, this is %s: choose another data.dir"
+                    "%s was written by %s, but this is %s: choose another data.dir"
                             .formatted(disk, role(state.isClusterMember()), role(!state.isClusterMember())),
                     null);
         }
     }
 
     private static String role(boolean isClusterMember) {
-        return isClusterMember ? "a node of a cluster" : "a single node";
+        return isClusterMember ? "a cluster node" : "a single node";
     }
 
     /** The key that signs the resume tokens of a single node. It survives restarts. */

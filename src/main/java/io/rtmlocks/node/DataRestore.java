@@ -59,7 +59,7 @@ public final class DataRestore {
         for (int i = 1; i < nodes.size(); i++) {
             if (!isSameCluster(first, nodes.get(i))) {
                 throw new StorageException(
-                        "%s and %s are not of the same cluster".formatted(backups.get(0), backups.get(i)), null);
+                        "%s and %s are not from the same cluster".formatted(backups.get(0), backups.get(i)), null);
             }
         }
         owner = first.folder().owner();
@@ -105,7 +105,8 @@ public final class DataRestore {
         }
         if ((latest == null && !copies.isEmpty()) || nodes.get(0).isClusterMember()) {
             throw new StorageException(
-                    "shard %d is missing or damaged in the backups: add that of another node".formatted(shard), null);
+                    "shard %d is missing or damaged in the backups: add a backup from another node".formatted(shard),
+                    null);
         }
         return new LockTable(TableLimits.STANDARD).snapshot();
     }
@@ -183,7 +184,7 @@ public final class DataRestore {
             while (!written.await(1, TimeUnit.SECONDS)) {
                 if (disk.status() != StorageStatus.OPEN) {
                     throw new StorageException(
-                            folder + " is incomplete, the disk is full or has failed: delete it", null);
+                            folder + " is incomplete because the disk is full or has failed: delete it", null);
                 }
             }
         } catch (InterruptedException e) {

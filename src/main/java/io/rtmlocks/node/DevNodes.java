@@ -86,12 +86,13 @@ public final class DevNodes {
         String secret =
                 isLoginSecretOwn() ? ConfigKey.AUTH_HMAC_SECRET.environmentVariable() + "=" + loginSecret + " " : "";
         List<String> hints = new ArrayList<>();
-        hints.add("Clients need a login token, also the demo page, which has none. To make one for alice:");
+        hints.add(
+                "Clients need a login token, so the demo page, which has none, cannot log in. To create a token for alice:");
         hints.add("  " + secret + "java -jar " + System.getProperty("java.class.path") + " token create -u alice");
         hints.add(
                 "In a page: new RTM({ url, userId: \"alice\", getToken: () => \"TOKEN\" }). For exec: RTM_LOGIN_TOKEN=TOKEN.");
         if (isLoginSecretOwn()) {
-            hints.add("The next start has another secret, unless you set the same one.");
+            hints.add("Each start generates a new secret unless you set one yourself.");
         }
         return hints;
     }

@@ -55,7 +55,7 @@ record NodeState(
             NodeState state = CODEC.decode(new BinaryReader(found));
             if (state.usedVersion > FormatVersion.OWN) {
                 throw new BadMessageException(
-                        "version " + state.usedVersion + ", this release knows " + FormatVersion.OWN);
+                        "version " + state.usedVersion + ", but this release supports up to " + FormatVersion.OWN);
             }
             return state;
         } catch (BadMessageException e) {
@@ -66,7 +66,7 @@ record NodeState(
     /** The checksums of the folder were right, so data that cannot be decoded comes from a later release. */
     static StorageException ofLaterRelease(BadMessageException e) {
         return new StorageException(
-                "a later release wrote the folder: start that one, or restore a backup that this one has made (%s)"
+                "the folder was written by a newer release: run that release, or restore a backup made by this one (%s)"
                         .formatted(e.getMessage()),
                 null);
     }

@@ -55,7 +55,7 @@ public final class PortDiagnosis {
             boolean isInUse = reason.contains("in use");
             String remedy = isInUse
                     ? "stop the program that uses it, or choose another port with " + settingNames(portKey)
-                            + " (dev with --nodes: only with --port)"
+                            + " (for dev --nodes, use --port instead)"
                     : "choose another address with " + settingNames(hostKey) + " or another port with "
                             + settingNames(portKey);
             return Optional.of(new PortProblem(

@@ -56,7 +56,7 @@ final class RaftModelCodec {
     static long nonNegativeLong(BinaryReader in) throws BadMessageException {
         long index = in.number();
         if (index < 0) {
-            throw new BadMessageException("an index below zero: " + index);
+            throw new BadMessageException("negative index: " + index);
         }
         return index;
     }
@@ -120,7 +120,7 @@ final class RaftModelCodec {
     static RaftGroupMembersView membersView(BinaryReader in) throws BadMessageException {
         Members content = MEMBERS.decode(in);
         if (content.logIndex < 0) {
-            throw new BadMessageException("an index below zero: " + content.logIndex);
+            throw new BadMessageException("negative index: " + content.logIndex);
         }
         return membersView(content.logIndex, content.members, content.voters);
     }

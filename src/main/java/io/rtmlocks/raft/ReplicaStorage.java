@@ -78,7 +78,7 @@ public final class ReplicaStorage {
             readIdentity(identity.restore().state().get(IDENTITY_KEY));
         } catch (BadMessageException e) {
             throw new StorageException(
-                    "a later release wrote the folder: start that one (%s)".formatted(e.getMessage()), null);
+                    "the folder was written by a newer release: run that release (%s)".formatted(e.getMessage()), null);
         }
         try {
             contents = log.restore();
@@ -243,7 +243,7 @@ public final class ReplicaStorage {
             }
             return restored;
         } catch (BadMessageException e) {
-            throw new IllegalStateException("shard " + shard + " holds something that cannot be read", e);
+            throw new IllegalStateException("shard " + shard + " contains data that cannot be read", e);
         }
     }
 

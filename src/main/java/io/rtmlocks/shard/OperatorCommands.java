@@ -37,7 +37,7 @@ final class OperatorCommands {
         boolean unused = append.test(new Command.SessionLogout(sessionId, 1));
         if (!isAccepted) {
             pendingReplies.remove(sessionId);
-            reply.fail("the shard has too much to do: nothing happened, try again");
+            reply.fail("the shard is overloaded and nothing was changed: try again");
         }
         return reply.future();
     }
@@ -61,6 +61,7 @@ final class OperatorCommands {
     void failPending() {
         List<Promise<Reply>> pending = List.copyOf(pendingReplies.values());
         pendingReplies.clear();
-        pending.forEach(reply -> reply.fail("the leader changed meanwhile: it may have happened, look at the lock"));
+        pending.forEach(reply ->
+                reply.fail("the leader changed, so the action may or may not have taken effect: check the lock"));
     }
 }

@@ -383,7 +383,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
      */
     public Future<Reply> executeAsOperator(String sessionId, Request request) {
         return leader == null
-                ? Future.failedFuture("the leader has just changed: nothing happened, try again")
+                ? Future.failedFuture("the leader has just changed and the action had no effect: try again")
                 : leader.execute(sessionId, request);
     }
 }

@@ -62,7 +62,7 @@ public final class FolderAccess {
 
     private static StorageException denied(Path folder, Path denied) throws IOException {
         if (Files.getFileStore(denied).isReadOnly()) {
-            String message = "%s is on a read-only file system: mount it for writing".formatted(folder);
+            String message = "%s is on a read-only file system: mount it read-write".formatted(folder);
             return new StorageException(message, new FileSystemException(denied.toString()));
         }
         String user = ownUser();

@@ -44,7 +44,7 @@ public final class FolderBackup {
         FolderDisk source = FolderDisk.readOnly(folder);
         Path absolute = target.toAbsolutePath();
         if (Files.exists(absolute)) {
-            throw new StorageException(target + " exists already: choose a new folder", null);
+            throw new StorageException(target + " already exists: choose a new folder", null);
         }
         Path unfinished = absolute.resolveSibling(absolute.getFileName() + LogFile.UNFINISHED);
         try {
@@ -70,7 +70,7 @@ public final class FolderBackup {
             if (attempt == ATTEMPTS_MAX) {
                 deleteUnfinished();
                 throw new StorageException(
-                        "%s has damage, or changes faster than it can be copied: stop the node, and use `data check`"
+                        "%s is damaged, or is changing faster than it can be copied: stop the node, and use `data check`"
                                 .formatted(folder),
                         null);
             }

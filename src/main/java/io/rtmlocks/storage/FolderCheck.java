@@ -82,6 +82,6 @@ public record FolderCheck(
                 return header.owner();
             }
         }
-        throw new StorageException(disk + " holds no data of a node: give the folder in data.dir", null);
+        throw new StorageException(disk + " is not a data folder: pass the folder that data.dir is set to", null);
     }
 }

@@ -50,7 +50,7 @@ final class FolderDisk implements Disk {
      */
     static FolderDisk readOnly(Path folder) throws StorageException {
         if (!Files.isDirectory(folder)) {
-            throw new StorageException(folder + " is no folder: give the one in data.dir", null);
+            throw new StorageException(folder + " is not a folder: pass the folder that data.dir is set to", null);
         }
         return new FolderDisk(folder, true);
     }

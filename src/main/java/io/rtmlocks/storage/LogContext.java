@@ -76,8 +76,8 @@ final class LogContext {
     /** Counts bytes that wait for the disk. */
     void queue(int bytes) {
         if (ended != null || queuedBytes.get() + bytes > settings.queuedBytesMax()) {
-            throw new LogUnavailableException(
-                    "the log in %s takes no records: %s, %d bytes wait".formatted(disk, status(), queuedBytes()));
+            throw new LogUnavailableException("the log in %s is not accepting records: %s, %d bytes are queued"
+                    .formatted(disk, status(), queuedBytes()));
         }
         queuedBytes.addAndGet(bytes);
     }
@@ -89,7 +89,8 @@ final class LogContext {
     synchronized void full(boolean nowFull) {
         if (full != nowFull && ended == null) {
             full = nowFull;
-            String message = nowFull ? "no space left in %s: make room, nothing needs a restart" : "%s has space again";
+            String message =
+                    nowFull ? "no space left in %s: free some space; no restart is needed" : "%s has space again";
             listener.statusChanged(nowFull ? StorageStatus.FULL : StorageStatus.OPEN, message.formatted(disk));
         }
     }
@@ -98,8 +99,8 @@ final class LogContext {
         if (stalled != nowStalled && ended == null) {
             stalled = nowStalled;
             String message = nowStalled
-                    ? "the disk under %s does not answer: check it, the node goes on by itself when it does"
-                    : "the disk under %s answers again";
+                    ? "the disk under %s is not responding: check it; the node resumes automatically when the disk recovers"
+                    : "the disk under %s is responding again";
             listener.statusChanged(status(), message.formatted(disk));
         }
     }

@@ -30,7 +30,7 @@ final class LogOpening {
         this.disk = disk;
         this.owner = owner;
         if (disk.list().contains(FolderBackup.MARK)) {
-            throw new StorageException(disk + " is a backup: make a folder of it with `data restore`", null);
+            throw new StorageException(disk + " is a backup: create a data folder from it with `data restore`", null);
         }
         this.found = new LogReader(disk, owner);
         found.reports.stream()

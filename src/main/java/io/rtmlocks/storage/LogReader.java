@@ -165,7 +165,7 @@ final class LogReader {
         LogFile header = LogFile.read(disk, name, file);
         if (header != null && !header.owner().equals(owner)) {
             throw new StorageException(
-                    "%s belongs to %s, this is %s: give each node a folder of its own"
+                    "%s belongs to %s, but this is %s: give each node a folder of its own"
                             .formatted(disk, header.owner(), owner),
                     null);
         }
@@ -309,7 +309,7 @@ final class LogReader {
         }
 
         private void recordsMissing(Place place) {
-            missing = suspected != null ? suspected : place + ": records before this place are missing";
+            missing = suspected != null ? suspected : place + ": records before this position are missing";
             lastMissing = missing;
             // A missing record may have truncated the entries before it.
             state.clear();

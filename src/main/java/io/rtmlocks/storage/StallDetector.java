@@ -108,7 +108,7 @@ final class StallDetector {
             file.write(ByteBuffer.allocate(SECTOR_BYTES), 0);
             file.sync();
         } catch (NoSuchFileException e) {
-            throw new IOException("another disk was mounted there, or files were deleted: start the node again", e);
+            throw new IOException("another disk was mounted there, or files were deleted: restart the node", e);
         } catch (Disk.NoSpaceException e) {
             // The disk has answered.
         }

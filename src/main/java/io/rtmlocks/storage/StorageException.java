@@ -37,7 +37,7 @@ public class StorageException extends IOException {
 
         DamagedShardException(int shard, String damage) {
             super(
-                    "shard %d: %s. A cluster rebuilds it from the other nodes; a single node needs its folder from a backup"
+                    "shard %d: %s. A cluster rebuilds it from the other nodes; a single node must be restored from a backup"
                             .formatted(shard, damage),
                     null);
             this.damage = damage;

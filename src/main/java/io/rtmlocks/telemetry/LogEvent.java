@@ -12,80 +12,89 @@ import org.slf4j.spi.LoggingEventBuilder;
  * lists the events; a test compares both.
  */
 public enum LogEvent {
-    NODE_SERVES(Level.INFO, "the node serves clients"),
+    NODE_SERVES(Level.INFO, "the node is serving clients"),
     NODE_NOT_READY(Level.WARN, "the node is not ready to serve clients"),
-    NODE_SERVES_AGAIN(Level.INFO, "the node serves clients again"),
-    NODE_START_FAILED(Level.ERROR, "the node did not start"),
+    NODE_SERVES_AGAIN(Level.INFO, "the node is serving clients again"),
+    NODE_START_FAILED(Level.ERROR, "the node failed to start"),
     FEW_DESCRIPTORS(
             Level.WARN,
-            "the process may open fewer files than limits.connections: raise LimitNOFILE in systemd, or ulimit -n"),
+            "the open file limit is lower than limits.connections: raise LimitNOFILE in systemd, or ulimit -n"),
     SMALL_HEAP(
             Level.WARN,
             "the heap is too small for limits.connections: raise it with -Xmx or -XX:MaxRAMPercentage, or lower the limit"),
-    TIMES_DO_NOT_FIT(Level.WARN, "the times in the settings do not fit each other: owners may lose their locks"),
-    DATA_IN_MEMORY(Level.INFO, "data.dir is empty: locks and storage are in memory only"),
+    TIMES_DO_NOT_FIT(Level.WARN, "the configured timeouts are inconsistent: owners may lose their locks"),
+    DATA_IN_MEMORY(Level.INFO, "data.dir is not set: locks and storage are kept in memory only"),
     GRANTS_HELD(
             Level.WARN,
-            "clients may trust locks of the last process: no lock is granted until then, unless another node has its state"),
+            "clients may still hold locks from before the restart: no locks are granted until those expire,"
+                    + " unless another node has the state"),
     EARLIER_GRANTS_UNKNOWN(
-            Level.WARN, "cannot note how long clients trust their locks: after a restart a lock may have two owners"),
-    DATA_ON_DISK(Level.INFO, "locks and storage are on disk"),
-    DATA_READ_SLOWLY(Level.WARN, "the node still reads its data folder: check the disk if this takes minutes"),
+            Level.WARN, "cannot record how long current grants stay valid: after a restart a lock may have two owners"),
+    DATA_ON_DISK(Level.INFO, "locks and storage are persisted to disk"),
+    DATA_READ_SLOWLY(Level.WARN, "the node is still reading its data folder: check the disk if this takes minutes"),
     DATA_REPAIRED(Level.WARN, "found incomplete or damaged data in the data folder"),
-    DATA_SET_ASIDE(Level.WARN, "these shards go on with another state: the one on this disk is kept as a backup"),
+    DATA_SET_ASIDE(
+            Level.WARN,
+            "these shards continue from a different state: the data on this disk has been kept as a backup"),
     DATA_STATUS_CHANGED(Level.WARN, "the status of the data folder changed"),
-    DATA_FAILED(Level.ERROR, "the data folder failed: the node stops"),
-    COMMAND_FAILED(Level.ERROR, "internal error: a command failed, and the shard goes on without it"),
-    DRAINING(Level.INFO, "the node drains: it hands over its shards and disconnects its clients"),
-    DRAINED(Level.INFO, "the node has drained and stops"),
-    NOT_DRAINED(Level.WARN, "the node stops without having drained"),
-    CLOSE_FAILED(Level.DEBUG, "a component did not close"),
+    DATA_FAILED(Level.ERROR, "the data folder failed: the node is shutting down"),
+    COMMAND_FAILED(Level.ERROR, "internal error: a command failed, and the shard skipped it"),
+    DRAINING(Level.INFO, "the node is draining: handing over its shards and disconnecting its clients"),
+    DRAINED(Level.INFO, "the node has drained and is shutting down"),
+    NOT_DRAINED(Level.WARN, "the node is shutting down before it has finished draining"),
+    CLOSE_FAILED(Level.DEBUG, "a component failed to close"),
 
     LOGIN_REFUSED(Level.WARN, "refused a login"),
     ORIGIN_REFUSED(
             Level.WARN,
-            "refused a page: its origin is neither in http.allowedOrigins nor that of the request's Host header"),
+            "refused a page: its origin is not in http.allowedOrigins and does not match the request's Host header"),
     CONNECTION_LIMITED(Level.WARN, "refused or closed a connection that exceeded a limit"),
     NO_WEBSOCKET(
-            Level.WARN, "a request for /rtm is no WebSocket: a proxy must forward the headers Upgrade and Connection"),
+            Level.WARN,
+            "a request to /rtm was not a WebSocket upgrade: check that the proxy forwards the Upgrade and Connection headers"),
 
     OPEN_TO_ALL(Level.WARN, "insecure.anonymous is true: clients can log in as any user"),
 
-    NODE_JOINING(Level.INFO, "the node looks for the other nodes"),
+    NODE_JOINING(Level.INFO, "the node is looking for the other nodes"),
     NODE_JOINED(Level.INFO, "a node joined the cluster"),
     NODE_LEFT(Level.WARN, "a node left the cluster or is unreachable"),
     DUPLICATE_NAME(Level.ERROR, "two nodes have the same node.name: the later one is ignored; stop it or rename it"),
     CLUSTER_BEGAN(Level.INFO, "the cluster is running; it was started with these nodes"),
     SHARDS_BEGAN(Level.INFO, "these shards are running; they were started with these nodes"),
-    CLUSTER_LOST(Level.WARN, "all shards have lost most of their replicas: the cluster starts again without its locks"),
-    SHARDS_LOST(Level.WARN, "these shards have lost most of their replicas: they start again without their locks"),
+    CLUSTER_LOST(
+            Level.WARN,
+            "all shards have lost a majority of their replicas: the cluster is starting over without its locks"),
+    SHARDS_LOST(
+            Level.WARN,
+            "these shards have lost a majority of their replicas: they are starting over without their locks"),
     SHARDS_RECOVERED(
             Level.WARN,
-            "these shards had lost most of their disks: they go on from the copy of one node, and grant no lock for lock.ttlMaxSeconds"),
-    REPORT_UNREADABLE(Level.DEBUG, "a report of another node cannot be decoded"),
-    MESSAGE_UNREADABLE(Level.DEBUG, "a message of another node cannot be decoded"),
+            "these shards lost a majority of their disks: they recovered from one node's copy, and grant no locks for lock.ttlMaxSeconds"),
+    REPORT_UNREADABLE(Level.DEBUG, "cannot decode a report from another node"),
+    MESSAGE_UNREADABLE(Level.DEBUG, "cannot decode a message from another node"),
     MESSAGE_LOST(Level.DEBUG, "a message to another node was lost because the connection ended"),
     CONNECTION_REFUSED(Level.WARN, "refused a connection to the cluster port"),
-    CONNECTION_GIVEN_UP(Level.WARN, "a connection of two nodes did not complete the handshake; a node tries again"),
-    NOT_LET_IN(Level.ERROR, "cannot join another node, and retries"),
+    CONNECTION_GIVEN_UP(
+            Level.WARN, "a connection between two nodes did not complete the handshake and will be retried"),
+    NOT_LET_IN(Level.ERROR, "cannot join another node; retrying"),
 
-    SHARDS_NOT_HOSTED(Level.ERROR, "the replicas of this node did not start"),
+    SHARDS_NOT_HOSTED(Level.ERROR, "the replicas on this node failed to start"),
     REPLICAS_MISSING(
             Level.WARN,
-            "nodes are missing, and shards have fewer replicas: start them, or others with the same node.name"),
-    REPLICA_FAILED(Level.ERROR, "a replica cannot apply its log: it has stopped, and keeps its data"),
-    REPLICA_DAMAGED(Level.ERROR, "a replica on disk is damaged: it copies the state of the leader"),
-    REPLICA_RESTARTED(Level.WARN, "a replica has failed: it restarts and copies the state of the leader"),
+            "shards are under-replicated because nodes are missing: start those nodes, or replacements with the same node.name"),
+    REPLICA_FAILED(Level.ERROR, "a replica cannot apply its log and has stopped; its data is kept"),
+    REPLICA_DAMAGED(Level.ERROR, "a replica on disk is damaged: it is copying the state from the leader"),
+    REPLICA_RESTARTED(Level.WARN, "a replica has failed: it is restarting and copying the state from the leader"),
 
     KEYS_CHANGED(Level.INFO, "auth.keysFile or auth.ticketKeysFile has changed: the new keys are in use"),
     KEY_SKIPPED(Level.WARN, "a key in auth.keysFile cannot be read: the others are in use"),
     KEYS_UNUSABLE(Level.WARN, "auth.keysFile or auth.ticketKeysFile cannot be used: the previous keys stay in use"),
     CERTIFICATE_CHANGED(Level.INFO, "new connections use the new certificate"),
-    CERTIFICATE_AWAITED(Level.WARN, "the certificate is not valid yet: the node starts when it is"),
+    CERTIFICATE_AWAITED(Level.WARN, "the certificate is not valid yet: the node will start once it is valid"),
     CERTIFICATE_ENDS(Level.WARN, "the certificate has expired or expires within a week: renew it"),
     CERTIFICATE_UNUSABLE(Level.ERROR, "the new certificate cannot be used: the previous one stays in use"),
 
-    OPERATOR_ACTED(Level.INFO, "an operator performed an action or tried to"),
+    OPERATOR_ACTED(Level.INFO, "an operator performed or attempted an action"),
     ADMINISTRATION_FAILED(Level.ERROR, "internal error: a request to the administration API failed");
 
     static final String NAME_KEY = "event";

@@ -10,14 +10,16 @@ import java.util.List;
  * <p>The node that leads a shard counts the events of its locks, so a sum over all nodes counts each event once.
  */
 public enum Metric {
-    CONNECTIONS(Kind.GAUGE, "rtm_connections", "Connections of clients, logged in or not"),
-    HTTP_CONNECTIONS(Kind.GAUGE, "rtm_http_connections", "Those of them over HTTP, where no WebSocket gets through"),
+    CONNECTIONS(Kind.GAUGE, "rtm_connections", "Open client connections, whether logged in or not"),
+    HTTP_CONNECTIONS(
+            Kind.GAUGE, "rtm_http_connections", "Client connections that use the HTTP fallback instead of a WebSocket"),
     CONNECTIONS_OPENED(Kind.COUNTER, "rtm_connections_opened_total", "Connections opened by clients"),
     CONNECTIONS_CLOSED(
             Kind.COUNTER, "rtm_connections_closed_total", "Closed connections by close code", Label.CLOSE_CODE),
-    SESSIONS(Kind.GAUGE, "rtm_sessions", "Sessions of this node: online, or offline and resumable", Label.STATE),
+    SESSIONS(Kind.GAUGE, "rtm_sessions", "Sessions on this node, either online or offline and resumable", Label.STATE),
     SUBSCRIPTIONS(Kind.GAUGE, "rtm_subscriptions", "Subscriptions of all sessions"),
-    REQUESTS_IN_FLIGHT(Kind.GAUGE, "rtm_requests_in_flight", "Requests without a reply, including waits for a lock"),
+    REQUESTS_IN_FLIGHT(
+            Kind.GAUGE, "rtm_requests_in_flight", "Requests awaiting a reply, including those waiting for a lock"),
     FRAMES(Kind.COUNTER, "rtm_frames_total", "Text frames received from and sent to clients", Label.DIRECTION),
     FRAME_BYTES(
             Kind.COUNTER,
@@ -28,12 +30,12 @@ public enum Metric {
     COMMAND_SECONDS(
             Kind.HISTOGRAM,
             "rtm_command_seconds",
-            "Time from a request to its reply, for requests that a shard answers; without acquireLock with retry",
+            "Time from a request to its reply, for requests that a shard answers, excluding acquireLock with retry",
             Label.OP),
     LOGINS(
             Kind.COUNTER,
             "rtm_logins_total",
-            "Logins by result: refused for the token, or failed because a shard did not answer",
+            "Logins by result; refused means that the token was rejected, failed that a shard did not respond",
             Label.LOGIN),
     REFUSALS(
             Kind.COUNTER,
@@ -52,7 +54,7 @@ public enum Metric {
     EVENT_DELIVERY_SECONDS(
             Kind.HISTOGRAM,
             "rtm_event_delivery_seconds",
-            "Time from a commit to the last write of its events, for subscribers at the node that leads the shard"),
+            "Time from a commit to the last write of its events, for subscribers on the node that leads the shard"),
     ANONYMOUS(Kind.GAUGE, "rtm_anonymous", "1 if clients can log in as any user (insecure.anonymous)"),
 
     LOCK_EVENTS(Kind.COUNTER, "rtm_lock_events_total", "Lock events by type", Label.EVENT_TYPE),
@@ -63,19 +65,16 @@ public enum Metric {
             Label.CAUSE),
     WAIT_SECONDS(Kind.LONG_HISTOGRAM, "rtm_wait_seconds", "Time that granted requests waited in the queue of a lock"),
     HOLD_SECONDS(Kind.LONG_HISTOGRAM, "rtm_hold_seconds", "Time from the grant of a lock to its end"),
-    CHANNELS(Kind.GAUGE, "rtm_channels", "Channels of the shards that this node leads"),
-    LOCKS(Kind.GAUGE, "rtm_locks", "Locks of the shards that this node leads"),
-    LOCKS_HELD(Kind.GAUGE, "rtm_locks_held", "Locks with an owner, of the shards that this node leads"),
-    WAITERS(Kind.GAUGE, "rtm_waiters", "Requests in the queues of locks, of the shards that this node leads"),
-    QUEUED_COMMANDS(
-            Kind.GAUGE,
-            "rtm_queued_commands",
-            "Commands that are not committed yet, of the shards that this node leads"),
+    CHANNELS(Kind.GAUGE, "rtm_channels", "Channels in the shards that this node leads"),
+    LOCKS(Kind.GAUGE, "rtm_locks", "Locks in the shards that this node leads"),
+    LOCKS_HELD(Kind.GAUGE, "rtm_locks_held", "Locks with an owner in the shards that this node leads"),
+    WAITERS(Kind.GAUGE, "rtm_waiters", "Requests waiting in lock queues in the shards that this node leads"),
+    QUEUED_COMMANDS(Kind.GAUGE, "rtm_queued_commands", "Uncommitted commands in the shards that this node leads"),
 
     COMMAND_FAILURES(
             Kind.COUNTER,
             "rtm_command_failures_total",
-            "Commands that failed with an internal error on a replica of this node"),
+            "Commands that failed with an internal error on one of this node's replicas"),
     SHARDS_HOSTED(Kind.GAUGE, "rtm_shards_hosted", "Shards with a replica on this node"),
     SHARDS_LED(Kind.GAUGE, "rtm_shards_led", "Shards that this node leads"),
     SHARDS_WITHOUT_LEADER(
@@ -87,40 +86,46 @@ public enum Metric {
             "rtm_leader_changes_total",
             "Times this node gained or lost the leadership of a shard",
             Label.CHANGE),
-    REPLICAS_MISSING(Kind.GAUGE, "rtm_replicas_missing", "Replicas of all shards whose node is missing"),
+    REPLICAS_MISSING(Kind.GAUGE, "rtm_replicas_missing", "Replicas whose node is missing, across all shards"),
     REPLICAS_BEHIND(
             Kind.GAUGE,
             "rtm_replicas_behind",
-            "Replicas that lack committed entries, of the shards that this node leads"),
-    REPLICA_LAG(Kind.GAUGE, "rtm_replica_lag_entries", "Committed entries that the slowest replica lacks"),
+            "Replicas that are missing committed entries in the shards that this node leads"),
+    REPLICA_LAG(
+            Kind.GAUGE,
+            "rtm_replica_lag_entries",
+            "Number of committed entries by which the slowest replica is behind"),
     REPLICA_RESTARTS(
             Kind.COUNTER,
             "rtm_replica_restarts_total",
             "Times a replica on this node failed, and restarted without its state"),
 
-    DISK_SYNC_SECONDS(Kind.HISTOGRAM, "rtm_disk_sync_seconds", "Time to write a group of changes to the disk"),
-    DISK_LOG_BYTES(Kind.GAUGE, "rtm_disk_log_bytes", "Size of the log in data.dir, without snapshots"),
-    DISK_FREE_BYTES(Kind.GAUGE, "rtm_disk_free_bytes", "Free space of the file system with data.dir"),
-    DISK_FULL(Kind.GAUGE, "rtm_disk_full", "1 if the log has no space: the node refuses requests that add something"),
+    DISK_SYNC_SECONDS(Kind.HISTOGRAM, "rtm_disk_sync_seconds", "Time to write and sync a batch of changes to disk"),
+    DISK_LOG_BYTES(Kind.GAUGE, "rtm_disk_log_bytes", "Size of the log in data.dir, excluding snapshots"),
+    DISK_FREE_BYTES(Kind.GAUGE, "rtm_disk_free_bytes", "Free space on the file system that holds data.dir"),
+    DISK_FULL(
+            Kind.GAUGE,
+            "rtm_disk_full",
+            "1 if the log is out of disk space, in which case the node refuses requests that add data"),
     DISK_STALLED(
             Kind.GAUGE,
             "rtm_disk_stalled",
-            "1 if the disk with data.dir does not answer, or takes seconds for each call: the node is not ready"),
+            "1 if the disk with data.dir is unresponsive or takes seconds per operation, which makes the node not ready"),
     DISK_SNAPSHOT_AGE(
             Kind.GAUGE, "rtm_disk_snapshot_age_seconds", "Time since the last snapshot of a shard, or since the start"),
 
-    QUORUM(Kind.GAUGE, "rtm_quorum", "1 if this node reaches a quorum of nodes"),
-    NODES(Kind.GAUGE, "rtm_nodes", "Nodes that this node reaches, including itself"),
-    CLUSTER_SIZE(Kind.GAUGE, "rtm_cluster_size", "Nodes that belong to the cluster, also those that are down"),
+    QUORUM(Kind.GAUGE, "rtm_quorum", "1 if this node can reach a quorum of nodes"),
+    NODES(Kind.GAUGE, "rtm_nodes", "Nodes that this node can reach, including itself"),
+    CLUSTER_SIZE(Kind.GAUGE, "rtm_cluster_size", "Nodes that belong to the cluster, including those that are down"),
     READY(Kind.GAUGE, "rtm_ready", "1 if the node is ready"),
     MESSAGES_DROPPED(
             Kind.COUNTER,
             "rtm_node_messages_dropped_total",
-            "Messages of other nodes that could not be decoded or had another recipient",
+            "Messages from other nodes that could not be decoded or were addressed to another recipient",
             Label.MESSAGE),
     EVENT_LOOP_LAG(Kind.HISTOGRAM, "rtm_event_loop_lag_seconds", "Time that a task waits for its event loop"),
     EVENT_LOOP_STUCK(
-            Kind.GAUGE, "rtm_event_loop_stuck_seconds", "Time for which an event loop has been blocked; 0 if none is");
+            Kind.GAUGE, "rtm_event_loop_stuck_seconds", "How long an event loop has been blocked; 0 if none is");
 
     public enum Kind {
         /** A current value. */

@@ -138,7 +138,7 @@ final class MemoryGateway implements Transport {
         if (disconnectedUsers.contains(userId)) {
             breakConnection(socket);
         } else if (known != null && known.isOutdated(token, attempt)) {
-            String reason = "the session has had a login with a later attempt: use that connection";
+            String reason = "a newer login attempt has taken over this session: use that connection";
             socket.deliver(FrameWriter.failure(
                     frame.id(), clock.utcMillis(), Operation.LOGIN, ErrorCode.UNAVAILABLE, reason, "OUTDATED_LOGIN"));
             hangUp(socket, CloseCode.OVERLOADED);
@@ -189,7 +189,12 @@ final class MemoryGateway implements Transport {
             case HEARTBEAT -> socket.onHeartbeatReply(frame.heartbeatNumber());
             case PING, RENEW_TOKEN -> socket.deliver(FrameWriter.success(frame.id(), clock.utcMillis(), out -> {}));
             case LOGIN ->
-                fail(socket, frame.id(), Operation.LOGIN, ErrorCode.ALREADY_LOGGED_IN, "the connection is logged in");
+                fail(
+                        socket,
+                        frame.id(),
+                        Operation.LOGIN,
+                        ErrorCode.ALREADY_LOGGED_IN,
+                        "this connection is already logged in");
             case LOGOUT -> {
                 session.subscriptions.clear();
                 logOut(session);

@@ -67,7 +67,7 @@ public final class MemoryNode implements AutoCloseable {
         ErrorCode error = Stream.of(ErrorCode.values())
                 .filter(each -> each.number() == errorCode)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no such error: " + errorCode));
+                .orElseThrow(() -> new IllegalArgumentException("unknown error code: " + errorCode));
         run(() -> gateway.refuseNext(operation, error));
     }
 

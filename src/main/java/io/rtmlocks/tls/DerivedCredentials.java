@@ -47,7 +47,7 @@ public final class DerivedCredentials {
                     .generateCertificate(new ByteArrayInputStream(certificate(keyPair)));
             return new Credentials(keyPair.getPrivate(), List.of(certificate));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java lacks Ed25519", e);
+            throw new IllegalStateException("this Java runtime does not support Ed25519", e);
         }
     }
 

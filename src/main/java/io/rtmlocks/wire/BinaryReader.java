@@ -44,7 +44,7 @@ public final class BinaryReader {
 
     private int readByte() throws BadMessageException {
         if (remaining() == 0) {
-            throw new BadMessageException("the message ends too early");
+            throw new BadMessageException("the message is truncated");
         }
         return bytes[position++];
     }
@@ -66,7 +66,7 @@ public final class BinaryReader {
                 return (result >>> 1) ^ -(result & 1);
             }
         }
-        throw new BadMessageException("a number does not end");
+        throw new BadMessageException("unterminated number");
     }
 
     /** {@link ComponentCodec} calls it by its name. */
@@ -78,7 +78,7 @@ public final class BinaryReader {
     public int number(int min, int max) throws BadMessageException {
         long value = number();
         if (value < min || value > max) {
-            throw new BadMessageException(value + " is not from " + min + " to " + max);
+            throw new BadMessageException(value + " is outside the range " + min + " to " + max);
         }
         return (int) value;
     }
@@ -90,7 +90,7 @@ public final class BinaryReader {
 
     private int checkCount(int count) throws BadMessageException {
         if (count > remaining()) {
-            throw new BadMessageException(count + " elements are announced in " + remaining() + " bytes");
+            throw new BadMessageException(count + " elements cannot fit in the remaining " + remaining() + " bytes");
         }
         return count;
     }
@@ -138,7 +138,7 @@ public final class BinaryReader {
     /** @throws BadMessageException if there are bytes left */
     public void end() throws BadMessageException {
         if (remaining() > 0) {
-            throw new BadMessageException(remaining() + " bytes are left over");
+            throw new BadMessageException(remaining() + " unexpected trailing bytes");
         }
     }
 }

@@ -60,7 +60,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
     private Component componentOf(RecordLayout.Component component) {
         if (component.since() > 0 && !component.hasDefault()) {
             throw new IllegalArgumentException(
-                    type.getSimpleName() + " is read without " + component.name() + ": make it @Nullable");
+                    type.getSimpleName() + " can be read without " + component.name() + ": make it @Nullable");
         }
         return Component.of(component);
     }
@@ -134,8 +134,8 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
 
     private MethodHandle readerOf(long count) throws BadMessageException {
         if (count < 0 || count > components.size()) {
-            throw new BadMessageException(
-                    type.getSimpleName() + " has " + count + " components, known are " + components.size());
+            throw new BadMessageException(type.getSimpleName() + " has " + count
+                    + " components, but this release knows " + components.size());
         }
         MethodHandle reader = readers[(int) count];
         if (reader == null) {
@@ -149,7 +149,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
     private void checkDefaults(int count) throws BadMessageException {
         for (Component missing : components.subList(count, components.size())) {
             if (!missing.layout.hasDefault()) {
-                throw new BadMessageException(type.getSimpleName() + " came without its " + missing.layout.name());
+                throw new BadMessageException(type.getSimpleName() + " is missing its " + missing.layout.name());
             }
         }
     }

@@ -41,7 +41,7 @@ public record Envelope(
         String problem = FrameReader.read(line, values);
         FrameFields fields = new FrameFields(values, 0, null);
         if (problem != null) {
-            throw fields.malformed("the first line: " + problem);
+            throw fields.malformed("invalid first line: " + problem);
         }
         return new Envelope(
                 fields.text("connectionId", CONNECTION_LENGTH_MAX),

@@ -68,7 +68,7 @@ record FrameFields(
         if (value instanceof Boolean flag) {
             return flag;
         }
-        throw malformed("'" + field + "' is true or false");
+        throw malformed("'" + field + "' must be true or false");
     }
 
     /** @return 0 for a missing field */
@@ -81,7 +81,7 @@ record FrameFields(
             return number;
         }
         String range = min == -RequestFrame.SAFE_INTEGER_MAX ? "" : " from " + min + " to " + max;
-        String reason = "'" + field + "' is an integer" + range;
+        String reason = "'" + field + "' must be an integer" + range;
         throw value instanceof Long ? refused(reason) : malformed(reason);
     }
 

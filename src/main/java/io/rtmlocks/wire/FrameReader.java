@@ -64,16 +64,16 @@ final class FrameReader {
     static @Nullable String parse(String text, Map<String, Object> fields) {
         try (JsonParser parser = JSON.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                return "a frame is one JSON object";
+                return "a frame must be a single JSON object";
             }
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
                 int levels = NESTED.contains(name) ? NESTED_LEVELS : 0;
                 fields.put(name, value(parser, parser.nextToken(), levels));
             }
-            return parser.nextToken() == null ? null : "something follows the JSON object";
+            return parser.nextToken() == null ? null : "unexpected data after the JSON object";
         } catch (StreamConstraintsException e) {
-            return "the JSON is nested too deeply, or has too long a name or number";
+            return "the JSON is nested too deeply, or contains a name or number that is too long";
         } catch (IOException e) {
             return "the frame is not JSON";
         }
@@ -82,7 +82,7 @@ final class FrameReader {
     /** @param levels how many lists and objects may be inside each other */
     private static Object value(JsonParser parser, @Nullable JsonToken token, int levels) throws IOException {
         if (token == null) {
-            throw new StreamConstraintsException("the value does not end");
+            throw new StreamConstraintsException("unterminated value");
         }
         if (levels > 0 && token == JsonToken.START_OBJECT) {
             Map<String, Object> object = new HashMap<>();

@@ -26,7 +26,7 @@ public final class LockPath {
         }
         if (indexOfSlash(path, slash + 1) >= 0) {
             throw new IllegalArgumentException(
-                    "\"" + path + "\" has more than one slash: write \\/ for a slash that belongs to a name");
+                    "\"" + path + "\" has more than one slash: escape a slash inside a name as \\/");
         }
         if (slash == 0 || slash == path.length() - 1) {
             throw new IllegalArgumentException("\"" + path + "\" is neither channel nor channel/lock");
@@ -54,7 +54,7 @@ public final class LockPath {
     public static List<String> names(String path) {
         List<String> names = split(path).stream().map(LockPath::unescape).toList();
         if (names.size() != 2) {
-            throw new IllegalArgumentException("\"" + path + "\" is no lock: write CHANNEL/LOCK");
+            throw new IllegalArgumentException("\"" + path + "\" does not name a lock: use CHANNEL/LOCK");
         }
         for (String name : names) {
             String problem = NameRules.problem(name);

@@ -25,8 +25,9 @@ public final class MessageHeader {
     public static BinaryReader readerFor(BinaryReader in, int kind) throws BadMessageException {
         long version = in.number();
         if (version < FormatVersion.OLDEST || version > FormatVersion.OWN) {
-            throw new BadMessageException("version " + version + ", known are those from " + FormatVersion.OLDEST
-                    + " to " + FormatVersion.OWN + ": use the release of the other nodes");
+            throw new BadMessageException(
+                    "version " + version + " is outside the supported range " + FormatVersion.OLDEST + " to "
+                            + FormatVersion.OWN + ": install the release that the other nodes run");
         }
         long actualKind = in.number();
         if (actualKind != kind) {

@@ -36,11 +36,11 @@ public final class NameRules {
                     && i + 1 < name.length()
                     && Character.isLowSurrogate(name.charAt(i + 1));
             if (Character.isSurrogate(c) && !isPair) {
-                return "has half a character (U+%04X) at position %d".formatted((int) c, i + 1);
+                return "has an unpaired surrogate (U+%04X) at position %d".formatted((int) c, i + 1);
             }
             bytes += isPair ? 4 : c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
             i += isPair ? 1 : 0;
         }
-        return bytes > BYTES_MAX ? "has " + bytes + " bytes of UTF-8, " + BYTES_MAX + " are allowed" : null;
+        return bytes > BYTES_MAX ? "has " + bytes + " bytes in UTF-8, but the limit is " + BYTES_MAX : null;
     }
 }

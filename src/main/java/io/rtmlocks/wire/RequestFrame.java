@@ -64,10 +64,10 @@ public final class RequestFrame {
             throw fields.malformed(reason);
         }
         if (operation == null) {
-            throw fields.malformed("'op' names no operation");
+            throw fields.malformed("'op' is not a known operation");
         }
         if (id == 0 && operation != Operation.HEARTBEAT) {
-            throw fields.malformed("'id' is an integer from 1 to 2^53-1");
+            throw fields.malformed("'id' must be an integer from 1 to 2^53-1");
         }
         return new RequestFrame(fields, operation);
     }
@@ -231,7 +231,7 @@ public final class RequestFrame {
             return null;
         }
         FrameFields takeOver =
-                fields.object(fields.get("takeOver"), "'takeOver' is an object {noticeSeconds?, reason?}");
+                fields.object(fields.get("takeOver"), "'takeOver' must be an object {noticeSeconds?, reason?}");
         return new Request.TakeOverTerms(
                 takeOver.number("noticeSeconds", 0, NOTICE_SECONDS_MAX), takeOver.message("reason"));
     }
@@ -239,10 +239,10 @@ public final class RequestFrame {
     private Request.@Nullable TakeOverTerms takeOverOfAcquire() throws BadFrameException {
         Request.TakeOverTerms terms = takeOver();
         if (terms != null && (isShared() || !lockNames().isEmpty())) {
-            throw fields.refused("'takeOver' is for one lock, and not for the mode \"shared\"");
+            throw fields.refused("'takeOver' cannot be used with several locks or with the mode \"shared\"");
         }
         if (terms != null && terms.noticeSeconds() > 0 && !fields.flag("retry", false)) {
-            throw fields.refused("'noticeSeconds' needs 'retry', because the request waits");
+            throw fields.refused("'noticeSeconds' requires 'retry', because the request has to wait");
         }
         return terms;
     }
@@ -255,11 +255,11 @@ public final class RequestFrame {
         long keepSeconds = fields.number("keepSeconds", 1, KEEP_SECONDS_MAX);
         long minHoldSeconds = fields.number("minHoldSeconds", 1, KEEP_SECONDS_MAX);
         if (keepSeconds > 0 && minHoldSeconds > 0) {
-            throw fields.refused("a request has 'keepSeconds' or 'minHoldSeconds', not both");
+            throw fields.refused("'keepSeconds' and 'minHoldSeconds' cannot be used together");
         }
         if (keepSeconds + minHoldSeconds > 0 && isShared) {
             String field = keepSeconds > 0 ? "keepSeconds" : "minHoldSeconds";
-            throw fields.refused("'" + field + "' does not go with the mode \"shared\"");
+            throw fields.refused("'" + field + "' cannot be used with the mode \"shared\"");
         }
         String note = fields.text("note", MESSAGE_LENGTH_MAX);
         return new Request.GrantTerms(isShared, maxHoldSeconds, withWaiters, keepSeconds, minHoldSeconds, note);
@@ -268,11 +268,11 @@ public final class RequestFrame {
     private Request release(ChannelKey channel) throws BadFrameException {
         List<String> lockNames = lockNames();
         if (!lockNames.isEmpty() && fields.has("fencingToken")) {
-            throw fields.refused("'fencingToken' goes with 'lockName', not with 'lockNames'");
+            throw fields.refused("'fencingToken' can be used with 'lockName', but not with 'lockNames'");
         }
         String to = fields.has("to") ? fields.legalName("to", ErrorCode.MALFORMED) : "";
         if (!lockNames.isEmpty() && !to.isEmpty()) {
-            throw fields.refused("'to' goes with 'lockName', not with 'lockNames'");
+            throw fields.refused("'to' can be used with 'lockName', but not with 'lockNames'");
         }
         String lockName = lockNames.isEmpty() ? lockName() : lockNames.get(0);
         boolean keep = fields.flag("keep", false);
@@ -285,9 +285,9 @@ public final class RequestFrame {
             return List.of();
         }
         if (fields.has("lockName")) {
-            throw fields.refused("a request has 'lockName' or 'lockNames', not both");
+            throw fields.refused("'lockName' and 'lockNames' cannot be used together");
         }
-        String expected = "'lockNames' is a list of 1 to " + LOCK_NAMES_MAX + " names";
+        String expected = "'lockNames' must be a list of 1 to " + LOCK_NAMES_MAX + " names";
         if (!(fields.get("lockNames") instanceof List<?> list)) {
             throw fields.malformed(expected);
         }
@@ -307,14 +307,14 @@ public final class RequestFrame {
     private Request write(ChannelKey channel) throws BadFrameException {
         boolean isGuarded = fields.has("lockName");
         if (fields.has("lockNames")) {
-            throw fields.refused("a write has one guard: 'lockName', not 'lockNames'");
+            throw fields.refused("a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'");
         }
         if (isGuarded && ticket() != null) {
-            throw fields.refused("a write has 'lockName' or 'ticket', not both");
+            throw fields.refused("'lockName' and 'ticket' cannot be used together in a write");
         }
         String guardLockName = isGuarded ? lockName() : "";
         if (!isGuarded && fields.has("fencingToken")) {
-            throw fields.refused("'fencingToken' says nothing without 'lockName'");
+            throw fields.refused("'fencingToken' requires 'lockName'");
         }
         return new Request.WriteMetadata(
                 channel,
@@ -327,7 +327,7 @@ public final class RequestFrame {
     /** @return the items of a write to a storage, null for a removal of all keys */
     private @Nullable List<Metadata.Change> changes() throws BadFrameException {
         boolean isRemoval = operation == Operation.REMOVE_METADATA;
-        String expected = "'data' is a list of at least one item {key, value, revision?}";
+        String expected = "'data' must be a list of at least one item {key, value, revision?}";
         if (!fields.has("data")) {
             if (isRemoval) {
                 return null;
@@ -346,11 +346,11 @@ public final class RequestFrame {
 
     private static Metadata.Change change(FrameFields item, boolean isRemoval) throws BadFrameException {
         if (!(item.get("key") instanceof String key)) {
-            throw item.malformed("each item of 'data' has a 'key', a string");
+            throw item.malformed("each item in 'data' must have a string 'key'");
         }
         Object value = item.get("value");
         if (!(value instanceof String) && !(isRemoval && value == null)) {
-            throw item.malformed("the 'value' of an item of 'data' is a string");
+            throw item.malformed("the 'value' of an item in 'data' must be a string");
         }
         return new Metadata.Change(key, value == null ? "" : (String) value, revision("revision", item));
     }
@@ -360,7 +360,7 @@ public final class RequestFrame {
         Object value = values.get(field);
         if (value != null
                 && !(value instanceof Long number && number >= Metadata.ANY_REVISION && number <= SAFE_INTEGER_MAX)) {
-            throw values.malformed("'" + field + "' is an integer from -1");
+            throw values.malformed("'" + field + "' must be an integer of at least -1");
         }
         return value == null ? Metadata.ANY_REVISION : (Long) value;
     }

@@ -71,7 +71,7 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
         return byTag.values().stream()
                 .filter(variant -> variant.type.isAssignableFrom(type))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no number for " + type));
+                .orElseThrow(() -> new IllegalArgumentException("no type number is registered for " + type));
     }
 
     @Override
@@ -79,7 +79,7 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
         long tag = in.number();
         @Nullable Variant<T> variant = tag == (int) tag ? byTag.get((int) tag) : null;
         if (variant == null) {
-            throw new BadMessageException("no known type has the number " + tag);
+            throw new BadMessageException("unknown type number " + tag);
         }
         return variant.codec.decode(in);
     }

@@ -75,7 +75,7 @@ class KeyFileTest {
                 arguments(KeyPairs.pem(RSA.getPrivate()), "contains a PRIVATE KEY"),
                 arguments(KeyPairs.pem(RSA.getPublic()).replace("PUBLIC", "RSA PUBLIC"), "contains a RSA PUBLIC KEY"),
                 arguments(KeyPairs.pem(KeyPairs.rsa(1_024).getPublic()), "2048 bits"),
-                arguments(KeyPairs.pem(KeyPairs.ec("secp384r1").getPublic()), "curve P-256"),
+                arguments(KeyPairs.pem(KeyPairs.ec("secp384r1").getPublic()), "P-256 curve"),
                 arguments("{", "not a valid JSON Web Key Set"),
                 arguments("{}", "no public key"),
                 arguments("{\"keys\":[1]}", "not a valid JSON Web Key Set"),

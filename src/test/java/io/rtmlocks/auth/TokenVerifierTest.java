@@ -202,7 +202,7 @@ class TokenVerifierTest {
                 refused(
                         "allow with an unknown right",
                         sign(claims().put("allow", list("a=fly"))),
-                        "\"fly\" is not a right"),
+                        "\"fly\" is not a known right"),
                 expired("expired", sign(claims().put("exp", NOW - 5))),
                 expired("expired long ago", sign(claims().put("exp", 1))),
                 expired("negative expiry", sign(claims().put("exp", -1e300))));

@@ -60,7 +60,7 @@ class DataCommandTest {
                         "node node-1 of cluster rtm-locks",
                         "2 of a single node",
                         "shard 1   entries up to",
-                        "The folder is whole.");
+                        "No corruption found.");
     }
 
     @Test
@@ -70,7 +70,7 @@ class DataCommandTest {
 
         assertThat(check(folder())).isEqualTo(ExitStatus.OK);
         assertThat(out.toString())
-                .contains("segment-0000000001: at byte", "unfinished write, which the next start cuts off");
+                .contains("segment-0000000001: at byte", "unfinished write, which will be truncated at the next start");
     }
 
     @Test
@@ -123,6 +123,6 @@ class DataCommandTest {
         assertThat(check(file)).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(check(temporary)).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(err.toString())
-                .contains("missing is no folder", "notes.txt is no folder", "holds no data of a node");
+                .contains("missing is not a folder", "notes.txt is not a folder", "is not a data folder");
     }
 }

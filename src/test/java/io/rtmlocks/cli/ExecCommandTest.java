@@ -126,7 +126,7 @@ class ExecCommandTest {
         assertThat(watcher.lockEvent("RELEASED").getString("cause")).isEqualTo("RELEASED");
         assertThat(err.toString())
                 .contains("Losing c/l in 4 s by bob, \"the \\u001b[31mdisk\".")
-                .contains("Lost c/l: its time is almost over")
+                .contains("Lost c/l: its maximum hold time or take-over notice is about to end")
                 .doesNotContain("\u001b");
         assertThat(exec("--no-wait", "--take-over", "1s", "c/l", "true")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(exec("--reason", "why", "c/l", "true")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
@@ -163,7 +163,8 @@ class ExecCommandTest {
         assertThat(exec("--create", "--no-wait", "c/l", "--", "true")).isZero();
 
         assertThat(exec("--no-wait", "c/l", "--", "true")).isEqualTo(ExitStatus.LOCK_BUSY);
-        assertThat(err.toString()).contains("'alice' has released the lock, and it becomes free later");
+        assertThat(err.toString())
+                .contains("'alice' has released the lock, but its minimum hold time has not passed yet");
         assertThat(exec("--no-wait", "-E", "0", "c/l", "--", "false")).isZero();
 
         node.login("bob").callLock("revokeLock", "l");
@@ -340,7 +341,7 @@ class ExecCommandTest {
             proxy.stopForwarding();
             awaitEnd(pid);
 
-            assertThat(err.toString()).contains("Lost c/l: its time is almost over");
+            assertThat(err.toString()).contains("Lost c/l: its maximum hold time or take-over notice is about to end");
             proxy.close();
             assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
         }
@@ -424,7 +425,7 @@ class ExecCommandTest {
 
     @Test
     void serviceThatDoesNotDecide_isNotTakenForAnotherOwner() throws Exception {
-        String reason = "the service does not decide. See: rtm-locks nodes list";
+        String reason = "the service has not answered the request. See: rtm-locks nodes list";
         Vertx vertx = Vertx.vertx();
         try {
             ScriptedGateway withoutQuorum = new ScriptedGateway(vertx, frame -> {});

@@ -70,7 +70,7 @@ class LockedCommandTest {
     @Test
     void terminated_lockIsKeptUntilTheProcessEnds() throws Exception {
         command.onSignal(new ProcessSignals.Received(ProcessSignals.Kind.TERM, false));
-        awaitMessage("Could not end process " + process.pid());
+        awaitMessage("Could not terminate process " + process.pid());
         assertThat(status).isNotDone();
 
         process.destroy();
@@ -83,7 +83,7 @@ class LockedCommandTest {
         node.login("bob").callLock("revokeLock", "l");
 
         assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
-        awaitMessage("Could not end process " + process.pid());
+        awaitMessage("Could not terminate process " + process.pid());
         assertThat(process.isAlive()).isTrue();
     }
 

@@ -79,7 +79,7 @@ class LocksCommandTest {
     void emptyList_exitsWith0() {
         assertThat(run("locks", "list", "--contains", "nothing")).isZero();
         assertThat(out.toString()).isEmpty();
-        assertThat(err.toString()).contains("No lock matches");
+        assertThat(err.toString()).contains("No matching locks");
     }
 
     @Test
@@ -155,13 +155,13 @@ class LocksCommandTest {
 
         assertThat(out.toString().lines().toList())
                 .satisfiesExactly(
-                        line -> assertThat(line).isEqualTo("lock          c/seat 1"),
-                        line -> assertThat(line).isEqualTo("ttl           20 s"),
-                        line -> assertThat(line).isEqualTo("longest hold  900 s"),
+                        line -> assertThat(line).isEqualTo("lock       c/seat 1"),
+                        line -> assertThat(line).isEqualTo("ttl        20 s"),
+                        line -> assertThat(line).isEqualTo("max hold   900 s"),
                         line -> assertThat(line)
                                 .matches("owner +alice since 20\\S+Z, fencing token \\d+, says \"pays\""),
                         line -> assertThat(line).matches("session +\\S+ at node-1"),
-                        line -> assertThat(line).matches("must end +in 8\\d\\d s"),
+                        line -> assertThat(line).matches("hold ends +in 8\\d\\d s"),
                         line -> assertThat(line).isEmpty(),
                         line -> assertThat(line).matches("WAITING +SINCE +SESSION +NODE +SAYS"),
                         line -> assertThat(line).matches("bob +20\\S+Z +\\S+ +node-1 +two\\\\nlines\\\\u202e"),
@@ -211,7 +211,7 @@ class LocksCommandTest {
         assertThat(lost.getString("reason")).isEqualTo("the exam is over");
         assertThat(run("locks", "revoke", "--reason", "x".repeat(201), "c/held"))
                 .isEqualTo(ExitStatus.FAILED);
-        assertThat(err.toString()).contains("reason is not a text of at most 200 characters");
+        assertThat(err.toString()).contains("reason must be a string of at most 200 characters");
     }
 
     @Test

@@ -273,7 +273,7 @@ class NodeProcessIT {
         earlier.put("JAVA_TOOL_OPTIONS", "-Drtm.format.version=" + (FormatVersion.CURRENT - 1));
 
         assertThat(start(earlier, "serve").waitFor()).isEqualTo(ExitStatus.BAD_CONFIGURATION);
-        assertThat(Files.readString(logFile())).contains("a later release wrote the folder: start that one");
+        assertThat(Files.readString(logFile())).contains("the folder was written by a newer release: run that release");
     }
 
     /** The node writes it again when its shards use what is new. */
@@ -304,7 +304,7 @@ class NodeProcessIT {
         assertThat(Files.readString(logFile())).contains("Run as root: chown -R 65534 '" + folder + "'");
 
         assertThat(start(settings, "config", "check").waitFor()).isEqualTo(ExitStatus.OK);
-        assertThat(Files.readString(logFile())).contains("a node would not start now", "chown -R 65534");
+        assertThat(Files.readString(logFile())).contains("a node could not start", "chown -R 65534");
     }
 
     @Test

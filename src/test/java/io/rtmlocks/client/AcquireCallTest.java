@@ -51,7 +51,7 @@ class AcquireCallTest {
         node.loop.advance(1_999);
         assertThat(grant).isNotDone();
         node.loop.advance(1);
-        assertFailure(grant, DOWN, "the service does not answer");
+        assertFailure(grant, DOWN, "the service is not responding");
     }
 
     @Test

@@ -87,7 +87,7 @@ class ConnectionTest {
         node.loop.advance(limit.toMillis());
 
         assertThat(login).isDone();
-        assertThatThrownBy(login::join).hasMessageEndingWith("no login within 1000 ms: the network is down");
+        assertThatThrownBy(login::join).hasMessageEndingWith("could not log in within 1000 ms: the network is down");
     }
 
     private void nameNodes(String... urls) {

@@ -78,8 +78,8 @@ class KeptLockTest {
             acquire(alice, "jobs", "backup", AcquireOptions.CREATE.minHold(MINUTE))
                     .close();
 
-            assertRefused(bob, "jobs", "backup", "becomes free later");
-            assertRefused(alice, "jobs", "backup", "becomes free later");
+            assertRefused(bob, "jobs", "backup", "minimum hold time has not passed");
+            assertRefused(alice, "jobs", "backup", "minimum hold time has not passed");
         }
     }
 
@@ -90,7 +90,7 @@ class KeptLockTest {
             Grant first = acquire(phone, "hall-1", "seat-1", AcquireOptions.CREATE);
             acquire(laptop, "hall-1", "seat-2", AcquireOptions.CREATE);
 
-            assertRefused(phone, "hall-1", "seat-3", "your login token allows 2 locks of the channel at a time");
+            assertRefused(phone, "hall-1", "seat-3", "your login token allows 2 locks in this channel at a time");
             acquire(phone, "hall-2", "seat-3", AcquireOptions.CREATE);
             first.close();
             acquire(laptop, "hall-1", "seat-3", AcquireOptions.CREATE);

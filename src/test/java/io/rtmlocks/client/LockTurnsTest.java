@@ -170,7 +170,7 @@ class LockTurnsTest {
             node.say(new JsonObject(Map.of("event", "future")));
         }
         node.loop.advance(6);
-        assertThatThrownBy(reply::join).hasMessageContaining("no answer in time");
+        assertThatThrownBy(reply::join).hasMessageContaining("timed out waiting for a reply");
     }
 
     @Test

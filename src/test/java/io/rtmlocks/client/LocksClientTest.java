@@ -248,7 +248,7 @@ class LocksClientTest {
                         .connectTimeout(Duration.ofSeconds(3))
                         .connect())
                 .isInstanceOf(LocksException.class)
-                .hasMessageContaining("cannot connect to " + wrongUrl + ": the server answers with HTTP status 404");
+                .hasMessageContaining("cannot connect to " + wrongUrl + ": the server responded with HTTP status 404");
         assertThatThrownBy(() -> connect(node.port(), "_x")).hasMessageContaining("begins with _");
         assertThatThrownBy(() -> LocksClient.connect("http://a", "alice", null))
                 .isInstanceOf(IllegalArgumentException.class);

@@ -147,7 +147,7 @@ class SocketTransportTest {
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS)
                 .actualPort());
-        assertThat(next()).endsWith("the server answers with HTTP status 503");
+        assertThat(next()).endsWith("the server responded with HTTP status 503");
     }
 
     @Test

@@ -68,9 +68,9 @@ class JoinHandshakeTest {
     void wrongSecret_bothSidesReportIt() throws Exception {
         assertThat(handshake(CLUSTER, "secret", CLUSTER, "other"))
                 .containsExactly(
-                        "it has another cluster.secret" + SAME_EVERYWHERE,
-                        "it has another cluster.secret, or none" + SAME_EVERYWHERE);
-        assertThat(handshake(CLUSTER, "", CLUSTER, "secret")[1]).contains("another cluster.secret");
+                        "it has a different cluster.secret" + SAME_EVERYWHERE,
+                        "it has a different cluster.secret, or none" + SAME_EVERYWHERE);
+        assertThat(handshake(CLUSTER, "", CLUSTER, "secret")[1]).contains("a different cluster.secret");
     }
 
     @Test
@@ -92,11 +92,11 @@ class JoinHandshakeTest {
     void acceptorWithWrongClusterHost_bothSidesNameTheRightOne() throws Exception {
         assertThat(handshakeAt("192.0.2.11", clusterAt("10.0.0.11", "192.0.2.11")))
                 .containsExactly(
-                        "its cluster.host is another address: set it there to 192.0.2.11",
+                        "its cluster.host is a different address: on that node, set it to 192.0.2.11",
                         "it reached this node at 192.0.2.11:" + server.getLocalPort()
                                 + ", and cluster.host is 10.0.0.11: set cluster.host to that address");
         assertThat(handshakeAt("192.0.2.99", clusterAt("192.0.2.11", "192.0.2.11"))[1])
-                .contains("another cluster.secret");
+                .contains("a different cluster.secret");
     }
 
     private ClusterSettings clusterAt(String host, String member) {
@@ -150,9 +150,10 @@ class JoinHandshakeTest {
         CompletableFuture<String> accepted = accept(CLUSTER, "secret", FormatVersion.OWN + 1);
 
         assertThat(connect(CLUSTER, "secret"))
-                .isEqualTo("its cluster uses what this release does not know: install the release of the other nodes");
+                .isEqualTo(
+                        "its cluster uses features that this release does not support: install the release that the other nodes run");
         assertThat(accepted.get())
-                .isEqualTo("its release is too old for this cluster: install the release of this node there");
+                .isEqualTo("its release is too old for this cluster: upgrade it to the release that this node runs");
     }
 
     @Test
@@ -170,7 +171,7 @@ class JoinHandshakeTest {
 
         String connected = connect(CLUSTER, "secret");
 
-        assertThat(connected).isEqualTo("it has another cluster.secret, or none" + SAME_EVERYWHERE);
+        assertThat(connected).isEqualTo("it has a different cluster.secret, or none" + SAME_EVERYWHERE);
         assertThat(accepted.get()).isEqualTo(OK);
     }
 
@@ -186,7 +187,7 @@ class JoinHandshakeTest {
         }
         assertThat(first.get()).isEqualTo(OK);
 
-        assertThat(sendToAcceptor(recorded.toByteArray())).contains("another cluster.secret");
+        assertThat(sendToAcceptor(recorded.toByteArray())).contains("a different cluster.secret");
     }
 
     /** The first release has another handshake. It closes the connection when it reads the first bytes. */
@@ -202,14 +203,14 @@ class JoinHandshakeTest {
                 socket.getInputStream().readAllBytes();
             }
         }));
-        assertThat(connect(CLUSTER, "secret")).contains("its release may be one that cannot share a cluster");
+        assertThat(connect(CLUSTER, "secret")).contains("its release may be incompatible");
         assertThat(accepted.get()).isEqualTo(OK);
     }
 
     @Test
     void wrongProtocol_isRefused() throws Exception {
         assertThat(sendToAcceptor("GET /hazelcast/rest/cluster HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII)))
-                .isEqualTo("it does not use the protocol of the nodes");
+                .isEqualTo("it does not speak the cluster protocol");
         assertThat(sendToAcceptor("CP2".getBytes(StandardCharsets.US_ASCII))).isEqualTo("it closed the connection");
         assertThat(sendToAcceptor(new byte[0])).isEqualTo("it closed the connection");
     }

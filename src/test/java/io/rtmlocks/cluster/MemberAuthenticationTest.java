@@ -157,10 +157,11 @@ class MemberAuthenticationTest {
         ClusterNode forged = new ClusterNode(1, "rtm-locks", secret);
 
         await().atMost(TIMEOUT)
-                .until(() -> hasLogged("refused a connection to the cluster port", "it has another cluster.secret"));
+                .until(() ->
+                        hasLogged("refused a connection to the cluster port", "it has a different cluster.secret"));
         await().atMost(TIMEOUT)
                 .until(() -> hasLogged(
-                        "cannot join another node", "127.0.0.1:" + ports.get(0), "it has another cluster.secret"));
+                        "cannot join another node", "127.0.0.1:" + ports.get(0), "it has a different cluster.secret"));
         assertThat(node.members).hasSize(1);
         assertThat(forged.members).hasSize(1);
     }
@@ -202,7 +203,7 @@ class MemberAuthenticationTest {
         cleanups.add(forged::shutdown);
 
         await().atMost(TIMEOUT)
-                .until(() -> hasLogged("it does not use the protocol of the nodes")
+                .until(() -> hasLogged("it does not speak the cluster protocol")
                         || hasLogged("did not complete the handshake"));
         assertThat(forged.getCluster().getMembers()).hasSize(1);
         assertThat(node.members).hasSize(1);

@@ -116,7 +116,7 @@ class ConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', 3, must be 1 without cluster.members", "'a:1,b:1,c:1,d:1', 2, two clusters can begin"})
+    @CsvSource({"'', 3, must be 1 without cluster.members", "'a:1,b:1,c:1,d:1', 2, two separate clusters could form"})
     void sizeWithWhichTwoClustersCanBegin_isRefused(String members, String size, String reason) {
         assertThat(problems(Map.of("cluster.members", members, "cluster.size", size, "cluster.secret", SECRET)))
                 .singleElement()
@@ -130,7 +130,7 @@ class ConfigTest {
         assertThat(problems(Map.of("data.dir", "~/rtm")))
                 .singleElement()
                 .asString()
-                .contains("write the whole path");
+                .contains("use the full path");
     }
 
     @Test
@@ -347,7 +347,7 @@ class ConfigTest {
         assertThat(problems(Map.of("lock.ttlMinSeconds", "500ms")))
                 .singleElement()
                 .asString()
-                .contains("must be a time from 1 to 86400 seconds, such as 30, 30s or 5m");
+                .contains("must be a duration from 1 to 86400 seconds, such as 30, 30s or 5m");
     }
 
     @Test
@@ -355,7 +355,7 @@ class ConfigTest {
         assertThat(problems(Map.of("session.heartbeatMs", "999999999999d")))
                 .singleElement()
                 .asString()
-                .contains("session.heartbeatMs", "must be a time from 50 to 600000");
+                .contains("session.heartbeatMs", "must be a duration from 50 to 600000");
     }
 
     @Test

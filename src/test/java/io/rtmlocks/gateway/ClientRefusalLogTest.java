@@ -77,7 +77,7 @@ class ClientRefusalLogTest {
                     .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
 
             assertThat(response.statusCode()).isEqualTo(426);
-            assertThat(response.body()).contains("a proxy on the way does not forward");
+            assertThat(response.body()).contains("a proxy is not forwarding");
             awaitLine("no-websocket", "from=\"127.0.0.1\"");
         }
     }

@@ -34,7 +34,7 @@ class ForbiddenRequestTest {
                         "errorCode",
                         -14010,
                         "reason",
-                        "your token does not give the rights for this here: release",
+                        "your token does not grant the required rights for this channel or lock: release",
                         "operation",
                         "RTMReleaseLockOperation"));
         assertThat(reply.fieldNames())

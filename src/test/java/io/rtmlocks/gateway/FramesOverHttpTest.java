@@ -130,9 +130,9 @@ class FramesOverHttpTest {
     @Test
     void malformedRequest_isRefusedWithAReason() {
         assertThat(post("").statusCode()).isEqualTo(400);
-        assertThat(post("hello").body()).isEqualTo("the first line: the frame is not JSON\n");
-        assertThat(post("{\"received\":-1}").body()).contains("'received' is an integer from 0");
-        assertThat(post("{}").body()).contains("no 'received'");
+        assertThat(post("hello").body()).isEqualTo("invalid first line: the frame is not JSON\n");
+        assertThat(post("{\"received\":-1}").body()).contains("'received' must be an integer from 0");
+        assertThat(post("{}").body()).contains("to open a connection, 'received'");
         assertThat(post("{\"received\":0}\n" + "x".repeat(200_000)).statusCode())
                 .isEqualTo(413);
         assertThat(post("{\"received\":0}\n" + LOGIN).statusCode()).isEqualTo(200);

@@ -59,7 +59,7 @@ class MixedReleasesTest {
 
         JsonObject refused = TestClient.assertRefused(-14009, alice.call(takeOver()));
         assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("UPGRADING");
-        assertThat(refused.getString("reason")).startsWith("some nodes have an earlier release");
+        assertThat(refused.getString("reason")).startsWith("some nodes run an older release");
         assertThat(gateway.receivedCommands()).noneMatch(ACQUIRE);
 
         gateway.announceLeader(2, FormatVersion.CURRENT);

@@ -66,7 +66,7 @@ class TicketWriteTest {
 
             assertThat(backend.callRefused(TICKET_REFUSED, write(backend, "c", ""))
                             .getString("reason"))
-                    .isEqualTo("the ticket is refused: it is empty");
+                    .isEqualTo("the ticket was refused: it is empty");
             for (String wrong : List.of("x", ticket.substring(0, ticket.length() - 8) + "AAAAAAAA", loginToken)) {
                 backend.callRefused(TICKET_REFUSED, write(backend, "c", wrong));
             }

@@ -44,7 +44,7 @@ class UnresponsiveShardTest {
                 -12012, alice.call("setChannelMetadata", "channel", "c", "data", tooLarge, "lockName", "l"));
         assertThat(refused.getString("operation")).isEqualTo("RTMSetChannelMetadataOperation");
         assertThat(refused.getString("reason"))
-                .isEqualTo("the channel's metadata would have 1002 bytes, limits.metadataBytes allows 1000");
+                .isEqualTo("the channel's metadata would have 1002 bytes, but limits.metadataBytes allows 1000");
         assertThat(refused.getString("channel")).isEqualTo("c");
         assertThat(refused.getString("lockName")).isEqualTo("l");
         alice.callRefused(-12012, "updateChannelMetadata", "channel", "c", "data", tooLarge);

@@ -381,7 +381,7 @@ class ReplicaTableTest {
         start(FormatVersion.CURRENT);
 
         assertThatThrownBy(() -> append(new Command.VersionRaised(FormatVersion.CURRENT + 1)))
-                .hasMessageContaining("a later release wrote this");
+                .hasMessageContaining("written by a newer release");
 
         assertThat(replica.isServing).isFalse();
         assertThatThrownBy(() -> append(new Command.Tick())).hasMessage("the replica has stopped");

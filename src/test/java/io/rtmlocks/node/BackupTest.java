@@ -138,7 +138,7 @@ class BackupTest {
                 IntStream.range(0, 5).mapToObj(node -> path("backup" + node)).toList();
         new DataRestore(backups).writeCluster(path("again"), List.of("n0"));
         assertThatThrownBy(() -> new DataRestore(backups.subList(0, 1)))
-                .hasMessageContaining("add that of another node");
+                .hasMessageContaining("add a backup from another node");
     }
 
     /** A node that starts first, and has no replica of a shard, must not begin it anew. */
@@ -194,6 +194,6 @@ class BackupTest {
 
         assertThatThrownBy(() -> startNode("backup")).hasMessageContaining("is a backup");
         assertThatThrownBy(() -> FolderBackup.create(path("data"), path("backup")))
-                .hasMessageContaining("exists already");
+                .hasMessageContaining("already exists");
     }
 }

@@ -55,7 +55,7 @@ class ClusterReadinessTest {
                         + "Start them. If their disks are lost, start them with empty folders, or use data restore");
         assertThat(reasonOf(
                         readiness, new ClusterReadiness.Observation(true, true, NODES, Set.of(), false, true, 0, "")))
-                .isEqualTo("waiting for the other nodes; those here: [a, b]");
+                .isEqualTo("waiting for the other nodes; present so far: [a, b]");
         assertThat(reasonOf(
                         readiness, new ClusterReadiness.Observation(true, true, NODES, Set.of(), true, false, 0, "")))
                 .isEqualTo("catching up with the other nodes");
@@ -64,7 +64,7 @@ class ClusterReadinessTest {
                 .isEqualTo("3 shards have no leader");
         assertThat(reasonOf(
                         readiness, new ClusterReadiness.Observation(true, false, NODES, Set.of(), true, true, 0, "")))
-                .isEqualTo("the disk with data.dir does not answer");
+                .isEqualTo("the disk with data.dir is not responding");
         assertThat(readiness.evaluate(HEALTHY, INTERVAL_MILLIS)).isEqualTo(Readiness.READY);
     }
 
@@ -104,7 +104,7 @@ class ClusterReadinessTest {
 
         Readiness state = readiness.evaluate(replaced, INTERVAL_MILLIS);
         assertThat(state.isReady()).isTrue();
-        assertThat(state.reason()).contains("fewer replicas", "[b]");
+        assertThat(state.reason()).contains("under-replicated", "[b]");
         evaluateFor(replaced, ClusterReadiness.MISSING_LOG_MILLIS - INTERVAL_MILLIS);
         assertThat(log.list).isEmpty();
         evaluateFor(replaced, 2 * ClusterReadiness.MISSING_LOG_MILLIS);

@@ -75,7 +75,7 @@ class DamagedFolderTest {
                 .rootCause()
                 .isInstanceOf(StorageException.class)
                 .hasNoCause()
-                .hasMessageContaining("a later release wrote the folder: start that one");
+                .hasMessageContaining("the folder was written by a newer release: run that release");
     }
 
     @Test
@@ -98,7 +98,8 @@ class DamagedFolderTest {
                         ".+/" + SEGMENT + " at byte \\d+: damaged. Restore the folder from a backup with data restore");
         Config member = Config.of(Map.of(
                 "data.dir", folder.toString(), "cluster.members", "127.0.0.1:5701", "cluster.secret", "s".repeat(32)));
-        assertThatThrownBy(() -> DataFolder.open(member)).hasMessageContaining("damaged. Start with an empty folder");
+        assertThatThrownBy(() -> DataFolder.open(member))
+                .hasMessageContaining("damaged. Start the node with an empty folder");
         assertThat(folder.resolve(SEGMENT)).exists();
     }
 }

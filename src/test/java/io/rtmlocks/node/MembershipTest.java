@@ -52,9 +52,9 @@ class MembershipTest {
             TestClient alice = cluster.login(1, "alice");
             alice.callLock("acquireLock", "l", "create", true, "ttl", 300);
 
-            assertThat(run(cluster, "nodes", "remove", "nobody")).contains("No node nobody belongs to the cluster");
+            assertThat(run(cluster, "nodes", "remove", "nobody")).contains("The cluster has no node named nobody");
             assertThat(run(cluster, "nodes", "remove", "n0"))
-                    .contains("has left; 0 to go.", "n0 has no replicas any more: it can be stopped for good.");
+                    .contains("has moved; 0 to go.", "n0 has no replicas left and can be shut down permanently.");
             assertThat(run(cluster, "nodes", "list"))
                     .containsPattern("n0 +- +- +0 +0 +\\d+ +leaving, ready")
                     .containsPattern("n1 +- +- +6 +");

@@ -48,7 +48,7 @@ class ReplacedDisksIT {
             assertThat(stored.getJsonObject("metadata").getJsonObject("k").getString("value"))
                     .isEqualTo("saved");
             JsonObject refused = bob.callRefused(-14009, acquire(bob));
-            assertThat(refused.getString("reason")).contains("former owners");
+            assertThat(refused.getString("reason")).contains("earlier grants");
             await().atMost(Duration.ofSeconds(2L * TTL_MAX_SECONDS))
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> bob.call(acquire(bob)).getInteger("errorCode") == 0);

@@ -123,7 +123,7 @@ class RestartTest {
         assertThatThrownBy(() -> startNode("cluster.shards", "4", "node.name", "other"))
                 .hasMessageContaining("belongs to node node-1 of cluster rtm-locks");
         assertThatThrownBy(() -> startNode("cluster.shards", "8"))
-                .hasMessageContaining("was written with 4 shards, cluster.shards is 8");
+                .hasMessageContaining("was written with 4 shards, but cluster.shards is 8");
         start();
     }
 }

@@ -77,7 +77,7 @@ class StalledDiskNodeTest {
         disk.setHanging(true);
 
         await().atMost(TIMEOUT).until(() -> get("/health/ready").statusCode() == 503);
-        assertThat(get("/health/ready").body()).contains("the disk with data.dir does not answer");
+        assertThat(get("/health/ready").body()).contains("the disk with data.dir is not responding");
         assertThat(get("/health/live").statusCode()).isEqualTo(200);
         assertThat(stalledMetric()).isOne();
 

@@ -284,7 +284,7 @@ class DurableLogTest {
         log.saveSnapshot(1, 1, List.of(new byte[TestLog.SMALL.entryBytesMax() + 1]));
         test.threads.runAll();
 
-        assertThat(test.warnings).hasSize(1).first().asString().contains("shard 0 keeps its last snapshot");
+        assertThat(test.warnings).hasSize(1).first().asString().contains("shard 0 keeps its previous snapshot");
         assertThat(test.log.status()).isEqualTo(StorageStatus.OPEN);
         assertThat(texts(new TestLog(disk.afterKill()).shard(0).restore())).containsExactly("1=a");
     }

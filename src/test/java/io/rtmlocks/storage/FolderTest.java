@@ -116,7 +116,7 @@ class FolderTest {
     void check_ofAnotherFolder_isRefused() throws Exception {
         Files.createDirectories(folder);
 
-        assertThatThrownBy(() -> FolderCheck.of(folder)).hasMessageContaining("holds no data of a node");
+        assertThatThrownBy(() -> FolderCheck.of(folder)).hasMessageContaining("is not a data folder");
         assertThat(Files.list(folder)).isEmpty();
     }
 }

@@ -82,10 +82,10 @@ class LogEncoderTest {
 
         assertThat(LogLines.toText(event))
                 .endsWith(
-                        " INFO  the node serves clients event=node-serves node=eu-1 port=8080 load=NaN user=\"Zoë 🦊\"\n");
+                        " INFO  the node is serving clients event=node-serves node=eu-1 port=8080 load=NaN user=\"Zoë 🦊\"\n");
         assertThat(LogLines.toJson(event))
                 .matches("\\{\"time\":\"[0-9T:.-]+Z\",\"level\":\"INFO\",\"event\":\"node-serves\",\"node\":\"eu-1\","
-                        + "\"port\":8080,\"load\":\"NaN\",\"user\":\"Zoë 🦊\",\"message\":\"the node serves clients\","
+                        + "\"port\":8080,\"load\":\"NaN\",\"user\":\"Zoë 🦊\",\"message\":\"the node is serving clients\","
                         + "\"logger\":\"io.rtmlocks.Some\"}\n");
     }
 

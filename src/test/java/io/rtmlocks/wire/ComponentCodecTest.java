@@ -84,14 +84,14 @@ class ComponentCodecTest {
     void missingEnum_isRefused() {
         assertThatThrownBy(() -> transfer(new Old("a"), NewEnum.class))
                 .isInstanceOf(BadMessageException.class)
-                .hasMessage("NewEnum came without its color");
+                .hasMessage("NewEnum is missing its color");
     }
 
     @Test
     void unknownComponents_areRefused() {
         assertThatThrownBy(() -> transfer(new NewEnum("a", Color.GREEN), Old.class))
                 .isInstanceOf(BadMessageException.class)
-                .hasMessage("Old has 2 components, known are 1");
+                .hasMessage("Old has 2 components, but this release knows 1");
     }
 
     @Test

@@ -24,7 +24,7 @@ class LockPathTest {
 
     @ParameterizedTest
     @CsvSource({
-        "backup, write CHANNEL/LOCK",
+        "backup, use CHANNEL/LOCK",
         "/backup, neither channel nor channel/lock",
         "nightly/, neither channel nor channel/lock",
         "docs/2024/plan, more than one slash",

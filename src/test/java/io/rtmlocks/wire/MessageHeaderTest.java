@@ -61,8 +61,8 @@ class MessageHeaderTest {
 
         assertThatThrownBy(() -> decode(message))
                 .isInstanceOf(BadMessageException.class)
-                .hasMessageStartingWith("version " + (FormatVersion.CURRENT + 1) + ", known are those from ")
-                .hasMessageEndingWith("use the release of the other nodes");
+                .hasMessageStartingWith("version " + (FormatVersion.CURRENT + 1) + " is outside the supported range ")
+                .hasMessageEndingWith("install the release that the other nodes run");
     }
 
     @Test

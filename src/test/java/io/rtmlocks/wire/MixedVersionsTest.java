@@ -108,7 +108,7 @@ class MixedVersionsTest {
     @Test
     void wrongAnnotation_isRefusedWithWhatToDo() {
         assertThatThrownBy(() -> BinaryCodec.of(WithoutDefault.class))
-                .hasMessage("WithoutDefault is read without mode: make it @Nullable");
+                .hasMessage("WithoutDefault can be read without mode: make it @Nullable");
         assertThatThrownBy(() -> BinaryCodec.of(TooNew.class)).hasMessageContaining("raise FormatVersion.CURRENT");
     }
 }

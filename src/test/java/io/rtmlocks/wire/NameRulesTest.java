@@ -37,8 +37,8 @@ class NameRulesTest {
         assertThat(NameRules.isLegal("é".repeat(128))).isTrue();
         assertThat(NameRules.isLegal("日".repeat(85))).isTrue();
         assertThat(NameRules.isLegal("🎸".repeat(64))).isTrue();
-        assertThat(NameRules.problem("x".repeat(257))).isEqualTo("has 257 bytes of UTF-8, 256 are allowed");
-        assertThat(NameRules.problem("🎸".repeat(65))).isEqualTo("has 260 bytes of UTF-8, 256 are allowed");
+        assertThat(NameRules.problem("x".repeat(257))).isEqualTo("has 257 bytes in UTF-8, but the limit is 256");
+        assertThat(NameRules.problem("🎸".repeat(65))).isEqualTo("has 260 bytes in UTF-8, but the limit is 256");
     }
 
     @ParameterizedTest
@@ -54,7 +54,7 @@ class NameRulesTest {
 
     @Test
     void halfACharacter_isIllegal() {
-        assertThat(NameRules.problem("a\ud83c")).isEqualTo("has half a character (U+D83C) at position 2");
-        assertThat(NameRules.problem("\udfb8b")).isEqualTo("has half a character (U+DFB8) at position 1");
+        assertThat(NameRules.problem("a\ud83c")).isEqualTo("has an unpaired surrogate (U+D83C) at position 2");
+        assertThat(NameRules.problem("\udfb8b")).isEqualTo("has an unpaired surrogate (U+DFB8) at position 1");
     }
 }

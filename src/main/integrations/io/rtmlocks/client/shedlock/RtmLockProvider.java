@@ -92,8 +92,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             longestTtl = grant.ttl();
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "The task {0} may run twice when its process stands still for longer than {1}: lockAtMostFor is {2}, "
-                            + "and lock.ttlMaxSeconds of the service is less",
+                    "The task {0} may run twice if its process pauses for longer than {1}: lockAtMostFor is {2},"
+                            + " but lock.ttlMaxSeconds of the service is lower",
                     configuration.getName(),
                     longestTtl,
                     atMostFor);

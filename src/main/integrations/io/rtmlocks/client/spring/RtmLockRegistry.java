@@ -86,7 +86,7 @@ public final class RtmLockRegistry implements RenewableLockRegistry<Lock> {
 
     private void renew(Object lockKey, AcquireOptions terms) {
         if (!grant(lockKey).map(grant -> grant.renew(terms)).orElse(false)) {
-            throw new IllegalStateException("this thread does not have the lock " + lockKey + ", or lost it");
+            throw new IllegalStateException("this thread does not hold the lock " + lockKey + ", or lost it");
         }
     }
 

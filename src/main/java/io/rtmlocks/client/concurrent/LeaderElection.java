@@ -79,10 +79,7 @@ public final class LeaderElection implements AutoCloseable {
             } catch (InterruptedException e) {
                 // The leadership was lost, or the election is closed.
             } catch (LocksException e) {
-                LOG.log(
-                        System.Logger.Level.ERROR,
-                        "this process does not take part in the election " + this + " any more",
-                        e);
+                LOG.log(System.Logger.Level.ERROR, "this process no longer takes part in the election " + this, e);
                 return;
             }
         }

@@ -214,7 +214,7 @@ public class RtmLock implements Lock {
     private RuntimeException notHeld() {
         Integer holds = lostHolds.get();
         if (holds == null) {
-            return new IllegalMonitorStateException("this thread does not have the lock " + this);
+            return new IllegalMonitorStateException("this thread does not hold the lock " + this);
         }
         if (holds == 1) {
             lostHolds.remove();
@@ -227,7 +227,7 @@ public class RtmLock implements Lock {
     /** Not supported, because a distributed lock has no conditions. */
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("a distributed lock has no conditions");
+        throw new UnsupportedOperationException("a distributed lock does not support conditions");
     }
 
     @Override

@@ -152,9 +152,8 @@ public final class ClientServer {
                 .putHeader(HttpHeaders.UPGRADE, "websocket")
                 .putHeader(HttpHeaders.CONNECTION, "Upgrade")
                 .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8")
-                .end(
-                        "This is the address of a WebSocket. If a client came here, a proxy on the way does not forward the headers "
-                                + "Upgrade and Connection.\n");
+                .end("This is a WebSocket endpoint. If a client gets this response, a proxy is not forwarding the"
+                        + " Upgrade and Connection headers.\n");
     }
 
     private void onHandshake(ServerWebSocketHandshake handshake) {

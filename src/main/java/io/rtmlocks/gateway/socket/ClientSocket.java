@@ -219,7 +219,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         fragmentCount = 0;
         String text = message.toString(StandardCharsets.UTF_8);
         if (text.indexOf(REPLACEMENT) >= 0 && !isUtf8(message)) {
-            close(NOT_UTF8_CODE, "text is UTF-8", Closure.OTHER);
+            close(NOT_UTF8_CODE, "text frames must be valid UTF-8", Closure.OTHER);
         } else {
             listener.onText(text);
         }

@@ -53,8 +53,7 @@ public final class HttpConnections {
     private static final short ABNORMAL_CLOSURE = 1006;
 
     /** The response to a request whose connection is gone. */
-    public static final String GONE =
-            Envelope.closing(ABNORMAL_CLOSURE, "the service does not have this connection: open another one") + '\n';
+    public static final String GONE = Envelope.closing(ABNORMAL_CLOSURE, "unknown connection: open a new one") + '\n';
 
     private final Gateways gateways;
     private final HandshakeGuard handshakeGuard;
@@ -104,7 +103,7 @@ public final class HttpConnections {
                 refuse(
                         request,
                         HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                        "a request has at most " + bodyBytesMax + " bytes: send fewer frames in it");
+                        "the request body exceeds " + bodyBytesMax + " bytes: send fewer frames per request");
             } else {
                 onBody(request, body, isOriginAllowed, onOpened);
             }
@@ -156,14 +155,14 @@ public final class HttpConnections {
         String address = request.remoteAddress().hostAddress();
         HttpResponseStatus refusal = handshakeGuard.refusalStatus(address);
         if (refusal != null) {
-            refuse(request, refusal, "too many connections: connect later");
+            refuse(request, refusal, "too many connections: try again later");
             return;
         }
         if (lines.envelope.received() == null) {
             refuse(
                     request,
                     HttpResponseStatus.BAD_REQUEST,
-                    "the first line has no 'connectionId', or no 'received' to open one");
+                    "the first line must have either 'connectionId' or, to open a connection, 'received'");
             return;
         }
         String id = gateways.newConnectionId();

@@ -108,10 +108,11 @@ final class HttpTransport implements FrameTransport {
     private void read(Envelope envelope, List<Buffer> frames) {
         long known = receivedFrames - envelope.sent();
         if (known < 0) {
-            receiver.onProtocolError(PROTOCOL_ERROR, "'sent' skips frames that never came");
+            receiver.onProtocolError(PROTOCOL_ERROR, "'sent' skips frames that the server never received");
         } else if (known < frames.size()) {
             if (!waitingInput.isEmpty() && envelope.closeCode() == 0) {
-                receiver.onProtocolError(PROTOCOL_ERROR, "frames came before the response to those before");
+                receiver.onProtocolError(
+                        PROTOCOL_ERROR, "new frames arrived before the response to the previous request");
                 return;
             }
             receivedFrames = envelope.sent() + frames.size();

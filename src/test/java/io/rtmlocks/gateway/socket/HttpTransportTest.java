@@ -196,7 +196,7 @@ class HttpTransportTest implements FrameTransport.Receiver {
     @Test
     void countsThatCannotBe_areAProtocolError() {
         request("{\"sent\":1}", "b");
-        assertThat(events).containsExactly("1002 'sent' skips frames that never came");
+        assertThat(events).containsExactly("1002 'sent' skips frames that the server never received");
 
         assertThat(request("{\"received\":1}").toString()).contains("\"close\":1002");
         assertThat(events).last().isEqualTo("1002 'received' counts frames that were never sent");
@@ -223,7 +223,7 @@ class HttpTransportTest implements FrameTransport.Receiver {
 
         request("{\"sent\":1}", "b");
 
-        assertThat(events).containsExactly("1002 frames came before the response to those before");
+        assertThat(events).containsExactly("1002 new frames arrived before the response to the previous request");
     }
 
     @Test
