@@ -12,19 +12,19 @@
   <!-- The setting log.level overrides this level. -->
   <logger name="io.rtmlocks" level="INFO"/>
 
-  <!-- At INFO the libraries log their own start. -->
+  <!-- At INFO, the libraries would log their own startup. -->
   <logger name="io.vertx" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
 
-  <!-- Logs malformed requests, which any client can send at any rate. They are answered with 400. -->
+  <!-- This one logs malformed requests, which any client can send at any rate. They are answered with 400. -->
   <logger name="io.vertx.ext.web.RoutingContext" level="OFF"/>
 
-  <!-- Log broken connections. Metrics count those of clients, and the event node-left reports those of nodes. -->
+  <!-- These log broken connections. Metrics already count those of clients, and the node-left event reports those of nodes. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
   <logger name="io.vertx.core.http.impl.HttpClientConnection" level="OFF"/>
   <logger name="io.vertx.core.eventbus.impl.clustered" level="ERROR"/>
 
-  <!-- Warn about members and replicas, for which the node has its own log events and metrics. -->
+  <!-- These warn about members and replicas, for which the node has its own log events and metrics. -->
   <logger name="com.hazelcast" level="ERROR"/>
   <logger name="io.vertx.spi.cluster.hazelcast" level="ERROR"/>
   <logger name="io.microraft" level="ERROR"/>

@@ -1,7 +1,7 @@
 # Alert rules for Prometheus 2 and later. List this file in `rule_files`, and scrape the management port of every node with the job name
 # rtm-locks. src/docs/operating/alerts.md explains each alert and its remedy.
 #
-# severity page: clients are affected, or will be after one more failure. severity ticket: look at it during working hours.
+# Severity "page" means that clients are affected, or will be after one more failure. Severity "ticket" can wait for working hours.
 groups:
   - name: rtm-locks
     rules:
@@ -10,14 +10,14 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is not responding"
 
       - alert: RtmNoQuorum
         expr: rtm_quorum == 0
         for: 30s
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} does not reach a quorum of nodes"
+          summary: "{{ $labels.instance }} cannot reach a quorum of nodes"
 
       - alert: RtmShardWithoutLeader
         expr: rtm_shards_without_leader > 0
@@ -38,33 +38,33 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} reaches only {{ $value }} nodes: one more failure can stop the cluster"
+          summary: "{{ $labels.instance }} can reach only {{ $value }} nodes: one more failure can stop the cluster"
 
       - alert: RtmReplicasMissing
         expr: rtm_replicas_missing > 0 and rtm_nodes >= rtm_cluster_size
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} sees {{ $value }} replicas without a node, although all nodes are up: one was replaced by another name"
+          summary: "{{ $labels.instance }} sees {{ $value }} replicas without a node, although all nodes are up: a node was replaced under a new name"
 
       - alert: RtmReplicaBehind
         expr: rtm_replica_lag_entries > 10000
         for: 1m
         labels: {severity: ticket}
         annotations:
-          summary: "A replica of a shard that {{ $labels.instance }} leads lacks {{ $value }} entries"
+          summary: "A replica of a shard that {{ $labels.instance }} leads is {{ $value }} entries behind"
 
       - alert: RtmReplicaRestarts
         expr: increase(rtm_replica_restarts_total[15m]) > 3
         labels: {severity: ticket}
         annotations:
-          summary: "Replicas on {{ $labels.instance }} restart repeatedly"
+          summary: "Replicas on {{ $labels.instance }} keep restarting"
 
       - alert: RtmCommandsFail
         expr: increase(rtm_command_failures_total[15m]) > 0
         labels: {severity: ticket}
         annotations:
-          summary: "Commands fail with an internal error on {{ $labels.instance }}"
+          summary: "Commands are failing with an internal error on {{ $labels.instance }}"
 
       - alert: RtmLeadersRestless
         expr: increase(rtm_leader_changes_total{change="lost"}[15m]) > 30
@@ -77,7 +77,7 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} commands wait for a commit on {{ $labels.instance }}"
+          summary: "{{ $value }} commands are waiting to be committed on {{ $labels.instance }}"
 
       - alert: RtmCommandsSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(rtm_command_seconds_bucket[5m]))) > 0.5
@@ -105,34 +105,34 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "Clients of {{ $labels.instance }} read too slowly"
+          summary: "Clients of {{ $labels.instance }} are reading too slowly"
 
       - alert: RtmRefusals
         expr: sum by (instance, limit) (rate(rtm_refusals_total[5m])) > 10
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value }} requests per second because of the limit {{ $labels.limit }}"
+          summary: "{{ $labels.instance }} is refusing {{ $value }} requests per second because of the limit {{ $labels.limit }}"
 
       - alert: RtmConnectionsRefused
         expr: rate(rtm_refusals_total{limit="connections"}[5m]) > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} has reached limits.connections and refuses clients"
+          summary: "{{ $labels.instance }} has reached limits.connections and is refusing clients"
 
       - alert: RtmLoginsRefused
         expr: rate(rtm_logins_total{result="refused"}[5m]) > 1
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value }} login tokens per second"
+          summary: "{{ $labels.instance }} is refusing {{ $value }} login tokens per second"
 
       - alert: RtmLoginsFail
         expr: rate(rtm_logins_total{result="failed"}[5m]) > 0.1
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "Clients cannot log in to {{ $labels.instance }} because shards do not answer"
+          summary: "Clients cannot log in to {{ $labels.instance }} because shards are not responding"
 
       - alert: RtmAnonymous
         expr: rtm_anonymous == 1
@@ -159,7 +159,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} keeps receiving messages of nodes that it must drop"
+          summary: "{{ $labels.instance }} keeps receiving messages from other nodes that it has to drop"
 
       - alert: RtmDiskFull
         expr: rtm_disk_full == 1
@@ -171,7 +171,7 @@ groups:
         expr: rtm_disk_stalled == 1
         labels: {severity: page}
         annotations:
-          summary: "The disk of {{ $labels.instance }} does not answer"
+          summary: "The disk of {{ $labels.instance }} is not responding"
 
       - alert: RtmDiskSpaceLow
         expr: rtm_disk_free_bytes < 1e9 and rtm_disk_log_bytes > 0
@@ -191,7 +191,7 @@ groups:
         expr: rtm_disk_snapshot_age_seconds > 3600 and rtm_disk_log_bytes > 1e9
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} has written no snapshot for {{ $value }} s, and its log grows"
+          summary: "{{ $labels.instance }} has not written a snapshot for {{ $value }} s, and its log is growing"
 
       - alert: RtmMemoryFull
         expr: >-

@@ -1,6 +1,6 @@
 # syntax=docker/dockerfile:1
-# The image of a node. Build it in the top folder of the repository:  docker build -f conf/docker/Dockerfile -t rtm-locks .
-# Configure it with RTM_… variables; conf/rtm-locks.yaml documents each setting. To keep the locks over restarts, mount a volume:
+# The image for a node. Build it from the root of the repository:  docker build -f conf/docker/Dockerfile -t rtm-locks .
+# Configure it with RTM_… variables; conf/rtm-locks.yaml documents each setting. To keep locks across restarts, mount a volume:
 #   docker run -v rtm-locks:/var/lib/rtm-locks -e RTM_DATA_DIR=/var/lib/rtm-locks …
 
 FROM maven:3.9-eclipse-temurin-17 AS build
@@ -22,13 +22,13 @@ COPY --from=build /src/conf/logback.xml conf/
 USER 10001
 
 # Clients connect from outside the container. The management port stays on 127.0.0.1, where the health check uses it.
-# Half of the memory is for the heap; the buffers of connections, code and threads need the rest. Java would choose the serial collector, with
-# long pauses, in a container with less than 1,792 MiB or two processors.
+# The heap gets half of the memory; connection buffers, code and threads need the rest. G1 is set explicitly because Java would otherwise
+# choose the serial collector, with its long pauses, in a container with less than 1,792 MiB or fewer than two processors.
 ENV RTM_HTTP_HOST=0.0.0.0 \
     JAVA_TOOL_OPTIONS="-XX:MaxRAMPercentage=50 -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError"
 EXPOSE 8080
 
-# Fails only if a restart helps: Swarm restarts an unhealthy container. Without /health/live the command asks whether the node is ready.
+# Checks liveness rather than readiness, which is the command's default, because Swarm restarts an unhealthy container.
 # Each check starts a JVM, so the interval is long. Kubernetes uses HTTP probes instead.
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s --retries=3 \
     CMD ["java", "-jar", "rtm-locks.jar", "health", "--url", "http://127.0.0.1:9080/health/live"]

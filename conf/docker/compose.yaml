@@ -1,4 +1,4 @@
-# A cluster of three nodes on this machine. Run in the top folder of the repository:
+# A cluster of three nodes on this machine. Run these commands from the root of the repository:
 #
 #   mkdir -p secrets && openssl rand -hex 32 > secrets/cluster && openssl rand -hex 32 > secrets/hmac
 #   docker compose -f conf/docker/compose.yaml --project-directory . up --build
@@ -20,7 +20,7 @@ x-node: &node
   stop_grace_period: 25s
   secrets: [cluster, hmac]
   read_only: true
-  # Java unpacks the native library of its network transport there, and must be able to run it.
+  # The node unpacks the native library of its network transport here, so the mount must allow executables.
   tmpfs: ["/tmp:exec"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
@@ -67,7 +67,7 @@ networks:
     ipam:
       config: [{subnet: 10.87.0.0/24}]
 
-# `docker compose … down -v` deletes them, and all locks.
+# `docker compose … down -v` deletes these volumes, and all locks with them.
 volumes:
   data-a:
   data-b:

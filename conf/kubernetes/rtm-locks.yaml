@@ -8,7 +8,7 @@
 #   kubectl port-forward service/rtm-locks 8080        (clients connect to ws://localhost:8080/rtm)
 #
 # To add nodes:    kubectl scale statefulset rtm-locks --replicas=5
-# To remove them, one after the other, the last one first; it works while the node serves clients:
+# To remove nodes, go one at a time and start with the highest number. The node keeps serving clients while its replicas move:
 #   kubectl exec rtm-locks-0 -- sh -c 'java -jar rtm-locks.jar nodes remove rtm-locks-4 --token "$(cat /etc/rtm-locks/secrets/management)"' &&
 #     kubectl scale statefulset rtm-locks --replicas=4
 # Clients need an Ingress with TLS in front of the Service rtm-locks. Its timeout for WebSockets should be an hour or more.
@@ -37,12 +37,12 @@ data:
   RTM_MANAGEMENT_PORT: "9080"
   RTM_MANAGEMENT_TOKEN_FILE: /etc/rtm-locks/secrets/management
   RTM_CLUSTER_PORT: "5701"
-  # The pods that begin the cluster. Others find it by the same names, so these lines stay when it grows.
+  # The pods that form the initial cluster. Later pods find it through the same names, so do not change these lines when you scale up.
   RTM_CLUSTER_SIZE: "3"
   RTM_CLUSTER_MEMBERS: >-
     rtm-locks-0.rtm-locks-nodes:5701,rtm-locks-1.rtm-locks-nodes:5701,rtm-locks-2.rtm-locks-nodes:5701
   RTM_CLUSTER_SECRET_FILE: /etc/rtm-locks/secrets/cluster
-  # On the volume of the pod, which outlives it.
+  # On the pod's persistent volume.
   RTM_DATA_DIR: /var/lib/rtm-locks/data
   RTM_AUTH_MODE: jwt
   RTM_AUTH_HMAC_SECRET_FILE: /etc/rtm-locks/secrets/hmac
@@ -85,8 +85,8 @@ spec:
   selector:
     matchLabels: {app: rtm-locks}
 ---
-# Allows clients on the port for clients, nodes on all ports, and the namespace of the monitoring on the management port. The kubelet on the
-# machine of a pod is always allowed.
+# Allows clients on the client port, nodes on all ports, and the monitoring namespace on the management port. The kubelet on a pod's own
+# machine is always allowed.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -133,7 +133,7 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
-      # The failure of a machine with two nodes would stop the cluster.
+      # Keeps the nodes on separate machines: losing a machine that runs two of them would stop the cluster.
       affinity: # several machines
         podAntiAffinity: # several machines
           requiredDuringSchedulingIgnoredDuringExecution: # several machines
@@ -147,7 +147,7 @@ spec:
       containers:
         - name: node
           image: rtm-locks
-          # Without a tag Kubernetes would look for the image in a registry, also when the machine has it.
+          # Without a tag Kubernetes would look for the image in a registry, even if the machine already has it.
           imagePullPolicy: IfNotPresent
           args: [serve]
           envFrom:
@@ -162,7 +162,7 @@ spec:
             - {name: clients, containerPort: 8080}
             - {name: management, containerPort: 9080}
             - {name: cluster, containerPort: 5701}
-          # Waits ten minutes for the first readiness, because the other nodes may start late.
+          # Allows ten minutes for the node to become ready for the first time, because the other nodes may start late.
           startupProbe:
             httpGet: {path: /health/started, port: management}
             periodSeconds: 2
@@ -170,9 +170,9 @@ spec:
           readinessProbe:
             httpGet: {path: /health/ready, port: management}
             periodSeconds: 2
-            # A change of a leader makes all nodes unready for a second or two. The Service must keep them then.
+            # A leader change makes all nodes unready for a second or two, which must not remove them from the Service.
             failureThreshold: 3
-          # Fails only if a restart helps. Do not use /health/ready here: a node without a quorum must wait, not restart.
+          # Fails only if a restart would help. Do not use /health/ready here: a node without a quorum must wait, not restart.
           livenessProbe:
             httpGet: {path: /health/live, port: management}
             periodSeconds: 10
@@ -184,7 +184,7 @@ spec:
               exec: {command: [sleep, "5"]}
           # Java takes the number of processors from a limit, not from a request. Without a limit it counts those of the machine, and starts a
           # thread for each: then add -XX:ActiveProcessorCount=2 to the JAVA_TOOL_OPTIONS in the Dockerfile. A variable of that name here would
-          # replace them all, also the choice of the garbage collector.
+          # replace all those options, including the choice of the garbage collector.
           resources:
             requests: {cpu: 500m, memory: 1Gi} # several machines
             limits: {memory: 1Gi}
@@ -207,7 +207,7 @@ spec:
     - metadata:
         name: data
       spec:
-        # Choose a storageClassName with local or fast disks: each change waits for two of them.
+        # Choose a storageClassName with local or fast disks: every change must be synced on two of them.
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 2Gi}
