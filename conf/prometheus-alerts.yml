@@ -45,7 +45,7 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} sees {{ $value }} replicas without a node, although all nodes are up: a node was replaced under a new name"
+          summary: "{{ $labels.instance }} sees {{ $value }} replicas without a node, although all nodes are up: one came back under another name"
 
       - alert: RtmReplicaBehind
         expr: rtm_replica_lag_entries > 10000
