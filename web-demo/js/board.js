@@ -30,7 +30,7 @@ function createCard(name, choose, userClass) {
   const detail = el("span.detail");
   const facts = { token: el("dd.number"), held: el("dd.number"), ttl: el("dd.number") };
   const queue = el("ol.queue", { "aria-label": `Queue of ${name}` });
-  const noQueue = el("p.quiet", {}, "Nobody waits.");
+  const noQueue = el("p.quiet", {}, "Nobody is waiting.");
   const element = el("article.card.lock", { "aria-label": `Lock ${name}` },
     el("label.lock-head", {}, radio, ring.element,
       el("span.lock-title", {}, el("span.lock-name", { title: name }, name), headline, detail)),
@@ -52,7 +52,7 @@ function createCard(name, choose, userClass) {
       setText(headline, lock.owner ? `Held by ${lock.owner}` : "Free");
       headline.title = lock.owner;
       headline.className = `who ${lock.owner ? userClass(lock.owner) : ""}`;
-      setText(detail, lostAt ? `So it was at ${clock(lostAt)}.` : detailText(state, leftMs));
+      setText(detail, lostAt ? `Last known state, as of ${clock(lostAt)}.` : detailText(state, leftMs));
       setText(facts.token, lock.owner ? lock.fencingToken : "–");
       setText(facts.held, lock.owner ? duration(now - lock.heldSince) : "–");
       setText(facts.ttl, `${lock.ttl} s`);

@@ -107,7 +107,7 @@ function onLink(isUp) {
   if (isUp === !lostAt) return;
   if (isUp) return onBack([]);
   lostAt = Date.now();
-  if (observer) notice.wrong(`Connection lost at ${clock(lostAt)}. What you see is as of then. Trying again …`);
+  if (observer) notice.wrong(`Connection lost at ${clock(lostAt)}. What you see may be out of date. Trying again …`);
   drawSoon();
 }
 

@@ -91,7 +91,7 @@ function standingText({ grants, places, doubts }, lockName, waiters) {
   const grant = grants.get(lockName);
   const place = places.get(lockName);
   if (grant) return `Holds ${lockName}`;
-  if (doubts.has(lockName)) return `Trusts ${lockName} no longer`;
+  if (doubts.has(lockName)) return `No longer trusts ${lockName}`;
   if (!place) return `Does not want ${lockName}`;
   const all = Math.max(waiters, place.position ?? 0);
   return place.position ? `${ordinal(place.position)} of ${all} in line for ${lockName}` : `Asks for ${lockName}`;

@@ -2,7 +2,7 @@
 
 const LEGAL = /^(?!_)\P{Cc}+$/u;
 const NAME_BYTES_MAX = 256;
-const WHAT_IS_LEGAL = `1 to ${NAME_BYTES_MAX} bytes of text without control characters and without _ in front`;
+const WHAT_IS_LEGAL = `1 to ${NAME_BYTES_MAX} bytes of text with no control characters and no leading _`;
 const isLegal = (name) => LEGAL.test(name) && new TextEncoder().encode(name).length <= NAME_BYTES_MAX;
 const USERS = ["alice", "bob", "carol"];
 
@@ -21,13 +21,13 @@ export function readParameters(search, madeUp) {
 }
 
 function problemOf({ channel, names, ttl }) {
-  if (!isLegal(channel)) return `The channel “${channel}” (?channel=) cannot be: it takes ${WHAT_IS_LEGAL}.`;
-  if (names.join("") === "") return "The address names nobody (?users=): give names with commas between, such as ?users=alice,bob.";
+  if (!isLegal(channel)) return `The channel “${channel}” (?channel=) is not valid: use ${WHAT_IS_LEGAL}.`;
+  if (names.join("") === "") return "The address lists no users (?users=): separate the names with commas, such as ?users=alice,bob.";
   const illegal = names.find((name) => !isLegal(name));
-  if (illegal !== undefined) return `The name “${illegal}” (?users=) cannot be: it takes ${WHAT_IS_LEGAL}.`;
+  if (illegal !== undefined) return `The name “${illegal}” (?users=) is not valid: use ${WHAT_IS_LEGAL}.`;
   const twice = names.find((name, i) => names.indexOf(name) < i);
   if (twice !== undefined) {
-    return `“${twice}” is there twice (?users=): name everybody once, and open a second window for a second tab of the same person.`;
+    return `“${twice}” appears twice (?users=): list each name once, and open a second window for a second tab of the same person.`;
   }
-  return /^\d*$/.test(ttl) ? "" : `“${ttl}” (?ttl=) is no number of seconds.`;
+  return /^\d*$/.test(ttl) ? "" : `“${ttl}” (?ttl=) is not a number of seconds.`;
 }

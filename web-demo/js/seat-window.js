@@ -100,5 +100,5 @@ function statusText(user) {
 function waitText(name, { position, expectedAt, hasAsked }) {
   if (!position) return `asking for ${name}`;
   const end = expectedAt ? `, probably until ${clock(expectedAt)}` : "";
-  return `${ordinal(position)} in line for ${name}${end}${hasAsked ? ", the owner is asked" : ""}`;
+  return `${ordinal(position)} in line for ${name}${end}${hasAsked ? ", and the owner has been asked" : ""}`;
 }

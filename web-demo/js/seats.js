@@ -63,7 +63,7 @@ function drawSoon() {
 
 function onLink(isUp) {
   if (isUp) notice.clear();
-  else if (isHeard) notice.wrong("No answer from the service. What you see may be old. Trying again …");
+  else if (isHeard) notice.wrong("No answer from the service. What you see may be out of date. Trying again …");
   isHeard ||= isUp;
   drawSoon();
 }

@@ -114,7 +114,7 @@ function inWords(lanes, now) {
   const open = lanes.flatMap(({ user, bars }) => bars.filter(({ to }) => to === undefined).map((bar) => ({ user, ...bar })));
   const verbs = { hold: "holds", away: "is offline and keeps", wait: "waits for" };
   const facts = open.map(({ user, kind, lockName, from }) => `${user} ${verbs[kind]} ${lockName} for ${duration(now - from)}`);
-  return `Timeline of the last minute. ${facts.join("; ") || "Nobody holds or waits now"}.`;
+  return `Timeline of the last minute. ${facts.join("; ") || "Nobody is holding or waiting for a lock"}.`;
 }
 
 function legend() {

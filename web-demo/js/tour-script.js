@@ -11,7 +11,7 @@ const contention = {
     await user("alice").acquire(LOCK);
     await until(() => user("alice").grants.has(LOCK));
     spot("bob", LOCK);
-    await say("Bob asks for it, too. It is busy, so he is refused at once and told who stands in his way.");
+    await say("Bob asks for it, too. It is busy, so he is refused at once and told who owns it.");
     await user("bob").acquire(LOCK);
     await say("Everybody else saw it happen: each pane lists the events that its own tab received.");
   },
@@ -21,7 +21,7 @@ const queue = {
   title: "A fair queue",
   async play({ user, say, spot, until }) {
     spot("bob", "carol", LOCK);
-    await say("Who does not want to be refused waits in line. First come, first served, and everyone sees their place.");
+    await say("Instead of being refused, you can wait in line. First come, first served, and everyone sees their place.");
     user("bob").acquire(LOCK, { retry: true });
     await until(() => user("bob").places.get(LOCK)?.position === 1);
     user("carol").acquire(LOCK, { retry: true });
@@ -54,7 +54,7 @@ const pulledPlug = {
     await say("Now Carol's network dies. Her lock is kept for its ttl, in case she comes back: the ring drains only while she is away.");
     user("carol").pull();
     await until(() => !user("carol").grants.has(LOCK));
-    await say("Carol's client knew before anybody else could get the lock that it must not trust it any more.");
+    await say("Carol's client stopped trusting the lock before anybody else could get it.");
     spot("bob", LOCK);
     await until(() => user("bob").grants.has(LOCK));
     await say("The ttl passed: the lock expired, and Bob, who waited, has it.");

@@ -60,7 +60,7 @@ export function createTour(root, stage, { pace, after }) {
     }
     spot();
     setText(title, "That is all");
-    setText(text, "Now press the buttons yourself: everything you saw was real. The code of each call stands below.");
+    setText(text, "Now press the buttons yourself: everything you saw was real. The code for each call is shown below.");
     setText(end, "Close");
     next.hidden = true;
     root.dataset.done = "true";

@@ -8,7 +8,7 @@ const WHAT = {
   ACQUIRED: ({ lockName, owner }) => `${owner} got ${lockName}`,
   REMOVED: ({ lockName }) => `${lockName} was removed`,
   EXPIRED: ({ lockName, previousOwner, cause }) =>
-    `${lockName} expired: ${previousOwner} ${cause === "MAX_HOLD" ? "had it long enough" : "stayed away"}`,
+    `${lockName} expired: ${previousOwner} ${cause === "MAX_HOLD" ? "held it too long" : "stayed offline"}`,
   RELEASED: ({ lockName, previousOwner, publisher, cause, expiresInMs }) =>
     cause === "REVOKED"
       ? `${publisher} revoked ${lockName} from ${previousOwner}`
@@ -30,10 +30,10 @@ export function nodeText(linkState, node) {
 /** `again`: the lock that this page creates again, if any. */
 export const goneText = (names, again) =>
   `The service is back, but ${names.length > 1 ? "these locks are" : "this lock is"} gone: ${names.join(", ")}. ` +
-  `It keeps locks in memory, and was probably started anew. ${again ? `“${again}” is set again.` : ""}`;
+  `It keeps locks in memory, and was probably restarted. ${again ? `“${again}” is set again.` : ""}`;
 
 export const unreachedText = (urls) =>
-  `No answer from ${urls.join(" or ")}. Is the service running, and does nothing on the way (a proxy, an extension) block ` +
+  `No answer from ${urls.join(" or ")}. Is the service running, and could a proxy or a browser extension be blocking ` +
   "WebSockets? Trying again …";
 
 /** "14:03:59" */

@@ -30,12 +30,12 @@ class ErrorDisplayTest {
             pages.stopNodeNow();
 
             assertThat(page.locator("#notice")).containsText("Connection lost at");
-            demo.expectLockText("document", "So it was at");
+            demo.expectLockText("document", "Last known state");
             assertThat(page.locator("body")).hasAttribute("data-lost", "true");
             assertThat(demo.userPane("bob").locator(".link")).hasText("no connection");
             Locator heldFor = demo.lockCard("document").locator(".facts dd").nth(1);
             String frozenTime = heldFor.textContent();
-            demo.expectText("alice", "Trusts document no longer");
+            demo.expectText("alice", "No longer trusts document");
             assertThat(heldFor).hasText(frozenTime);
 
             pages.startNewNode();
@@ -106,11 +106,11 @@ class ErrorDisplayTest {
     @CsvSource({
         "?channel=_a, The channel “_a”",
         "?channel=, The channel “”",
-        "?users=, names nobody",
+        "?users=, lists no users",
         "?users=_%F0%9F%98%80, The name “_😀”",
         "?users=_%3Cb%3Ex%3C%2Fb%3E, The name “_<b>x</b>”",
-        "'?users=alice,alice', “alice” is there twice",
-        "?ttl=abc, no number of seconds"
+        "'?users=alice,alice', “alice” appears twice",
+        "?ttl=abc, not a number of seconds"
     })
     void invalidAddress_isExplainedWithAWayOut(String address, String explanation) {
         try (DemoPages pages = new DemoPages()) {

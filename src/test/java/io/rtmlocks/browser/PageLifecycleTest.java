@@ -58,7 +58,7 @@ class PageLifecycleTest {
             String token = page.fencingTokenOf("document");
 
             pages.stopNodeNow();
-            page.expectLockText("document", "So it was at");
+            page.expectLockText("document", "Last known state");
             pages.startNewNode(settings);
 
             page.expectLockText("document", "Online: no time limit.");
@@ -118,10 +118,10 @@ class PageLifecycleTest {
 
             assertThat(page.lockCard("document")).hasAttribute("data-state", "offline");
             page.expectLockText("document", "Held by alice");
-            page.expectText("alice", "Trusts document no longer");
+            page.expectText("alice", "No longer trusts document");
             page.expectText("bob", "Holds document");
             assertThat(Duration.between(before, Instant.now())).isGreaterThanOrEqualTo(TTL);
-            page.expectText("bob", "document expired: alice stayed away");
+            page.expectText("bob", "document expired: alice stayed offline");
         }
     }
 

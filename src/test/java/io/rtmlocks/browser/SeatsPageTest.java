@@ -143,7 +143,7 @@ class SeatsPageTest {
 
             window(page, "Carol").getByText("May I have A1?").click();
 
-            assertThat(window(page, "Carol")).containsText("2nd in line for A1, the owner is asked");
+            assertThat(window(page, "Carol")).containsText("2nd in line for A1, and the owner has been asked");
             assertThat(window(page, "Alice")).containsText("Carol: May I?");
             PageChecks.takeScreenshot(page, "seats-asked");
             assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
