@@ -85,7 +85,7 @@ class RightsTest {
         Request.AcquireLock create = Requests.acquire(new ChannelKey(ChannelType.MESSAGE, "room"), "door", true, 0);
 
         assertThat(Rights.of(List.of("room=acquire")).allowsRequest(create)).isFalse();
-        assertThat(Rights.refusalOf(create)).endsWith("here: acquire, set");
+        assertThat(Rights.refusalOf(create)).endsWith("or lock: acquire, set");
     }
 
     /** It takes the lock from its owner. */
@@ -97,7 +97,7 @@ class RightsTest {
 
         assertThat(Rights.of(List.of("room=" + rightNames.replace(' ', ','))).allowsRequest(takeOver))
                 .isEqualTo(expected);
-        assertThat(Rights.refusalOf(takeOver)).endsWith("here: acquire, revoke");
+        assertThat(Rights.refusalOf(takeOver)).endsWith("or lock: acquire, revoke");
     }
 
     @Test
