@@ -34,7 +34,7 @@ test("firstConnectionFails_isExplainedInTheConsole_once", inWorld(async (world) 
   console.warn = (text) => said.push(text);
   globalThis.location = { href: "https://shop.example/", protocol: "https:" };
   for (const [url, explanation] of [
-    ["wss://one:8080", /cannot connect to wss:\/\/one:8080\/: the path of a node ends with \/rtm/],
+    ["wss://one:8080", /cannot connect to wss:\/\/one:8080\/: the URL of a node must end with \/rtm/],
     ["ws://one/rtm", /must use a wss: URL/],
     ["wss://one/rtm", /to see why, open https:\/\/one\/rtm$/],
   ]) {
