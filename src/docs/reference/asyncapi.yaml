@@ -1448,7 +1448,7 @@ components:
         - name: queueFull
           summary: The lock has the maximum number of waiters.
           payload: {id: 2, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "the lock is owned by 'alice' and its queue is full: 1 waiters, as many as limits.waitersPerLock allows", channel: room, channelType: MESSAGE,
+            reason: "the lock is owned by 'alice' and its queue is full: 1 waiters, the most that limits.waitersPerLock allows", channel: room, channelType: MESSAGE,
             lockName: seat-12, detail: {cause: QUEUE_FULL, owner: alice, since: 1764100000000, waiters: 1}, retryable: true}
         - name: otherMode
           summary: The session already owns the lock in the other mode.
@@ -1458,12 +1458,12 @@ components:
         - name: notWaiting
           summary: Only a waiter can ask for the lock.
           payload: {id: 2, errorCode: -14007, timestamp: 1764100000000, operation: RTMAskForLockOperation,
-            reason: "you do not wait for this lock", channel: room, channelType: MESSAGE, lockName: seat-12,
+            reason: "you are not waiting for this lock", channel: room, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: NOT_WAITING, owner: alice, since: 1764100000000, waiters: 0}, retryable: true}
         - name: partlyOwned
           summary: The session already owns some of the locks, but not this one.
           payload: {id: 5, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "you own some of these locks, but not this one: release them first, or name only the others",
+            reason: "you own some of these locks, but not this one: release them first, or request only the ones you do not own",
             channel: room, channelType: MESSAGE, lockName: seat-13, detail: {cause: PARTLY_OWNED, owner: alice,
             since: 1764100000000, waiters: 0}, retryable: true}
         - name: waitRemoved
@@ -1474,7 +1474,7 @@ components:
         - name: alreadyWaiting
           summary: The session is already waiting for this lock.
           payload: {id: 14, errorCode: -14003, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "you already wait for this lock", channel: room, channelType: MESSAGE, lockName: seat-12, retryable: false}
+            reason: "you are already waiting for this lock", channel: room, channelType: MESSAGE, lockName: seat-12, retryable: false}
         - name: lockExists
           payload: {id: 10, errorCode: -14004, timestamp: 1764100000000, operation: RTMSetLockOperation,
             reason: "the lock 'seat-12' is already set", channel: room, channelType: MESSAGE, lockName: seat-12, retryable: false}
@@ -1495,17 +1495,17 @@ components:
         - name: tooManyChannels
           summary: The shard has the maximum number of channels.
           payload: {id: 4, errorCode: -14001, timestamp: 1764100000000, operation: RTMSetLockOperation,
-            reason: "the shard has as many channels as limits.channelsPerShard allows", channel: attic, channelType: MESSAGE, lockName: seat-12,
+            reason: "the shard has reached its channel limit (limits.channelsPerShard)", channel: attic, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: TOO_MANY_CHANNELS}, retryable: false}
         - name: tooManySubscriptions
           summary: The session has the maximum number of subscriptions.
           payload: {id: 5, errorCode: -14001, timestamp: 1764100000000, operation: RTMSubscribeOperation,
-            reason: "the session has 1 subscriptions, as many as limits.subscriptionsPerSession allows: unsubscribe from a channel first",
+            reason: "the session has 1 subscriptions, the most that limits.subscriptionsPerSession allows: unsubscribe from a channel first",
             detail: {cause: TOO_MANY_SUBSCRIPTIONS}, retryable: false}
         - name: tooManyInFlight
           summary: The session has the maximum number of unanswered requests.
           payload: {id: 7, errorCode: -10021, timestamp: 1764100000000, operation: RTMGetLockOperation,
-            reason: "more requests without a reply than limits.inFlightPerSession allows: wait for some replies",
+            reason: "too many requests in flight (limits.inFlightPerSession): wait for some replies first",
             detail: {cause: TOO_MANY_IN_FLIGHT}, retryable: true}
         - name: tooManyHeld
           summary: The user's sessions own the maximum number of locks in this shard.
@@ -1515,22 +1515,22 @@ components:
         - name: tooManyInChannel
           summary: The login token allows only one lock in this channel.
           payload: {id: 3, errorCode: -14001, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "your login token allows 1 locks of the channel at a time, and your sessions have or wait for 1 others: release some first",
+            reason: "your login token allows 1 locks in this channel at a time, and your sessions already own or are waiting for 1 others: release some first",
             channel: room, channelType: MESSAGE, lockName: seat-12, detail: {cause: TOO_MANY_IN_CHANNEL}, retryable: false}
         - name: tooManyWaits
           summary: The user's sessions have the maximum number of waits in this shard.
           payload: {id: 9, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "the lock is owned by 'bob', and your sessions already wait for 0 locks, as many as limits.waitersPerUser allows",
+            reason: "the lock is owned by 'bob', and your sessions are already waiting for 0 locks, the most that limits.waitersPerUser allows",
             channel: room, channelType: MESSAGE, lockName: seat-12, detail: {cause: TOO_MANY_WAITS, owner: bob, since: 1764100000000,
             waiters: 0}, retryable: true}
         - name: tooManyBytes
           summary: The connection sent too many bytes in one second.
           payload: {id: 3, errorCode: -10021, timestamp: 1764100000000, operation: RTMPingOperation,
-            reason: "more bytes in a second than limits.bytesPerSecond allows: send fewer", detail: {cause: TOO_MANY_BYTES}, retryable: true}
+            reason: "the connection exceeded limits.bytesPerSecond: send less data", detail: {cause: TOO_MANY_BYTES}, retryable: true}
         - name: tooFast
           summary: The session exceeded its rate limit.
           payload: {id: 4, errorCode: -10021, timestamp: 1764100000000, operation: RTMGetLockOperation,
-            reason: "more requests than limits.opsPerSecond and limits.requestBurst allow: send fewer", retryable: true}
+            reason: "rate limit exceeded (limits.opsPerSecond and limits.requestBurst): send fewer requests", retryable: true}
         - name: notLoggedIn
           summary: The first request must be login.
           payload: {id: 1, errorCode: -10002, timestamp: 1764100000000, operation: RTMPingOperation, reason: "log in first",
@@ -1538,11 +1538,11 @@ components:
         - name: loginOutdated
           summary: A later login attempt already has the session.
           payload: {id: 20, errorCode: -14009, timestamp: 1764100000000, operation: RTMLoginOperation,
-            reason: "the session has had a login with a later attempt: use that connection", detail: {cause: OUTDATED_LOGIN}, retryable: true}
+            reason: "a newer login attempt has taken over this session: use that connection", detail: {cause: OUTDATED_LOGIN}, retryable: true}
         - name: loggedInAlready
           summary: A connection can be used for only one session.
           payload: {id: 2, errorCode: -10017, timestamp: 1764100000000, operation: RTMLoginOperation,
-            reason: "the connection is logged in: open another one", retryable: false}
+            reason: "this connection is already logged in: open a new one to log in again", retryable: false}
         - name: userIdNotLegal
           payload: {id: 2, errorCode: -10006, timestamp: 1764100000000, operation: RTMLoginOperation,
             reason: "'userId' begins with _",
@@ -1559,10 +1559,10 @@ components:
             retryable: false}
         - name: parameterNotLegal
           payload: {id: 6, errorCode: -10014, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "'timeoutMs' is an integer from 1 to 3600000", retryable: false}
+            reason: "'timeoutMs' must be an integer from 1 to 3600000", retryable: false}
         - name: unknownOp
           payload: {id: 7, errorCode: -10014, timestamp: 1764100000000, operation: RTMOperation,
-            reason: "'op' names no operation", retryable: false}
+            reason: "'op' is not a known operation", retryable: false}
         - name: notJson
           summary: The frame has no readable id, so the reply has none either.
           payload: {errorCode: -10014, timestamp: 1764100000000, operation: RTMOperation, reason: "the frame is not JSON",
@@ -1573,20 +1573,20 @@ components:
             reason: "this server requires a token", retryable: false}
         - name: tokenExpired
           payload: {id: 6, errorCode: -10009, timestamp: 1764100000000, operation: RTMRenewTokenOperation,
-            reason: "the token has expired: get a new one. If it is new, the clocks of its issuer and of this server differ",
+            reason: "the token has expired: get a new one. If it was just issued, check the clocks of the issuer and this server",
             retryable: false}
         - name: notAllowed
           summary: The token does not grant the required right.
           payload: {id: 2, errorCode: -14010, timestamp: 1764100000000, operation: RTMRemoveLockOperation,
-            reason: "your token does not give the rights for this here: remove", retryable: false}
+            reason: "your token does not grant the required rights for this channel or lock: remove", retryable: false}
         - name: waitNotAllowedAnyMore
           summary: The renewed token does not allow this wait.
           payload: {id: 8, errorCode: -14010, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "your token no longer gives the rights for this request", channel: room, channelType: MESSAGE, lockName: seat-12,
+            reason: "your token no longer grants the rights that this request needs", channel: room, channelType: MESSAGE, lockName: seat-12,
             retryable: false}
         - name: notAllowedInStorage
           payload: {id: 3, errorCode: -12020, timestamp: 1764100000000, operation: RTMGetChannelMetadataOperation,
-            reason: "your token does not give the rights for this here: storage.read", retryable: false}
+            reason: "your token does not grant the required rights for this channel or lock: storage.read", retryable: false}
         - name: guardFailed
           summary: The caller does not own the lock that guards the write.
           payload: {id: 2, errorCode: -12008, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
@@ -1595,19 +1595,19 @@ components:
         - name: ticketOutdated
           summary: The ticket's user has lost the lock in the meantime.
           payload: {id: 5, errorCode: -12008, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
-            reason: "the ticket is outdated: 'alice' does not own the lock 'seat-12' with its token", channel: room,
+            reason: "the ticket is outdated: 'alice' does not own the lock 'seat-12' with the ticket's fencing token", channel: room,
             channelType: MESSAGE, lockName: seat-12, retryable: false}
         - name: keyNotLegal
           payload: {id: 9, errorCode: -12011, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
-            reason: "key 1 of this write is not 1 to 32 printable ASCII characters", channel: room, channelType: MESSAGE,
+            reason: "key 1 of this write must be 1 to 32 printable ASCII characters", channel: room, channelType: MESSAGE,
             retryable: false}
         - name: storageTooLarge
           payload: {id: 10, errorCode: -12012, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
-            reason: "the channel's metadata would have 101 bytes, limits.metadataBytes allows 100", channel: room, channelType: MESSAGE,
+            reason: "the channel's metadata would have 101 bytes, but limits.metadataBytes allows 100", channel: room, channelType: MESSAGE,
             retryable: false}
         - name: keyTwice
           payload: {id: 11, errorCode: -12013, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
-            reason: "the key 'act' is named twice", channel: room, channelType: MESSAGE, detail: {key: act}, retryable: false}
+            reason: "the key 'act' appears more than once", channel: room, channelType: MESSAGE, detail: {key: act}, retryable: false}
         - name: outdated
           summary: Somebody has written a newer revision in the meantime.
           payload: {id: 12, errorCode: -12014, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
@@ -1620,17 +1620,17 @@ components:
         - name: outcomeUnknown
           summary: The request may or may not have taken effect. Resend it with the same id to find out.
           payload: {id: 2, errorCode: -14002, timestamp: 1764100000000, operation: RTMReleaseLockOperation,
-            reason: "no reply in time, the request may have been applied: send it again with the same id", retryable: true}
+            reason: "the request timed out and may have been applied: send it again with the same id", retryable: true}
         - name: storageOutcomeUnknown
           payload: {id: 3, errorCode: -12018, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
-            reason: "no reply in time, the request may have been applied: send it again with the same id", retryable: true}
+            reason: "the request timed out and may have been applied: send it again with the same id", retryable: true}
         - name: unavailable
           summary: The request had no effect, because no node can make a decision at the moment.
           payload: {id: 2, errorCode: -14009, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "no shard took the request, nothing changed: send it again", retryable: true}
+            reason: "no shard accepted the request, so nothing changed: send it again", retryable: true}
         - name: storageUnavailable
           payload: {id: 3, errorCode: -12019, timestamp: 1764100000000, operation: RTMSetChannelMetadataOperation,
-            reason: "no shard took the request, nothing changed: send it again", retryable: true}
+            reason: "no shard accepted the request, so nothing changed: send it again", retryable: true}
     lockSnapshot:
       summary: The current locks of a channel. It is sent after subscribe, and whenever events could not be delivered.
       description: The next lock event has the number `seq` + 1.
@@ -2024,28 +2024,28 @@ components:
           payload: {code: 1000, reason: done}
         - name: draining
           summary: Reconnect to another node immediately.
-          payload: {code: 1001, reason: "this node is draining: reconnect now, to another node"}
+          payload: {code: 1001, reason: "this node is draining: reconnect to another node now"}
         - name: binaryFrame
-          payload: {code: 1003, reason: "frames are text"}
+          payload: {code: 1003, reason: "binary frames are not supported: send text frames"}
         - name: frameTooLarge
-          payload: {code: 1009, reason: "the frame is larger than this server takes"}
+          payload: {code: 1009, reason: "the frame exceeds this server's size limit"}
         - name: overloaded
           summary: Reconnect later.
           payload: {code: 1013, reason: "overloaded: reconnect later"}
         - name: tooManyBadFrames
-          payload: {code: 4400, reason: "too many frames that are no requests: mend the client"}
+          payload: {code: 4400, reason: "too many malformed frames: fix the client"}
         - name: tokenRefused
           payload: {code: 4401, reason: "the token was refused or has expired: get a new one"}
         - name: originRefused
           summary: The page's origin is not allowed. Do not retry.
-          payload: {code: 4403, reason: "pages of this origin may not connect: see http.allowedOrigins"}
+          payload: {code: 4403, reason: "this origin is not allowed to connect: see http.allowedOrigins"}
         - name: noLogin
-          payload: {code: 4408, reason: "no login in time"}
+          payload: {code: 4408, reason: "login timed out"}
         - name: takenOver
           summary: "Another connection has resumed the session: do not reconnect."
-          payload: {code: 4409, reason: "the session has another connection now"}
+          payload: {code: 4409, reason: "the session was resumed on another connection"}
         - name: rateLimitIgnored
-          payload: {code: 4429, reason: "the rate limit was ignored for too long: reconnect later and send less"}
+          payload: {code: 4429, reason: "the rate limit was exceeded for too long: reconnect later and send fewer requests"}
 # The scenarios that the test runs. Each name stands for a connection. `sends` and `gets` are followed by the name of an example above, or
 # by a literal frame, which may be invalid on purpose. `asks` sends a request that must succeed. Times and values that the node generates
 # are placeholders in the examples: where the examples use the same token twice, the node must also send the same token twice.
