@@ -156,7 +156,7 @@
     <dependency>
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
-      <version>0.7</version>
+      <version>0.9</version>
       <exclusions>
         <exclusion>
           <groupId>net.ju-n.maven.plugins</groupId>

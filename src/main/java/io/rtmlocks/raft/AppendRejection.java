@@ -11,7 +11,7 @@ import io.microraft.model.message.RaftMessage;
 /**
  * A follower's rejection of an append request, together with its commit index.
  *
- * <p>After a rejection MicroRaft 0.7 goes back by one entry: a new replica of a log with 20,000 entries would cause
+ * <p>After a rejection MicroRaft 0.9 goes back by one entry: a new replica of a log with 20,000 entries would cause
  * 20,000 rejections. Committed entries are equal on all replicas, so the leader continues from the commit index.
  *
  * @param commitIndex of the follower

@@ -76,11 +76,8 @@ final class DurableTransport implements Transport {
     }
 
     private RaftMessage withCommitIndex(RaftMessage message) {
-        if (message instanceof AppendEntriesFailureResponse rejection) {
-            return new AppendRejection(rejection, node.get().state().commitIndex());
-        }
-        return message instanceof AppendEntriesSuccessResponse response
-                ? AppendAfterSnapshot.adaptResponse(node.get(), response)
+        return message instanceof AppendEntriesFailureResponse rejection
+                ? new AppendRejection(rejection, node.get().state().commitIndex())
                 : message;
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the table has forgotten. The log keeps some entries before the snapshot for followers that are slightly behind. All replicas take their
  * snapshots at the same indexes.
  *
- * <p>This replaces the snapshots of MicroRaft 0.7, which counts entries but not their size. MicroRaft takes none of its
+ * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size. MicroRaft takes none of its
  * own, because it always finds one at the index where it would. Two snapshots closer to each other than the number of
  * kept entries would leave gaps in the log.
  */
@@ -68,15 +68,11 @@ final class LogCompaction {
         forgottenAtSnapshot = stateMachine.forgottenReplies();
     }
 
-    /** The current state, in the chunks of a snapshot. */
-    List<SnapshotPart> encodeState() {
-        return SnapshotCodec.encode(stateMachine.snapshot(), settings.snapshotChunkBytes());
-    }
-
     private SnapshotEntry createSnapshot(LogEntry lastEntry) {
         RaftGroupMembersView members =
                 node.state().committedGroupMembers().populate(MODEL.createRaftGroupMembersViewBuilder());
-        return RaftModelCodec.snapshotEntry(lastEntry.getTerm(), lastEntry.getIndex(), encodeState(), members);
+        List<SnapshotPart> parts = SnapshotCodec.encode(stateMachine.snapshot(), settings.snapshotChunkBytes());
+        return RaftModelCodec.snapshotEntry(lastEntry.getTerm(), lastEntry.getIndex(), parts, members);
     }
 
     /** @return index of the last entry to discard */

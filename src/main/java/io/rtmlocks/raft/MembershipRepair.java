@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import static io.rtmlocks.raft.ElectionRepair.isResponding;
+import static io.rtmlocks.raft.QuorumCheck.isResponding;
 
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftNodeStatus;
@@ -14,12 +14,12 @@ import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.rtmlocks.log.ReplicaGroup;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members of the Raft group to match the plan. Each report triggers at most one step, chosen from the current members.
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A voter is removed only while a majority of the others responds to this leader. A replica may have begun anew, and the leader not know
  * it yet: then a majority that counts it may never meet again.
  *
- * <p>No member changes while leadership is transferred: MicroRaft 0.7 would wait for ever for a target that is gone, and take no commands.
+ * <p>No member changes while leadership is transferred: MicroRaft 0.9 would wait for ever for a target that is gone, and take no commands.
  */
 final class MembershipRepair {
 
@@ -154,8 +154,12 @@ final class MembershipRepair {
             return change(
                     MembershipChangeMode.REMOVE_MEMBER,
                     members.stream()
-                            .filter(each -> isEarlier(each) && hasCaughtUp(endpointsByNode.get(each.node())))
+                            .filter(each -> isEarlier(each) && hasCaughtUp(successorOf(each)))
                             .filter(this::isMajorityUpWithout));
+        }
+
+        private ReplicaEndpoint successorOf(ReplicaEndpoint earlier) {
+            return Objects.requireNonNull(endpointsByNode.get(earlier.node()));
         }
 
         private boolean promote() {
@@ -207,14 +211,14 @@ final class MembershipRepair {
          * Whether the member has nearly all entries, and the latest change of the group. A member that was removed and added again
          * ends when it receives the entry of its removal.
          */
-        private boolean hasCaughtUp(@Nullable ReplicaEndpoint member) {
+        private boolean hasCaughtUp(ReplicaEndpoint member) {
             long matchIndex = matchIndex(member);
             return matchIndex > 0
                     && matchIndex >= membersIndex
                     && matchIndex + lagEntriesMax >= report.getLog().getCommitIndex();
         }
 
-        private long matchIndex(@Nullable ReplicaEndpoint member) {
+        private long matchIndex(ReplicaEndpoint member) {
             return report.getLog().getFollowerMatchIndices().getOrDefault(member, 0L);
         }
 

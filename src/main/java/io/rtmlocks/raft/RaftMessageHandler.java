@@ -4,53 +4,48 @@ package io.rtmlocks.raft;
 import static io.rtmlocks.raft.RaftModelCodec.MODEL;
 
 import io.microraft.MembershipChangeMode;
-import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.handler.AppendEntriesRequestHandler;
-import io.microraft.impl.handler.AppendEntriesSuccessResponseHandler;
 import io.microraft.impl.handler.InstallSnapshotRequestHandler;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
-import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
- * Hands messages to MicroRaft 0.7, changed or dropped where it would handle them wrongly.
+ * Hands messages to MicroRaft, changed or dropped where it would handle them wrongly.
  *
  * <pre>
- * message                                        | MicroRaft 0.7                      | here
+ * message                                        | MicroRaft 0.9                      | here
  * -----------------------------------------------+------------------------------------+-----------------------------------
- * a successful response of an earlier term       | counts its entries, which the      | dropped
- *                                                | follower may have truncated since  |
  * a pre-vote refused for its old term            | repeats it in the same term. If    | the newer term is adopted, which
  *                                                | its log is the longest, nobody     | is always safe in Raft
  *                                                | else can be elected                |
- * an entry that removes this endpoint            | fails in the middle of the entries | the endpoint ends
- * a snapshot of a group in which this endpoint   | as above                           | the endpoint ends
- *   lost its vote                                |                                    |
+ * entries while too much waits for the disk      | terminates when a write is refused | dropped: the leader repeats them
+ * an entry that removes this endpoint            | acknowledges it, then fails on the | the endpoint ends
+ *                                                | uncommitted entries after it       |
+ * a snapshot of a group in which this endpoint   | makes it a learner, a state that   | the endpoint ends
+ *   lost its vote                                | it may fail to restore             |
  * a snapshot from a replica that does not lead   | responds to a leader that may be   | dropped: the next leader offers one
  *                                                | unknown                            |
  * a snapshot up to an entry before the commit    | never responds                     | success up to the commit index
  *   index                                        |                                    |
- * a snapshot up to an entry in the log, not      | installs it, and forgets changes   | the entry is committed
- *   committed                                    | of the group in later entries      |
- * a snapshot without a change of the group that  | keeps the members of that change   | the change is reverted first
- *   this replica has, not committed              |                                    |
  * </pre>
  *
  * <p>Leaders send nothing to a removed endpoint. An endpoint that receives its removal has been added again before it could restart as a
  * new one. Its removal is committed then, because a group changes one member after the other.
  *
- * <p>{@link AppendAfterSnapshot} and {@link AppendRejection} have the other changes.
+ * <p>{@link AppendRejection} replaces MicroRaft's handling of rejected append requests.
  *
+ * @param takesEntries whether the replica's storage has room for more entries
  * @param onRemoved called when the group has removed this endpoint; it must not handle another message then
  */
-record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
+record RaftMessageHandler(RaftNodeImpl node, BooleanSupplier takesEntries, Runnable onRemoved) {
 
     /** Called in the turn of the message, because the changes depend on the state of the replica. */
     void handle(RaftMessage message) {
@@ -58,23 +53,9 @@ record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
             handle(request);
         } else if (message instanceof InstallSnapshotRequest offer) {
             handle(offer);
-        } else {
-            handleResponse(message);
-        }
-    }
-
-    private void handleResponse(RaftMessage message) {
-        if (message instanceof AppendRejection rejection) {
+        } else if (message instanceof AppendRejection rejection) {
             rejection.handle(node);
-        } else if (!(message instanceof AppendEntriesSuccessResponse response)) {
-            handleElection(message);
-        } else if (response.getTerm() == node.state().term()) {
-            new AppendEntriesSuccessResponseHandler(node, response).run();
-        }
-    }
-
-    private void handleElection(RaftMessage message) {
-        if (message instanceof PreVoteResponse response && isTermStale(response)) {
+        } else if (message instanceof PreVoteResponse response && isTermStale(response)) {
             node.toFollower(response.getTerm());
         } else {
             node.handle(message);
@@ -92,8 +73,8 @@ record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
     private void handle(AppendEntriesRequest request) {
         if (request.getLogEntries().stream().anyMatch(this::isOwnRemoval)) {
             onRemoved.run();
-        } else {
-            new AppendEntriesRequestHandler(node, AppendAfterSnapshot.adaptRequest(node, request)).run();
+        } else if (request.getLogEntries().isEmpty() || takesEntries.getAsBoolean()) {
+            new AppendEntriesRequestHandler(node, request).run();
         }
     }
 
@@ -107,14 +88,11 @@ record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
         if (!offer.isSenderLeader()) {
             return;
         }
-        long index = offer.getSnapshotIndex();
-        if (index <= node.state().commitIndex()
-                || AppendAfterSnapshot.contains(node.state().log(), index, offer.getSnapshotTerm())) {
+        if (offer.getSnapshotIndex() <= node.state().commitIndex()) {
             handle(requestAfter(offer));
         } else if (hasLostVoteIn(offer)) {
             onRemoved.run();
         } else {
-            revertChangeMissingIn(offer);
             new InstallSnapshotRequestHandler(node, offer).run();
         }
     }
@@ -124,19 +102,7 @@ record RaftMessageHandler(RaftNodeImpl node, Runnable onRemoved) {
                 && !offer.getGroupMembersView().getVotingMembers().contains(node.getLocalEndpoint());
     }
 
-    /** The log of the leader has another entry where this one has the change. */
-    private void revertChangeMissingIn(InstallSnapshotRequest offer) {
-        long changeIndex = node.getEffectiveMembers().getLogIndex();
-        if (offer.getTerm() >= node.state().term()
-                && changeIndex > offer.getGroupMembersView().getLogIndex()
-                && changeIndex > node.getCommittedMembers().getLogIndex()) {
-            node.state().log().truncateEntriesFrom(changeIndex);
-            node.setStatus(RaftNodeStatus.ACTIVE);
-            node.revertGroupMembers();
-        }
-    }
-
-    /** The leader's message without entries, after the last one in the snapshot. It commits all up to this one. */
+    /** An empty append request that follows the snapshot. MicroRaft answers it with this replica's commit index. */
     private static AppendEntriesRequest requestAfter(InstallSnapshotRequest offer) {
         return MODEL.createAppendEntriesRequestBuilder()
                 .setGroupId(offer.getGroupId())

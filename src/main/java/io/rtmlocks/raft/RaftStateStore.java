@@ -48,6 +48,7 @@ final class RaftStateStore implements RaftStore {
 
     private final ReplicaStorage storage;
     private final Map<Integer, SnapshotChunk> receivedChunks = new TreeMap<>();
+    private long installedSnapshotIndex;
 
     RaftStateStore(ReplicaStorage storage) {
         this.storage = storage;
@@ -80,7 +81,7 @@ final class RaftStateStore implements RaftStore {
 
     /**
      * The endpoint votes if it did when the entries began; later entries promote it again. Its stored flag is not used: the node may have
-     * stopped between two writes of a promotion, and MicroRaft 0.7 does not start if the flag contradicts the snapshot.
+     * stopped between two writes of a promotion, and MicroRaft 0.9 does not start if the flag contradicts the snapshot.
      */
     private static RestoredRaftState stateOf(
             ReplicaEndpoint self,
@@ -162,14 +163,21 @@ final class RaftStateStore implements RaftStore {
         }
     }
 
-    /** Collects the chunks that a leader sends, and stores the snapshot when all have arrived. */
+    /**
+     * Collects the chunks that a leader sends, and stores the snapshot when all have arrived.
+     *
+     * <p>MicroRaft installs a snapshot only if the log lacks its last entry. Any entries after that index can then never be committed, so
+     * they are removed first. The entries up to that index stay until the snapshot is durable: this replica may have acknowledged them.
+     */
     @Override
     public void persistSnapshotChunk(SnapshotChunk chunk) {
         receivedChunks.values().removeIf(each -> each.getIndex() != chunk.getIndex());
         receivedChunks.put(chunk.getSnapshotChunkIndex(), chunk);
         if (receivedChunks.size() == chunk.getSnapshotChunkCount()) {
             Iterable<byte[]> pieces = pieces(chunk.getGroupMembersView(), receivedChunks.values());
+            storage.write(log -> log.truncateFrom(chunk.getIndex() + 1));
             storage.write(log -> log.installSnapshot(chunk.getTerm(), chunk.getIndex(), pieces));
+            installedSnapshotIndex = chunk.getIndex();
             receivedChunks.clear();
         }
     }
@@ -195,9 +203,12 @@ final class RaftStateStore implements RaftStore {
                 .iterator();
     }
 
+    /** After the last chunk of a snapshot MicroRaft discards all uncommitted entries, which {@link #persistSnapshotChunk} has replaced. */
     @Override
     public void truncateLogEntriesFrom(long index) {
-        storage.write(log -> log.truncateFrom(index));
+        if (index > installedSnapshotIndex) {
+            storage.write(log -> log.truncateFrom(index));
+        }
     }
 
     /** Does nothing: the storage removes entries when it has stored the snapshot that replaces them. */

@@ -4,12 +4,14 @@ package io.rtmlocks.raft;
 import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
+import io.microraft.exception.RaftStoreException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReport;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.statemachine.StateMachine;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Snapshot;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
+ * any      | the storage refuses a write         | (ended)    | as for a later term; the files stay as they are
  * </pre>
  *
  * <p>Commands appended in one turn of the event loop share a log entry and a moment. Confined to the shard's context.
@@ -73,7 +76,7 @@ public final class ReplicatedLog {
     private final RaftNodeImpl node;
     private final RaftMessageHandler messageHandler;
     private final MembershipRepair membershipRepair;
-    private final ElectionRepair electionRepair;
+    private final QuorumCheck quorumCheck;
     private final LogCompaction logCompaction;
     private State state = State.FOLLOWER;
     private ShardLogEntry.Builder nextBatch = new ShardLogEntry.Builder();
@@ -104,7 +107,7 @@ public final class ReplicatedLog {
         this.storage = storage;
         this.stateMachine = stateMachine;
         this.host = host;
-        this.executor = new ScaledExecutor(ports.executor(), settings.timeScale(), this::flush);
+        this.executor = new ScaledExecutor(ports.executor(), settings.timeScale(), this::flush, failure -> node().failNode(failure));
         RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
         this.node = (RaftNodeImpl) newNodeBuilder(initialMembers, store)
                 .setGroupId(shard)
@@ -116,8 +119,8 @@ public final class ReplicatedLog {
                 .setRandom(ports.random())
                 .setClock(executor.clock(ports.monotonicMillis()))
                 .build();
-        this.messageHandler = new RaftMessageHandler(node, this::onRemoved);
-        this.electionRepair = new ElectionRepair(node);
+        this.messageHandler = new RaftMessageHandler(node, this::takesEntries, this::onRemoved);
+        this.quorumCheck = new QuorumCheck(node);
         this.membershipRepair = new MembershipRepair(node, settings.learnerLagEntriesMax());
         this.logCompaction = new LogCompaction(node, settings, stateMachine, store);
     }
@@ -163,8 +166,17 @@ public final class ReplicatedLog {
         }
     }
 
+    private boolean takesEntries() {
+        return storage == null || storage.takesCommands();
+    }
+
+    /** An endpoint that cannot start from its stored state is replaced by a new one, unless the storage itself has failed. */
     void start() {
-        var unused = node.start();
+        var unused = node.start().whenComplete((result, failure) -> {
+            if (failure != null && !(failure instanceof RaftStoreException)) {
+                onRemoved();
+            }
+        });
     }
 
     /** Stops at once. To the other replicas it looks like a crash. */
@@ -176,7 +188,7 @@ public final class ReplicatedLog {
         if (state != State.LEADER) {
             return AppendResult.NOT_LEADER;
         }
-        if (pendingCommands >= settings.pendingCommandsMax() || (storage != null && !storage.takesCommands())) {
+        if (pendingCommands >= settings.pendingCommandsMax() || !takesEntries()) {
             return AppendResult.BUSY;
         }
         if (nextBatch.proposals().isEmpty()) {
@@ -238,6 +250,10 @@ public final class ReplicatedLog {
     }
 
     private void onReport(RaftNodeReport report) {
+        if (report.getReason() == RaftNodeReportReason.FATAL_FAILURE) {
+            halt();
+            return;
+        }
         if (report.getStatus() == RaftNodeStatus.TERMINATED) {
             onRemoved();
         }
@@ -253,12 +269,18 @@ public final class ReplicatedLog {
                 .filter(lag -> lag > 0)
                 .toList();
         membershipRepair.onReport(report);
-        electionRepair.onReport(report);
+        quorumCheck.onReport(report);
     }
 
     private void onRemoved() {
         stop();
         host.onRemoved();
+    }
+
+    /** Ends the endpoint without deleting its state, which may be one of the last copies of acknowledged entries. */
+    private void halt() {
+        stop();
+        stepDown();
     }
 
     private void stepDown() {
@@ -339,8 +361,7 @@ public final class ReplicatedLog {
                 batch.discardProposals();
                 logCompaction.onApplied(commitIndex, batch.bytes());
             } catch (RuntimeException | Error e) {
-                stop();
-                stepDown();
+                halt();
                 throw e;
             }
         }
@@ -350,9 +371,10 @@ public final class ReplicatedLog {
             logCompaction.onApplied(commitIndex, 0);
         }
 
+        /** MicroRaft gets here only after {@link #applyAll} has failed, and that state must not be stored. */
         @Override
         public void takeSnapshot(long commitIndex, Consumer<Object> chunks) {
-            logCompaction.encodeState().forEach(chunks);
+            throw new IllegalStateException("no snapshot at entry " + commitIndex + ": the replica has stopped");
         }
 
         @Override

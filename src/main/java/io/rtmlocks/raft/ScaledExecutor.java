@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import io.microraft.exception.RaftNodeFatalException;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.FlushTask;
 import java.time.Clock;
@@ -10,6 +11,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -23,15 +25,24 @@ final class ScaledExecutor implements RaftNodeExecutor {
     private final RaftPorts.ShardExecutor executor;
     private final int timeScale;
     private final Runnable flushTask;
+    private final Consumer<RaftNodeFatalException> onFatalFailure;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isRunScheduled;
     private boolean isStopped;
 
-    /** @param flushTask replaces MicroRaft's {@link FlushTask}, which assumes that everything written is durable */
-    ScaledExecutor(RaftPorts.ShardExecutor executor, int timeScale, Runnable flushTask) {
+    /**
+     * @param flushTask replaces MicroRaft's {@link FlushTask}, which assumes that everything written is durable
+     * @param onFatalFailure called when a task fails in a way after which MicroRaft cannot go on
+     */
+    ScaledExecutor(
+            RaftPorts.ShardExecutor executor,
+            int timeScale,
+            Runnable flushTask,
+            Consumer<RaftNodeFatalException> onFatalFailure) {
         this.executor = executor;
         this.timeScale = timeScale;
         this.flushTask = flushTask;
+        this.onFatalFailure = onFatalFailure;
     }
 
     /** A clock that runs as much faster than real time as the tasks. It does not tell the time of day. */
@@ -85,8 +96,13 @@ final class ScaledExecutor implements RaftNodeExecutor {
     }
 
     void runUnlessStopped(Runnable task) {
-        if (!isStopped) {
+        if (isStopped) {
+            return;
+        }
+        try {
             task.run();
+        } catch (RaftNodeFatalException failure) {
+            onFatalFailure.accept(failure);
         }
     }
 }

@@ -2,7 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.RaftRole;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.LeaderState;
@@ -11,31 +10,20 @@ import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends and continues leaderships and elections that MicroRaft 0.7 would leave as they are.
- *
- * <pre>
- * found                                              | MicroRaft 0.7                         | here
- * ---------------------------------------------------+---------------------------------------+-------------------------
- * a leader without contact to a majority of the      | also counts learners, and leads on    | it steps down
- *   voters                                           |                                       |
- * a follower that hears from its leader while its    | takes the pre-vote for running, and   | it starts another one
- *   pre-vote runs, and later no more                 | does nothing                          |
- * </pre>
+ * Makes a leader step down when it has lost contact with a majority of the voters. MicroRaft 0.9 counts learners towards that majority, so
+ * a leader that reaches only a learner would keep accepting commands that it can never commit.
  */
-record ElectionRepair(RaftNodeImpl node) {
+record QuorumCheck(RaftNodeImpl node) {
 
     void onReport(RaftNodeReport report) {
         if (report.getReason() == RaftNodeReportReason.PERIODIC) {
-            node.getExecutor().execute(this::repair);
+            node.getExecutor().execute(this::check);
         }
     }
 
-    private void repair() {
+    private void check() {
         if (hasLostQuorum()) {
             node.toFollower(node.state().term());
-        } else if (isPreVoteStalled()) {
-            node.leader(null);
-            node.runPreVote();
         }
     }
 
@@ -53,12 +41,5 @@ record ElectionRepair(RaftNodeImpl node) {
         long timeoutMillis = TimeUnit.SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs());
         return member.equals(node.getLocalEndpoint())
                 || (follower != null && node.getClock().millis() - follower.responseTimestamp() < timeoutMillis);
-    }
-
-    private boolean isPreVoteStalled() {
-        return node.state().role() == RaftRole.FOLLOWER
-                && node.getLeaderEndpoint() != null
-                && node.state().preCandidateState() != null
-                && node.isLeaderHeartbeatTimeoutElapsed();
     }
 }
