@@ -4,6 +4,7 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
+import io.rtmlocks.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The clients of this project are correct, and a wrong one is told where. */
@@ -26,6 +28,7 @@ class CheckClientCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void javaClient_passes() {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         int status = check(java, "-cp", System.getProperty("java.class.path"), LockKeeper.class.getName());

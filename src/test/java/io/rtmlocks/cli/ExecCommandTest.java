@@ -329,6 +329,7 @@ class ExecCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void longestTimeToHold_endsTheCommandBeforeTheLock_alsoWhenTheNetworkStalls() throws Exception {
         TestClient bob = node.login("bob");
         bob.callLock("setLock", "l", "ttl", 60, "maxHoldSeconds", 4);
@@ -424,6 +425,7 @@ class ExecCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void serviceThatDoesNotDecide_isNotTakenForAnotherOwner() throws Exception {
         String reason = "the service has not answered the request. See: rtm-locks nodes list";
         Vertx vertx = Vertx.vertx();

@@ -4,14 +4,17 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.DevCluster;
+import io.rtmlocks.Tags;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that stops without draining sends its clients to other nodes, and their sessions keep their locks. */
+@Tag(Tags.SLOW)
 class NodeShutdownTest {
 
     @Test

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigException;
 import io.rtmlocks.ops.Scrape;
@@ -32,6 +33,7 @@ import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -114,6 +116,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void expiringOrUnusableCertificate_isLoggedOnce() throws Exception {
         installCertificate(new TestCertificate(directory, "short", "-1d", 3));
         await().atMost(TIMEOUT).until(() -> countLogged("expires within a week") > 0);

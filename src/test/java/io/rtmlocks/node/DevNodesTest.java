@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.DevCluster;
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.DemoNodes;
 import io.rtmlocks.gateway.RunningNode;
@@ -20,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The demo page of {@code dev} lists all nodes of the cluster, and each node allows the pages of all. Other nodes list none. */
@@ -30,6 +32,7 @@ class DevNodesTest {
             Map.of("RTM_HTTP_ALLOWED_ORIGINS", "https://shop.example");
 
     @Test
+    @Tag(Tags.SLOW)
     void devCluster_listsAllNodesWithOneTicketKey_andAllowsTheirOrigins() throws Exception {
         Vertx vertx = Vertx.vertx();
         try (DevCluster cluster = new DevCluster("RTM_HTTP_ALLOWED_ORIGINS", "https://shop.example")) {

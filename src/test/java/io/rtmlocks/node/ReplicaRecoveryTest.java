@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +131,7 @@ class ReplicaRecoveryTest {
     /** It takes four syncs at least. A failed one leaves what was written in the memory of the system, where the next process reads it. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
+    @Tag(Tags.SLOW)
     void diskBreaksMeanwhile_nextStartCompletesTheRecovery(int syncsBefore) throws Exception {
         SmallDisk disk = new SmallDisk(folder);
         DataFolder data = open(folder, disk);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class RaftMessageCodecTest {
 
     private static final int ROUNDS = TestSize.of(400, 2_000);
+    private static final int MESSAGES_PER_CHECKSUM = 200;
     private static final int KINDS = 10;
 
     @Test
@@ -57,7 +58,7 @@ class RaftMessageCodecTest {
 
     private static long checksumOf(int kind) {
         CRC32C checksum = new CRC32C();
-        for (long seed = 0; seed < ROUNDS / KINDS; seed++) {
+        for (long seed = 0; seed < MESSAGES_PER_CHECKSUM; seed++) {
             checksum.update(
                     RaftMessageCodec.encode(RandomRaftMessages.stable(seed).message(kind), FormatVersion.OLDEST));
         }
