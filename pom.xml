@@ -37,8 +37,10 @@
     <node>${project.basedir}/target/node/node</node>
 
     <!-- The profiles change these. A compiler argument cannot be empty, so "no analysis" repeats an argument that is set anyway. -->
-    <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rtmlocks</analysis.main>
-    <analysis.tests>-Werror</analysis.tests>
+    <nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rtmlocks</nullaway>
+    <analysis.main>-Xplugin:ErrorProne -XepDisableAllChecks ${nullaway}</analysis.main>
+    <analysis.tests>-XDcompilePolicy=simple</analysis.tests>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <excludedGroups>any()</excludedGroups>
     <rtm.all>false</rtm.all>
     <javadoc.phase>install</javadoc.phase>
@@ -157,12 +159,6 @@
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
       <version>0.9</version>
-      <exclusions>
-        <exclusion>
-          <groupId>net.ju-n.maven.plugins</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -483,7 +479,6 @@
           </annotationProcessorPaths>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-            <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
           </compilerArgs>
@@ -575,13 +570,6 @@
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
           </java>
         </configuration>
-        <executions>
-          <!-- After the unit tests, so that a misplaced space neither hides a failing test nor stops `package`. -->
-          <execution>
-            <phase>pre-integration-test</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -761,11 +749,23 @@
       <properties>
         <excludedGroups/>
         <rtm.all>true</rtm.all>
+        <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF ${nullaway}</analysis.main>
         <analysis.tests>-Xplugin:ErrorProne -XepDisableAllWarnings</analysis.tests>
         <javadoc.phase>verify</javadoc.phase>
       </properties>
       <build>
         <plugins>
+          <!-- The linters run after the unit tests, so that a misplaced space does not hide a failing test. -->
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>pre-integration-test</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-checkstyle-plugin</artifactId>
             <version>3.6.0</version>
@@ -821,6 +821,7 @@
         </property>
       </activation>
       <properties>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
         <maven.test.skip>true</maven.test.skip>
         <analysis.main>-proc:none</analysis.main>
       </properties>

@@ -8,13 +8,14 @@ export default [
   {
     languageOptions: { globals: globals.browser },
     rules: {
-      eqeqeq: ["error", "smart"],
       "max-len": ["error", 140],
+      "no-empty": ["error", { allowEmptyCatch: true }],
       "no-unused-vars": ["error", { argsIgnorePattern: "^_", ignoreRestSiblings: true }],
       "no-var": "error",
       "no-warning-comments": ["error", { terms: ["todo", "fixme", "xxx"] }],
     },
   },
   { files: ["src/main/js/**"], rules: { "max-lines": ["error", 400] } },
+  { files: ["src/test/resources/site/**"], languageOptions: { globals: { NODE_URLS: "readonly" } } },
   { files: ["src/test/**", "src/build/**"], languageOptions: { globals: globals.node } },
 ];

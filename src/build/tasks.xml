@@ -39,7 +39,7 @@
     <!-- A running node keeps reading a jar that was deleted, but would break if the jar were overwritten. -->
     <delete><fileset dir="target" includes="*.jar"/></delete>
     <echo unless:true="${rtm.all}" level="info"
-          message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow, Checkstyle, and Javadoc."/>
+          message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone, format, style, Javadoc."/>
   </target>
 
   <target name="sources-and-javadoc">

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Names that apps bring from Agora's SDK (migrate-from-agora.md). */
-import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inWorld } from "./page.js";
 import { turn } from "./scripted-server.js";

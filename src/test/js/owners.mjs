@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Many owners in one process: `node owners.mjs COUNT TOKEN_URL NODE_URL…`. Each has a client of its own, and keeps the lock of its name in the
- * channel `owners` until the process ends, or its standard input.
+ * Many owners in one process: `node owners.mjs COUNT TOKEN_URL NODE_URL…`. Each has a client of its own, and keeps the lock of its name in
+ * the channel `owners` until the process ends, or its standard input.
  */
 import RTM from "../../main/js/rtm-locks.js";
 

@@ -88,14 +88,16 @@ class Player {
   }
 
   async play(step) {
-    const [, name, verb, what = ""] = /^(\S+) (sends|asks|gets|connects|closes with|loses its connection|is closed with)(?: (.*))?$/.exec(step);
+    const [, name, verb, what = ""] =
+      /^(\S+) (sends|asks|gets|connects|closes with|loses its connection|is closed with)(?: (.*))?$/.exec(step);
     if (verb === "connects") return void this.clients.set(name, new Client(this.service));
     const client = this.client(name);
     if (verb === "asks") {
       const request = this.withValues(JSON.parse(what));
       await client.send(request);
       assert.equal((await client.take(({ id }) => id === request.id)).errorCode, 0);
-    } else if (verb === "sends") await client.send(what.startsWith("text ") ? what.slice(5) : this.withValues(examples[what] ?? JSON.parse(what)));
+    } else if (verb === "sends")
+      await client.send(what.startsWith("text ") ? what.slice(5) : this.withValues(examples[what] ?? JSON.parse(what)));
     else if (verb === "closes with") client.socket.close(Number(what));
     else if (verb === "loses its connection") client.socket.break();
     else if (verb === "gets") {

@@ -361,7 +361,7 @@ export class App {
   }
 
   duplicate() {
-    const { world, name, userId, storage } = this;
+    const { world, userId, storage } = this;
     if (world.apps.length < APPS_MAX) world.open(world.newName(), userId, storage.copy());
   }
 

@@ -12,7 +12,7 @@ const EXPIRED = "the token has expired: get a new one. If it was just issued, ch
 const refused = (/** @type {string} */ reason) => new GatewayRefusal(-12008, `the ticket was refused: ${reason}`);
 
 const base64Url = (/** @type {unknown} */ part) => {
-  const ascii = JSON.stringify(part).replace(/[^\x00-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  const ascii = JSON.stringify(part).replace(/[\u0080-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
   return btoa(ascii).replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
 };
 
