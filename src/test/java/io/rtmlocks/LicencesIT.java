@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** The jar ships the licence and the notices of every library in it. A new library fails here until NOTICE has an entry for it. */
 class LicencesIT {
-    private static final Pattern LEGAL_FILE = Pattern.compile("(?i)(?!.*[.]class$).*(licen[sc]e|notice|third-party)[^/]*");
+    private static final Pattern LEGAL_FILE =
+            Pattern.compile("(?i)(?!.*[.]class$).*(licen[sc]e|notice|third-party)[^/]*");
 
     @AutoClose
     private final ZipFile jar = new ZipFile(PackagedJar.PATH.toFile());
@@ -45,12 +46,14 @@ class LicencesIT {
 
     @Test
     void legalFilesOfEveryLibrary_areInTheJar() throws IOException {
-        List<Long> shipped = filesUnder("META-INF/licenses/").map(ZipEntry::getCrc).toList();
+        List<Long> shipped =
+                filesUnder("META-INF/licenses/").map(ZipEntry::getCrc).toList();
 
         for (Path library : libraries()) {
             try (ZipFile original = new ZipFile(library.toFile())) {
                 assertThat(original.stream()
-                                .filter(entry -> LEGAL_FILE.matcher(entry.getName()).matches())
+                                .filter(entry ->
+                                        LEGAL_FILE.matcher(entry.getName()).matches())
                                 .filter(entry -> !shipped.contains(entry.getCrc()))
                                 .map(ZipEntry::getName))
                         .as("files of %s that are missing from META-INF/licenses", library.getFileName())
@@ -65,7 +68,9 @@ class LicencesIT {
         for (String path : System.getProperty("java.class.path").split(File.pathSeparator)) {
             if (path.endsWith(".jar")) {
                 try (ZipFile library = new ZipFile(path)) {
-                    if (library.stream().anyMatch(entry -> entry.getName().endsWith(".class") && jar.getEntry(entry.getName()) != null)) {
+                    if (library.stream()
+                            .anyMatch(entry ->
+                                    entry.getName().endsWith(".class") && jar.getEntry(entry.getName()) != null)) {
                         libraries.add(Path.of(path));
                     }
                 }
@@ -76,7 +81,8 @@ class LicencesIT {
 
     private List<String> noticeValues(String label) {
         try {
-            return new String(jar.getInputStream(jar.getEntry("META-INF/NOTICE")).readAllBytes(), UTF_8)
+            return new String(
+                            jar.getInputStream(jar.getEntry("META-INF/NOTICE")).readAllBytes(), UTF_8)
                     .lines()
                     .filter(line -> line.startsWith("  " + label + ": "))
                     .flatMap(line -> Stream.of(line.trim().split(" ")).skip(1))
@@ -87,6 +93,7 @@ class LicencesIT {
     }
 
     private Stream<? extends ZipEntry> filesUnder(String prefix) {
-        return jar.stream().filter(entry -> !entry.isDirectory() && entry.getName().startsWith(prefix));
+        return jar.stream()
+                .filter(entry -> !entry.isDirectory() && entry.getName().startsWith(prefix));
     }
 }
