@@ -82,7 +82,8 @@ class RollingUpgradeIT {
             return FormatVersion.CURRENT - 1;
         }
         Process version = new ProcessBuilder("java", "-jar", earlierJar, "version").start();
-        Matcher format = Pattern.compile("format (\\d+)").matcher(new String(version.getInputStream().readAllBytes(), UTF_8));
+        Matcher format = Pattern.compile("format (\\d+)")
+                .matcher(new String(version.getInputStream().readAllBytes(), UTF_8));
         return format.find() ? Integer.parseInt(format.group(1)) : FORMAT_THAT_IS_NOT_PRINTED;
     }
 

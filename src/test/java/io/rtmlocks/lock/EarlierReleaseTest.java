@@ -60,7 +60,9 @@ class EarlierReleaseTest {
 
                 long checksum = RecordedCommands.checksum(table, effects);
                 assertThat(checksum)
-                        .as("The state differs from that of format %d in run %d after command %d, %s. %s", version, run, i, command, advice)
+                        .as(
+                                "The state differs from that of format %d in run %d after command %d, %s. %s",
+                                version, run, i, command, advice)
                         .isEqualTo(in.number());
                 out.value(moment, MOMENT).value(command, COMMAND).number(checksum);
             }
@@ -68,7 +70,9 @@ class EarlierReleaseTest {
                     .as("The table contains values that format %d cannot store. %s", version, advice)
                     .isTrue();
         }
-        assertThat(out.toBytes()).withFailMessage("Commands are no longer encoded as in format %d. %s", version, advice).isEqualTo(content);
+        assertThat(out.toBytes())
+                .withFailMessage("Commands are no longer encoded as in format %d. %s", version, advice)
+                .isEqualTo(content);
     }
 
     /** Owners, waits and take-overs that an earlier release began lack what this one notes about them. */

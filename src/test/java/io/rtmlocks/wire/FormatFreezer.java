@@ -25,14 +25,19 @@ class FormatFreezer {
 
     static void freeze(String version, FrozenFormats frozen, Path dataFolders) throws Exception {
         int format = FormatVersion.CURRENT;
-        require(version.matches("\\d+\\.\\d+\\.\\d+"), "Give the version of the release, for example -Drtm.release=1.2.0.");
+        require(
+                version.matches("\\d+\\.\\d+\\.\\d+"),
+                "Give the version of the release, for example -Drtm.release=1.2.0.");
         require(
                 format > frozen.last(),
                 "Format %d is already frozen, and its fixtures are never written again. A release with the same format needs no freeze."
                         .formatted(format));
-        require(format == frozen.next(), "Set FormatVersion.CURRENT to %d: formats have no gaps.".formatted(frozen.next()));
         require(
-                frozen.releases().stream().noneMatch(release -> release.version().equals(version)),
+                format == frozen.next(),
+                "Set FormatVersion.CURRENT to %d: formats have no gaps.".formatted(frozen.next()));
+        require(
+                frozen.releases().stream()
+                        .noneMatch(release -> release.version().equals(version)),
                 "Version %s has been released already. Each release has a version of its own.".formatted(version));
         StoredTypes types = StoredTypes.ofService();
         types.assertCompatibleWith(frozen);

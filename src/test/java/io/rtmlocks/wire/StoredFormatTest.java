@@ -44,7 +44,8 @@ class StoredFormatTest {
     void newPartOfAReleasedFormat_isSentToTheNextOne() throws IOException {
         int last = FormatVersion.CURRENT;
 
-        assertThat(conflicts(last, "Command.SessionOffline: sessionId String, epoch long", "returnMillis long since 13"))
+        assertThat(conflicts(
+                        last, "Command.SessionOffline: sessionId String, epoch long", "returnMillis long since 13"))
                 .singleElement()
                 .asString()
                 .contains("@Since(" + (last + 1) + ")", "setting FormatVersion.CURRENT to " + (last + 1));

@@ -74,15 +74,19 @@ public final class StoredTypes {
         for (String line : Files.readAllLines(frozen.typesFile())) {
             String type = line.substring(0, line.indexOf(':'));
             String parts = line.substring(type.length() + 1).strip();
-            conflicts.addAll(conflicts(type, parts.isEmpty() ? List.of() : List.of(parts.split(PART_SEPARATOR)), frozen));
+            conflicts.addAll(
+                    conflicts(type, parts.isEmpty() ? List.of() : List.of(parts.split(PART_SEPARATOR)), frozen));
         }
         return conflicts;
     }
 
     private List<String> conflicts(String type, List<String> released, FrozenFormats frozen) {
         List<String> parts = partsByType.getOrDefault(type, List.of());
-        List<String> added = parts.stream().filter(part -> !released.contains(part)).toList();
-        List<String> unmarked = added.stream().filter(part -> !part.endsWith(SINCE + frozen.next())).toList();
+        List<String> added =
+                parts.stream().filter(part -> !released.contains(part)).toList();
+        List<String> unmarked = added.stream()
+                .filter(part -> !part.endsWith(SINCE + frozen.next()))
+                .toList();
         if (parts.containsAll(released) && !unmarked.isEmpty()) {
             return unmarked.stream()
                     .map(part -> "%s has the new part '%s': mark it with @Since(%d). %s"
@@ -90,9 +94,10 @@ public final class StoredTypes {
                     .toList();
         }
         if (parts.size() < released.size() || !parts.subList(0, released.size()).equals(released)) {
-            return List.of(("%s was released as %s, but is now %s. Released parts keep their type, position and @Since, and new ones"
-                            + " come last: undo the change. If you only changed a name, change that name in %s as well.")
-                    .formatted(type, released, parts, frozen.typesFile()));
+            return List.of(
+                    ("%s was released as %s, but is now %s. Released parts keep their type, position and @Since, and new ones"
+                                    + " come last: undo the change. If you only changed a name, change that name in %s as well.")
+                            .formatted(type, released, parts, frozen.typesFile()));
         }
         return List.of();
     }
@@ -123,7 +128,8 @@ public final class StoredTypes {
         Class<?> plain = (Class<?>) type;
         String name =
                 plain.getName().substring(plain.getName().lastIndexOf('.') + 1).replace('$', '.');
-        if ((plain.isRecord() || plain.isEnum() || plain.isSealed()) && partsByType.putIfAbsent(name, List.of()) == null) {
+        if ((plain.isRecord() || plain.isEnum() || plain.isSealed())
+                && partsByType.putIfAbsent(name, List.of()) == null) {
             partsByType.put(name, describe(plain));
         }
         return name;
