@@ -12,7 +12,7 @@ const isAborted = (signal) => aborted.call(signal);
 
 /**
  * A grant that can be trusted is the service's grant, in the mode that the app asked for. The exceptions are those of "Not promised" in
- * protocol.md: a page that is frozen, and `mayBeUnaware`.
+ * guarantees.md: a page that is frozen, and `mayBeUnaware`.
  *
  * The listeners of its signal have been told by then, too. rtm-locks.d.ts names the two cases in which they are told later, while
  * `aborted` is true already: a page that just woke asks the service first, and a hand-over may be refused.

@@ -27,7 +27,7 @@ final class GrantInvariants {
      * A client trusts a grant only while its session has it, and is told its true mode. The table never has conflicting owners, so no
      * client trusts a grant beside one.
      *
-     * <p>The exceptions are those of "Not promised" in protocol.md.
+     * <p>The exceptions are those of "Not promised" in guarantees.md.
      */
     static final class OnlyOwnersTrust implements Invariant {
         private final Simulation simulation;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * Judges the grants that clients trust by what the service does, which it watches on a connection without faults.
  *
- * <p>Two valid grants that exclude each other are excused only as protocol.md says under "Not promised": the older one was revoked,
+ * <p>Two valid grants that exclude each other are excused only as guarantees.md says under "Not promised": the older one was revoked,
  * removed, taken over, or cut short by {@code setLock}, and its client has not heard of that yet.
  */
 final class GrantOracle {
