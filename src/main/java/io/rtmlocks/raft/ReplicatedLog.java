@@ -107,7 +107,8 @@ public final class ReplicatedLog {
         this.storage = storage;
         this.stateMachine = stateMachine;
         this.host = host;
-        this.executor = new ScaledExecutor(ports.executor(), settings.timeScale(), this::flush, failure -> node().failNode(failure));
+        this.executor = new ScaledExecutor(
+                ports.executor(), settings.timeScale(), this::flush, failure -> node().failNode(failure));
         RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
         this.node = (RaftNodeImpl) newNodeBuilder(initialMembers, store)
                 .setGroupId(shard)

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class DurableReplicaTest {
 
     private static final int QUEUED_BYTES_MAX = 16 * 1024;
-    private static final StorageSettings SETTINGS = new StorageSettings(8 * 1024, 4 * 1024, QUEUED_BYTES_MAX, 8 * 1024, 500);
+    private static final StorageSettings SETTINGS =
+            new StorageSettings(8 * 1024, 4 * 1024, QUEUED_BYTES_MAX, 8 * 1024, 500);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SimulatedThreads threads = new SimulatedThreads(1);
