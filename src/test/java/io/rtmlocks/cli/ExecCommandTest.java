@@ -143,9 +143,11 @@ class ExecCommandTest {
 
         long acquiredAt = watcher.lockEvent("ACQUIRED").getLong("timestamp");
         assertThat(watcher.lockEvent("RELEASED").getLong("expiresInMs")).isBetween(1L, 2_000L);
-        assertThat(exec("--no-wait", "c/l", "--", "true")).isEqualTo(ExitStatus.LOCK_BUSY);
         assertThat(watcher.lockEvent("EXPIRED").getLong("timestamp") - acquiredAt)
                 .isGreaterThanOrEqualTo(2_000);
+
+        assertThat(exec("--create", "--min-hold", "1m", "c/m", "--", "false")).isEqualTo(1);
+        assertThat(exec("--no-wait", "c/m", "--", "true")).isEqualTo(ExitStatus.LOCK_BUSY);
     }
 
     /** When exec is killed, the ttl alone keeps the lock. */
