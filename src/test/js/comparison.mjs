@@ -5,12 +5,13 @@
  *
  * The argument is a file with `url` (a node with one shard and no rate limits), its `settings`, the first `seed`, the number of `rounds`,
  * and the `fields` of all requests, such as "acquireLock.takeOver.reason". Each round has a seed, a channel and users of its own.
+ * With `checksCoverage`, the run also fails if a field was never sent or an event never seen.
  */
 import { readFileSync } from "node:fs";
 import { LockService } from "../../main/js/testing/index.js";
 import { RandomRequests, USERS } from "./random-requests.mjs";
 
-const { url, settings, seed, rounds, fields } = JSON.parse(readFileSync(process.argv[2], "utf8"));
+const { url, settings, seed, rounds, fields, checksCoverage } = JSON.parse(readFileSync(process.argv[2], "utf8"));
 const STEPS_PER_ROUND = 100;
 /** Values that differ from run to run: only their type is compared. */
 const IS_VOLATILE = /^(timestamp|since|updated|waitedMs|sessionId|resumeToken|node|ticket)$/;
@@ -206,5 +207,5 @@ const playRound = async (roundSeed) => {
 
 let difference;
 for (let round = 0; round < rounds && !difference; round++) difference = await playRound(seed + round);
-const failure = difference ?? (missing.size ? `never sent or seen: ${[...missing].join(", ")}` : "");
+const failure = difference ?? (checksCoverage && missing.size ? `never sent or seen: ${[...missing].join(", ")}` : "");
 process.stdout.write(failure, () => process.exit(failure ? 1 : 0));

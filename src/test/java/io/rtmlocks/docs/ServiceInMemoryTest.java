@@ -3,6 +3,7 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.TestSize;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import io.vertx.core.json.JsonArray;
@@ -78,8 +79,9 @@ class ServiceInMemoryTest {
                     .put("url", "ws://127.0.0.1:" + node.port() + "/rtm")
                     .put("settings", SETTINGS_OF_BOTH)
                     .put("seed", Integer.getInteger("rtm.comparison.seed", 1))
-                    .put("rounds", Integer.getInteger("rtm.comparison.rounds", 20))
-                    .put("fields", requestFields(AsyncApi.read()));
+                    .put("rounds", Integer.getInteger("rtm.comparison.rounds", TestSize.of(4, 20)))
+                    .put("fields", requestFields(AsyncApi.read()))
+                    .put("checksCoverage", TestSize.IS_FULL);
             Path file = Files.writeString(directory.resolve("comparison.json"), comparison.encode());
 
             NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("src/test/js/comparison.mjs", file.toString()));
