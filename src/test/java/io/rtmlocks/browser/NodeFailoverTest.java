@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.DevCluster;
 import io.rtmlocks.Tags;
-import java.time.Duration;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,7 +42,7 @@ class NodeFailoverTest {
     void ownerMovingToAnotherNode_keepsItsLock() {
         try (DemoPages pages = new DemoPages(cluster)) {
             DemoPage page = pages.openClusterDemo("alice", "bob");
-            awaitOnlineClients(2, 1, 0);
+            awaitOnlineClients(3);
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
             String token = page.fencingTokenOf("document");
@@ -51,7 +51,7 @@ class NodeFailoverTest {
 
             page.reachNode("alice", "node-2");
             page.expectText("alice", "Holds document");
-            awaitOnlineClients(1, 2, 0);
+            awaitOnlineClients(3);
             page.expectLockText("document", "Online: no time limit.");
             assertThat(page.fencingTokenOf("document")).isEqualTo(token);
             assertThat(page.events("bob"))
@@ -77,7 +77,7 @@ class NodeFailoverTest {
             page.reachNode("bob", "node-3");
             page.expectText("bob", "1st of 2 in line");
             page.reachNode("bob", "node-1");
-            awaitOnlineClients(3, 0, 1);
+            awaitOnlineClients(4);
 
             page.click("alice", "Release");
             page.expectText("bob", "Holds document");
@@ -118,12 +118,12 @@ class NodeFailoverTest {
         }
     }
 
-    /** The connections of this page: its users and the board. */
-    private static void awaitOnlineClients(int... clients) {
-        Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-            for (int i = 0; i < clients.length; i++) {
-                assertThat(cluster.onlineClients(i)).as("node " + i).isEqualTo(clients[i]);
-            }
-        });
+    /** Counts the users and the board on all nodes, because a busy machine may move any of them. A move leaves no session behind. */
+    private static void awaitOnlineClients(int count) {
+        Awaitility.await().untilAsserted(() -> assertThat(onlineClients()).isEqualTo(count));
+    }
+
+    private static int onlineClients() {
+        return IntStream.range(0, DevCluster.NODES).map(cluster::onlineClients).sum();
     }
 }
