@@ -181,16 +181,12 @@ final class FaultRun implements AutoCloseable {
                 LoadClient.pause(PAUSE_MILLIS);
                 cluster.signal(node, "CONT");
             }
-            case FULL_PARTITION ->
-                partitionAndMeasure(node, () -> namespaces.partition(node));
-            case OUTBOUND_PARTITION ->
-                partitionAndMeasure(node, () -> namespaces.dropOutbound(node));
-            case INBOUND_PARTITION ->
-                partitionAndMeasure(node, () -> namespaces.dropInbound(node));
+            case FULL_PARTITION -> partitionAndMeasure(node, () -> namespaces.partition(node));
+            case OUTBOUND_PARTITION -> partitionAndMeasure(node, () -> namespaces.dropOutbound(node));
+            case INBOUND_PARTITION -> partitionAndMeasure(node, () -> namespaces.dropInbound(node));
             case INBOUND_PARTITION_FROM_ONE ->
                 partitionTemporarily(node, () -> namespaces.dropInboundFrom(node, (node + 1) % NODES));
-            case CLIENT_PARTITION ->
-                partitionTemporarily(node, () -> namespaces.partitionFromClients(node));
+            case CLIENT_PARTITION -> partitionTemporarily(node, () -> namespaces.partitionFromClients(node));
             case ROLLING_RESTART -> rollingRestart();
         }
     }

@@ -23,8 +23,7 @@ final class PoisonedTableLoader extends ClassLoader {
     /** Copied to the end of {@link LockTable#apply}. A request that the table has refused, because it failed before, is left alone. */
     @Advice.OnMethodExit
     static void afterApply(@Advice.AllArguments Object[] arguments, @Advice.Return Object effects) {
-        if (Arrays.toString(arguments).contains("poison")
-                && !effects.toString().contains("INTERNAL_ERROR")) {
+        if (Arrays.toString(arguments).contains("poison") && !effects.toString().contains("INTERNAL_ERROR")) {
             throw new IllegalStateException("planted");
         }
     }

@@ -40,7 +40,8 @@ class PowerCutMutationTest {
         assertViolates("OneVotePerTerm", 3, new Defect() {
             @Override
             public List<byte[]> fromReplica(byte[] bytes) {
-                ReplicaMessage message = (ReplicaMessage) NodeMessages.decode(bytes).get(0);
+                ReplicaMessage message =
+                        (ReplicaMessage) NodeMessages.decode(bytes).get(0);
                 return List.of(bytes, NodeMessages.encode(Vote.readdressedToSender(message)));
             }
         });

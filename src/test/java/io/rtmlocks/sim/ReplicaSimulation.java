@@ -141,7 +141,11 @@ final class ReplicaSimulation {
         ReplicaNode node;
         try {
             SimulatedDataFolder folder = new SimulatedDataFolder(
-                    process, defect.disk(disk), new Random(random.nextLong()), () -> cutPower(name), () -> restart(name));
+                    process,
+                    defect.disk(disk),
+                    new Random(random.nextLong()),
+                    () -> cutPower(name),
+                    () -> restart(name));
             node = start(process, folder, new Random(random.nextLong()));
         } catch (SimulatedDisk.PowerCut e) {
             process.kill();

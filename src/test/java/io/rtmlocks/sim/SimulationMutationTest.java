@@ -49,7 +49,10 @@ class SimulationMutationTest {
                 mutation("a heartbeat omits grants", "HeartbeatsListGrants", run -> emptyHeartbeats()),
                 mutation("a heartbeat lists ended grants", "HeartbeatsListGrants", run -> staleHeartbeats()),
                 mutation("an event is lost", "NoEventLost", run -> dropping(frame -> isEvent(frame, "lock", "SET"))),
-                mutation("a storage event is lost", "StorageInOrder", run -> dropping(SimulationMutationTest::isOddRevision)),
+                mutation(
+                        "a storage event is lost",
+                        "StorageInOrder",
+                        run -> dropping(SimulationMutationTest::isOddRevision)),
                 mutation(
                         "storage is never published",
                         "StorageConverges",
@@ -267,7 +270,9 @@ class SimulationMutationTest {
         return new Defect() {
             @Override
             public Command applied(String replica, Command command) {
-                return replica.endsWith("n2") && command instanceof Command.ClientRequest ? new Command.Tick() : command;
+                return replica.endsWith("n2") && command instanceof Command.ClientRequest
+                        ? new Command.Tick()
+                        : command;
             }
         };
     }
