@@ -8,8 +8,8 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Every event that a node logs: its name, its level and its message. The variable parts are key-value pairs. {@code src/docs/reference/logs.md}
- * lists the events; a test compares both.
+ * Every event that a node logs: its name, its level and its message. The variable parts are key-value pairs.
+ * {@code src/docs/reference/logs.md} lists the events; a test compares both.
  */
 public enum LogEvent {
     NODE_SERVES(Level.INFO, "the node is serving clients"),

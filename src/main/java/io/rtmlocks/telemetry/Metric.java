@@ -4,8 +4,8 @@ package io.rtmlocks.telemetry;
 import java.util.List;
 
 /**
- * Every metric: its name in Prometheus, its labels and its help text. {@code src/docs/reference/metrics.md} lists them, and those of the process,
- * which Micrometer provides; tests compare all with the output of a node.
+ * Every metric: its name in Prometheus, its labels and its help text. {@code src/docs/reference/metrics.md} lists them, and those of the
+ * process, which Micrometer provides; tests compare all with the output of a node.
  *
  * <p>The node that leads a shard counts the events of its locks, so a sum over all nodes counts each event once.
  */

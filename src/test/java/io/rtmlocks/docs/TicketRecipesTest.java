@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The recipes of backend.md that check tickets accept that of the owner only, also after a long upload or by a clock that differs, and name the
- * clocks when they refuse it for its age.
+ * The recipes of backend.md that check tickets accept that of the owner only, also after a long upload or by a clock that differs, and name
+ * the clocks when they refuse it for its age.
  */
 class TicketRecipesTest {
     /** Its quotes and backslashes are escaped in the ticket. */

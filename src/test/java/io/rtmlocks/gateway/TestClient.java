@@ -158,7 +158,6 @@ public final class TestClient {
         return callSuccessfully(request(op, fields));
     }
 
-    /** Sends a request, and expects this error. */
     /** Repeats the request while it is refused or its outcome is unknown, as during a change of the leader. */
     public JsonObject callUntilSuccess(int attemptsMax, String op, Object... fields) {
         JsonObject request = request(op, fields);
