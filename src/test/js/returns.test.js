@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ReturnSimulation } from "./simulated-returns.js";
 import { loadSdk } from "./simulated-tab.js";

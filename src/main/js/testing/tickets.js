@@ -28,8 +28,10 @@ export const ticketOf = (/** @type {import("./owner.js").Owner} */ owner) => {
   const { service: { now }, session, lock, token, ttl } = owner;
   if (owner.isUnsubscribed) throw new GatewayRefusal(-14001, "you unsubscribed from the channel, so the lock will expire: subscribe again");
   const lifeMs = Math.min(LIFE_MS_MAX, ttl * 1000, owner.endsInMs() ?? Infinity) - CLOCK_DIFFERENCE_MS;
-  if (lifeMs < 1000)
-    throw new GatewayRefusal(-14001, `the lock has a ttl of ${ttl} s or is about to reach its maximum hold time, but a ticket needs at least 3 s`);
+  if (lifeMs < 1000) {
+    const reason = `the lock has a ttl of ${ttl} s or is about to reach its maximum hold time, but a ticket needs at least 3 s`;
+    throw new GatewayRefusal(-14001, reason);
+  }
   const times = { iat: Math.floor(now / 1000), exp: Math.floor((now + lifeMs) / 1000) };
   const claims = { sub: session.userId, iss: "rtm-locks", ...lock.ref, fencingToken: token, mayWriteStorage: true, ...times };
   return [{ alg: "ES256", typ: "JWT" }, claims, "unsigned"].map(base64Url).join(".");

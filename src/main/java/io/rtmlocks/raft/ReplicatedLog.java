@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One endpoint of a shard's Raft group, which {@link ReplicaSupervisor} runs. Every replica applies the committed commands in the same
- * order.
+ * order. Commands appended in one turn of the event loop share a log entry and a moment. Confined to the shard's context.
  *
  * <pre>
  * state    | input                               | next state | effect
@@ -48,8 +48,6 @@ import org.jspecify.annotations.Nullable;
  * any      | the group removes this endpoint     | (ended)    | onRemoved
  * any      | the storage refuses a write         | (ended)    | as for a later term; the files stay as they are
  * </pre>
- *
- * <p>Commands appended in one turn of the event loop share a log entry and a moment. Confined to the shard's context.
  */
 public final class ReplicatedLog {
 
