@@ -283,10 +283,11 @@ export function createConnection(options) {
     leave(mayResume) {
       // A page that has paused its connection may have passed its session on.
       const isUnheard = isLoggedIn ? socket.readyState !== OPEN : !!timer;
-      stop("DISCONNECTED", "the page is hidden", undefined, PAGE_LEFT);
-      if (!isUnheard || !mayResume) return;
       const { navigator } = /** @type {any} */ (globalThis);
-      navigator?.sendBeacon?.(toHttp(latestUrl), `${JSON.stringify({ received: 0, close: PAGE_LEFT })}\n${loginText()}`);
+      // First of all: Firefox may abort this script when it ends the page's process, and closing a socket that still connects is slow.
+      if (isUnheard && mayResume)
+        navigator?.sendBeacon?.(toHttp(latestUrl), `${JSON.stringify({ received: 0, close: PAGE_LEFT })}\n${loginText()}`);
+      stop("DISCONNECTED", "the page is hidden", undefined, PAGE_LEFT);
     },
 
     /** Ends in a state that only `open` leaves. @param {{ state: State, reason: string, cause?: unknown, code?: number }} end */

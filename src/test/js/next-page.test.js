@@ -120,6 +120,16 @@ test("pageWhoseBrowserHasClosedTheSocket_saysByABeaconThatItLeft", owning({ mode
   assert.deepEqual([url, envelope, op, resumeToken, attempt], ["http://one/rtm", { received: 0, close: 4001 }, "login", "r1", 1]);
 }));
 
+test("beacon_leavesBeforeAnythingElseRuns_becauseFirefoxMayAbortTheScript", owning({ mode: "exclusive" }, async (given) => {
+  const { world, page, rtm, beacons } = given;
+  await world.last.hangUp(1001);
+  await world.time.advance(0);
+  const beaconsAtClose = [];
+  rtm.addEventListener("linkState", () => beaconsAtClose.push(beacons.length));
+  page.fire("pagehide", { persisted: false });
+  assert.deepEqual(beaconsAtClose, [1]);
+}));
+
 test("earlierRelease_getsNoBeacon_whichCouldTakeTheSessionFromTheNextPage", owning({}, async ({ world, page, beacons }) => {
   await world.last.hangUp(1001);
   page.fire("pagehide", { persisted: false });
