@@ -314,7 +314,8 @@ export function createSession({ options, emit }) {
   function start(/** @type {string} */ op, /** @type {any} */ fields, more = {}) {
     const isReleaseForLater = connection.state() === "FAILED" && loginReply && op === "releaseLock";
     if (isEnded) throw refusal(op, NOT_LOGGED_IN, "logged out: call login()");
-    if (connection.isOff() && !isReleaseForLater) login().catch(ignore);
+    // A login can fail before the request exists, as it does in a runtime without WebSocket.
+    if (connection.isOff() && !isReleaseForLater) login().catch((error) => connection.isOff() && requests.abandon(request, error));
     const request = requests.start(op, fields, more);
     if (isReleaseForLater || connection.state() === "SUSPENDED") requests.abandon(request, "no connection");
     return request;

@@ -176,6 +176,11 @@ test("badUrl_failsTheLogin_notForATimeOnly", inWorld(async (world) => {
   assert.equal(rtm.linkState, "FAILED");
 }));
 
+test("noWebSocket_failsTheFirstCall_atOnce", inWorld(async (world) => {
+  const rtm = (await world.page()).client({ WebSocket: undefined });
+  await assert.rejects(rtm.lock.getLock({ channel: "room" }), { errorCode: -14001, message: /this runtime has no WebSocket/ });
+}));
+
 test("noWebSocket_failsTheLogin_sayingWhatToDo", inWorld(async (world) => {
   const rtm = (await world.page()).client({ WebSocket: undefined });
   await assert.rejects(rtm.login(), { errorCode: -14001, retryable: false, message: /this runtime has no WebSocket: pass one/ });
