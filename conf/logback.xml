@@ -5,7 +5,7 @@
     <target>System.err</target>
     <!-- Writes text or JSON, as log.format says, and escapes line breaks in messages and values. -->
     <encoder class="io.rtmlocks.telemetry.LogLines"/>
-    <!-- Hides only "Promise already completed", which Vert.x 5.1 logs for each message to a failed node. -->
+    <!-- Hides only "Promise already completed", which Vert.x logs for each message to a failed node. -->
     <filter class="io.rtmlocks.telemetry.FalseAlarms"/>
   </appender>
 
