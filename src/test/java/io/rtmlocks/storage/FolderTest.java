@@ -82,7 +82,8 @@ class FolderTest {
 
         assertThatThrownBy(() -> DurableLog.open(Disk.ofFolder(folder), new LogOwner("test", "node-2"), SMALL, NOBODY))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("belongs to node node-1 of cluster test, but this is node node-2 of cluster test");
+                .hasMessageContaining(
+                        "belongs to node node-1 of cluster test, but this is node node-2 of cluster test");
     }
 
     @Test

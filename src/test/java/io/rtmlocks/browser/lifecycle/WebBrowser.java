@@ -35,6 +35,10 @@ public enum WebBrowser {
                             Map.of(
                                     "network.dns.forceResolve",
                                     "127.0.0.1",
+                                    // Otherwise it depends on the machine's load whether a pagehide listener runs to
+                                    // its end.
+                                    "dom.abort_script_on_child_shutdown",
+                                    false,
                                     "dom.ipc.processPrelaunch.enabled",
                                     false)))),
 
