@@ -10,6 +10,7 @@ import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
+import io.microraft.report.RaftGroupMembers;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.statemachine.StateMachine;
@@ -82,6 +83,9 @@ public final class ReplicatedLog {
     private int pendingCommands;
     private long lastIndex;
     private List<Long> followerLags = List.of();
+
+    /** The latest committed group that any node has reported. */
+    private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
 
     /**
      * @param shard number of the shard, which is also the id of its Raft group
@@ -240,6 +244,7 @@ public final class ReplicatedLog {
 
     /** Sets the nodes that are to have a replica as long as the group is this one; none for no change. */
     void plan(ReplicaGroup group, Set<String> nodes) {
+        reportedGroup = group;
         membershipRepair.plan(group, nodes);
     }
 
@@ -320,8 +325,15 @@ public final class ReplicatedLog {
         return node.getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader ? List.of(leader) : List.of();
     }
 
+    /**
+     * A promotion also counts if only another node knows that it is committed. Without a leader this replica would not hear of it, and the
+     * nodes would conclude that the group has lost a voter.
+     */
     boolean isVoter() {
-        return voters().contains(self);
+        RaftGroupMembers effective = node.getEffectiveMembers();
+        return voters().contains(self)
+                || (effective.getVotingMembers().contains(self)
+                        && ReplicaEndpoint.groupOf(effective).equals(reportedGroup));
     }
 
     ReplicaGroup group() {

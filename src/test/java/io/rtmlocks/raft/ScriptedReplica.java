@@ -33,6 +33,10 @@ final class ScriptedReplica {
 
     /** @param storage null to keep everything in memory */
     ScriptedReplica(@Nullable ReplicaStorage storage) {
+        this(storage, RaftMessages.INITIAL_MEMBERS);
+    }
+
+    ScriptedReplica(@Nullable ReplicaStorage storage, List<ReplicaEndpoint> initialMembers) {
         ShardLog.ShardStateMachine stateMachine = new Stub()
                 .run("apply", given -> appliedCommands++)
                 .run("install", given -> installedSnapshots++)
@@ -47,7 +51,7 @@ final class ScriptedReplica {
         log = new ReplicatedLog(
                 0,
                 RaftMessages.A,
-                RaftMessages.INITIAL_MEMBERS,
+                initialMembers,
                 SETTINGS,
                 VirtualPorts.of(scheduler, 1, (target, message) -> sent.add(decode(message))),
                 storage,
