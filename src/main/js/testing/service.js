@@ -146,7 +146,8 @@ export class Service {
     session.timers.push(this.after(rememberedMs, () => this.forget(session)));
     const { announcesLeave } = connection;
     if (code === NORMAL && !announcesLeave) {
-      session.isOnline = false;
+      // Two commands, as on a node: others may pass the session's waits before its locks are released.
+      session.setOnline(false);
       return session.leave();
     }
     const graceMs = Math.max(leaveGraceMs, Math.min(connection.reloadMs, RETURN_MS));
