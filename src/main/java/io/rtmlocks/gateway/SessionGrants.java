@@ -8,6 +8,8 @@ import io.rtmlocks.wire.LoginOptions;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,25 @@ final class SessionGrants {
 
     private final Map<GrantRef, Integer> shardsByGrant = new HashMap<>();
 
-    void onResumed(int shard, Effect.Resumed resumed) {
+    /** The bootstrap in which each shard last confirmed the session. */
+    private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
+
+    /**
+     * Whether the shard has started over without one of these grants. Such a shard says only once that it does not know the session, and
+     * that answer may be lost with its stream.
+     */
+    boolean areLostIn(int shard, String bootstrapId, Effect.Resumed resumed) {
+        if (bootstrapIdsByShard.getOrDefault(shard, bootstrapId).equals(bootstrapId)) {
+            return false;
+        }
+        Set<GrantRef> held =
+                resumed.heldLocks().stream().map(LockView.HeldLock::grant).collect(Collectors.toSet());
+        return shardsByGrant.entrySet().stream()
+                .anyMatch(each -> each.getValue() == shard && !held.contains(each.getKey()));
+    }
+
+    void onResumed(int shard, String bootstrapId, Effect.Resumed resumed) {
+        bootstrapIdsByShard.put(shard, bootstrapId);
         shardsByGrant.values().removeIf(each -> each == shard);
         for (LockView.HeldLock held : resumed.heldLocks()) {
             shardsByGrant.put(held.grant(), shard);

@@ -85,6 +85,10 @@ final class SessionShards {
         }
     }
 
+    void onStateLost() {
+        hasLostState = true;
+    }
+
     /** Whether a shard has lost its state, and with it a lock that it had granted the session. */
     boolean hasLostState() {
         return hasLostState;

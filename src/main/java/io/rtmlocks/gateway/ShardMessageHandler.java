@@ -308,7 +308,11 @@ final class ShardMessageHandler implements Effect.Visitor, GatewayEndpoint {
             return;
         }
         session.shards().onResumed(currentShard, effect, session.epoch());
-        session.grants().onResumed(currentShard, effect);
+        String bootstrapId = shardSender.stream(currentShard).bootstrapId();
+        if (session.grants().areLostIn(currentShard, bootstrapId, effect)) {
+            session.shards().onStateLost();
+        }
+        session.grants().onResumed(currentShard, bootstrapId, effect);
         if (session.pendingLogin() != null) {
             session.pendingLogin().onShardResumed(session, currentShard, effect);
         } else if (!session.shards().isAwaiting() && session.shards().hasLostState()) {

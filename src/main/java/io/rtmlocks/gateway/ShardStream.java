@@ -223,6 +223,10 @@ final class ShardStream {
         }
     }
 
+    String bootstrapId() {
+        return bootstrapId;
+    }
+
     /** Whether a message was lost, in either direction. */
     private boolean hasLostMessages(LeaderAnnouncement announcement) {
         for (LeaderAnnouncement.StreamPosition gatewayStream : announcement.streams()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.LockView;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.StampedReply;
@@ -113,6 +114,40 @@ class SessionResumeTest {
         gateway.deliver(2, 2, snapshot(alice, subscribeId, 8));
 
         assertThat(alice.lockEvent("SNAPSHOT").getLong("seq")).isEqualTo(8);
+    }
+
+    /** The shard's first answer, that it does not know the session, was lost. By the second one it knows the session. */
+    @Test
+    void shardStartsOverWithoutAGrant_endsTheConnection() {
+        TestClient alice = gateway.login("alice");
+        long epoch = grantAndBootstrap(alice);
+
+        gateway.deliver(2, 0, resumed(alice, epoch, List.of()));
+
+        assertThat(alice.closeCode()).isEqualTo(1013);
+    }
+
+    @Test
+    void shardRecoversWithTheGrant_keepsTheConnection() {
+        TestClient alice = gateway.login("alice");
+        long epoch = grantAndBootstrap(alice);
+        List<LockView.HeldLock> held =
+                List.of(new LockView.HeldLock(GatewayWithFakeShards.CHANNEL, "l", 7, 0, null, 0));
+
+        gateway.deliver(2, 0, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, held, List.of()));
+
+        assertThat(alice.call("ping").getInteger("errorCode")).isZero();
+    }
+
+    /** @return the epoch of the session */
+    private long grantAndBootstrap(TestClient client) {
+        client.send("acquireLock", "channel", "c", "lockName", "l");
+        long epoch = awaitCommand(Command.SessionOnline.class, each -> true).epoch();
+        gateway.deliver(1, 0, resumed(client, epoch, List.of()));
+        GrantRef grant = new GrantRef(GatewayWithFakeShards.CHANNEL, "l", 7);
+        gateway.deliver(1, 1, new Effect.GrantChanged("node.n", client.sessionId, grant, true));
+        gateway.bootstrap("second");
+        return epoch;
     }
 
     private static Effect snapshot(TestClient client, long requestId, long seq) {
