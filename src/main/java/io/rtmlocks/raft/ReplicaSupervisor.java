@@ -105,7 +105,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
         stateMachine.onFollower();
         stateMachine.install(null);
         start();
-        log.updateEndpoints(endpointsByNode);
+        log.membership().updateEndpoints(endpointsByNode);
     }
 
     @Override
@@ -125,7 +125,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
 
     @Override
     public boolean isVoter() {
-        return log.isVoter();
+        return log.membership().isVoter();
     }
 
     @Override
@@ -194,7 +194,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
         ReplicaEndpoint previous = endpointsByNode.get(sender.node());
         if (previous != null && sender.isLaterThan(previous)) {
             endpointsByNode.put(sender.node(), sender);
-            log.updateEndpoints(endpointsByNode);
+            log.membership().updateEndpoints(endpointsByNode);
         }
     }
 
@@ -208,7 +208,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
             }
         });
         endpointsByNode.put(self.node(), self);
-        log.updateEndpoints(endpointsByNode);
+        log.membership().updateEndpoints(endpointsByNode);
         if (restarts > 0 && !isVoter()) {
             announceEndpoint();
         }
@@ -220,11 +220,11 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
      */
     @Override
     public void onPlan(ReplicaGroup latest, Set<String> nextNodes) {
-        log.plan(latest, nextNodes);
+        log.membership().plan(latest, nextNodes);
         if (storage != null) {
             storage.saveGroup(latest);
         }
-        boolean isBehind = latest.index() > log.group().index();
+        boolean isBehind = latest.index() > log.membership().group().index();
         if (isBehind && restarts > 0) {
             announceEndpoint();
         }
@@ -238,12 +238,12 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
 
     @Override
     public boolean isMember() {
-        return log.members().contains(self);
+        return log.membership().members().contains(self);
     }
 
     @Override
     public ReplicaGroup group() {
-        return log.group();
+        return log.membership().group();
     }
 
     /**
@@ -258,7 +258,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
 
     @Override
     public boolean transferLeadershipTo(List<String> nodes) {
-        List<ReplicaEndpoint> voters = log.voters();
+        List<ReplicaEndpoint> voters = log.membership().voters();
         Optional<ReplicaEndpoint> target = nodes.stream()
                 .map(endpointsByNode::get)
                 .filter(each -> each != null && !each.equals(self) && voters.contains(each))

@@ -10,13 +10,11 @@ import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
-import io.microraft.report.RaftGroupMembers;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.statemachine.StateMachine;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog.AppendResult;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
@@ -25,9 +23,7 @@ import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +70,7 @@ public final class ReplicatedLog {
     private final ScaledExecutor executor;
     private final RaftNodeImpl node;
     private final RaftMessageHandler messageHandler;
-    private final MembershipRepair membershipRepair;
+    private final GroupMembership membership;
     private final QuorumCheck quorumCheck;
     private final LogCompaction logCompaction;
     private State state = State.FOLLOWER;
@@ -83,9 +79,6 @@ public final class ReplicatedLog {
     private int pendingCommands;
     private long lastIndex;
     private List<Long> followerLags = List.of();
-
-    /** The latest committed group that any node has reported. */
-    private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
 
     /**
      * @param shard number of the shard, which is also the id of its Raft group
@@ -124,7 +117,7 @@ public final class ReplicatedLog {
                 .build();
         this.messageHandler = new RaftMessageHandler(node, this::takesEntries, this::onRemoved);
         this.quorumCheck = new QuorumCheck(node);
-        this.membershipRepair = new MembershipRepair(node, settings.learnerLagEntriesMax());
+        this.membership = new GroupMembership(node, settings.learnerLagEntriesMax());
         this.logCompaction = new LogCompaction(node, settings, stateMachine, store);
     }
 
@@ -237,17 +230,6 @@ public final class ReplicatedLog {
         }
     }
 
-    /** Sets the current endpoint of every reachable node. */
-    void updateEndpoints(Map<String, ReplicaEndpoint> endpointsByNode) {
-        membershipRepair.updateEndpoints(endpointsByNode);
-    }
-
-    /** Sets the nodes that are to have a replica as long as the group is this one; none for no change. */
-    void plan(ReplicaGroup group, Set<String> nodes) {
-        reportedGroup = group;
-        membershipRepair.plan(group, nodes);
-    }
-
     /** Transfers leadership to another voter, if possible. Commands are dropped during the transfer. */
     void transferLeadership(ReplicaEndpoint target) {
         var unused = node.transferLeadership(target);
@@ -272,7 +254,7 @@ public final class ReplicatedLog {
                 .map(matchIndex -> commitIndex - matchIndex)
                 .filter(lag -> lag > 0)
                 .toList();
-        membershipRepair.onReport(report);
+        membership.onReport(report);
         quorumCheck.onReport(report);
     }
 
@@ -307,37 +289,18 @@ public final class ReplicatedLog {
         return node.getTerm().getTerm();
     }
 
-    /** @return all members known to this replica, learners included */
-    List<ReplicaEndpoint> members() {
-        return ReplicaEndpoint.listOf(node.getCommittedMembers().getMembers());
-    }
-
-    /** @return the voting members */
-    List<ReplicaEndpoint> voters() {
-        return ReplicaEndpoint.listOf(node.getCommittedMembers().getVotingMembers());
-    }
-
     /** @return the other voters for a leader, and the leader for a follower that knows it */
     List<ReplicaEndpoint> peers() {
         if (isLeader()) {
-            return voters().stream().filter(each -> !each.equals(self)).toList();
+            return membership.voters().stream()
+                    .filter(each -> !each.equals(self))
+                    .toList();
         }
         return node.getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader ? List.of(leader) : List.of();
     }
 
-    /**
-     * A promotion also counts if only another node knows that it is committed. Without a leader this replica would not hear of it, and the
-     * nodes would conclude that the group has lost a voter.
-     */
-    boolean isVoter() {
-        RaftGroupMembers effective = node.getEffectiveMembers();
-        return voters().contains(self)
-                || (effective.getVotingMembers().contains(self)
-                        && ReplicaEndpoint.groupOf(effective).equals(reportedGroup));
-    }
-
-    ReplicaGroup group() {
-        return ReplicaEndpoint.groupOf(node.getCommittedMembers());
+    GroupMembership membership() {
+        return membership;
     }
 
     /** The number of accepted commands that are not applied yet. */

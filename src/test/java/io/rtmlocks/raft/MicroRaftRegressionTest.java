@@ -94,7 +94,7 @@ class MicroRaftRegressionTest {
         assertThat(replica.appliedCommands()).isEqualTo(1);
         assertThat(replica.installedSnapshots()).isZero();
         replica.receive(appendRequest(2, 2, 2, List.of()));
-        assertThat(log.members()).contains(D);
+        assertThat(log.membership().members()).contains(D);
     }
 
     /** An earlier leader had begun to add a member, and reached only this replica. */
@@ -105,7 +105,7 @@ class MicroRaftRegressionTest {
         replica.receive(snapshot(3, 9, 3).build());
 
         assertThat(replica.acknowledged()).containsExactly(9L);
-        assertThat(log.members()).containsExactlyInAnyOrder(A, B, C);
+        assertThat(log.membership().members()).containsExactlyInAnyOrder(A, B, C);
     }
 
     @Test

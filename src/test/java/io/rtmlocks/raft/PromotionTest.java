@@ -34,10 +34,10 @@ class PromotionTest {
                                 INITIAL_MEMBERS,
                                 INITIAL_MEMBERS))));
 
-        replica.log().plan(new ReplicaGroup(1, List.of("b", "c"), List.of("a")), Set.of());
-        assertThat(replica.log().isVoter()).isFalse();
+        replica.log().membership().plan(new ReplicaGroup(1, List.of("b", "c"), List.of("a")), Set.of());
+        assertThat(replica.log().membership().isVoter()).isFalse();
 
-        replica.log().plan(new ReplicaGroup(2, List.of("a", "b", "c"), List.of()), Set.of());
-        assertThat(replica.log().isVoter()).isTrue();
+        replica.log().membership().plan(new ReplicaGroup(2, List.of("a", "b", "c"), List.of()), Set.of());
+        assertThat(replica.log().membership().isVoter()).isTrue();
     }
 }

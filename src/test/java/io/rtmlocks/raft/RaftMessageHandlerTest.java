@@ -44,13 +44,13 @@ class RaftMessageHandlerTest {
         replica.winElection(1);
         replica.receive(appendSuccess(B, 1, 1));
         ReplicaEndpoint restarted = new ReplicaEndpoint("c", "ii");
-        log.updateEndpoints(Map.of("a", A, "b", B, "c", restarted));
+        log.membership().updateEndpoints(Map.of("a", A, "b", B, "c", restarted));
         for (int i = 0; i < 10; i++) {
             replica.runFor(100);
             replica.receive(appendSuccess(B, 1, i < 8 ? 1 : 2)); // entry 2 adds the learner
         }
-        assertThat(log.members()).contains(restarted);
-        assertThat(log.voters()).containsExactlyInAnyOrder(A, B, C);
+        assertThat(log.membership().members()).contains(restarted);
+        assertThat(log.membership().voters()).containsExactlyInAnyOrder(A, B, C);
 
         for (int i = 0; i < 300; i++) { // thirty seconds without b
             replica.runFor(100);

@@ -226,18 +226,18 @@ class ReplicatedLogTest {
         Map<String, ReplicaEndpoint> endpoints = new HashMap<>();
         initialMembers(6).forEach(each -> endpoints.put(each.node(), each));
         initialMembers(6).stream().skip(3).forEach(ReplicaNode::new);
-        leader.log.updateEndpoints(endpoints);
+        leader.log.membership().updateEndpoints(endpoints);
         partitioned.addAll(initialMembers(6).subList(3, 6));
 
         for (int second = 0; second < 20; second++) {
             if (second == 5) {
                 partitioned.clear();
             }
-            leader.log.plan(leader.log.group(), endpoints.keySet());
+            leader.log.membership().plan(leader.log.membership().group(), endpoints.keySet());
             runFor(1_000);
         }
 
-        assertThat(leader.log.voters()).hasSize(6);
+        assertThat(leader.log.membership().voters()).hasSize(6);
     }
 
     @Test
@@ -251,8 +251,8 @@ class ReplicatedLogTest {
 
         ReplicaEndpoint newEndpoint = new ReplicaEndpoint(followerOf(leader).node(), "second");
         ReplicaNode newReplica = new ReplicaNode(newEndpoint);
-        leader.log.updateEndpoints(Map.of(newEndpoint.node(), newEndpoint));
-        while (!leader.log.members().contains(newEndpoint)) {
+        leader.log.membership().updateEndpoints(Map.of(newEndpoint.node(), newEndpoint));
+        while (!leader.log.membership().members().contains(newEndpoint)) {
             runFor(1);
         }
         runFor(CATCH_UP_MILLIS_MAX);
@@ -456,16 +456,16 @@ class ReplicatedLogTest {
         partitioned.add(formerEndpoint);
         ReplicaEndpoint currentEndpoint = new ReplicaEndpoint(formerEndpoint.node(), "second");
         ReplicaNode unused = new ReplicaNode(currentEndpoint);
-        leader.log.updateEndpoints(Map.of(formerEndpoint.node(), currentEndpoint));
-        runUntil(() -> !leader.log.members().contains(formerEndpoint));
-        assertThat(leader.log.voters()).doesNotContain(currentEndpoint);
+        leader.log.membership().updateEndpoints(Map.of(formerEndpoint.node(), currentEndpoint));
+        runUntil(() -> !leader.log.membership().members().contains(formerEndpoint));
+        assertThat(leader.log.membership().voters()).doesNotContain(currentEndpoint);
 
-        leader.log.updateEndpoints(Map.of(formerEndpoint.node(), formerEndpoint));
+        leader.log.membership().updateEndpoints(Map.of(formerEndpoint.node(), formerEndpoint));
         runFor(5_000);
-        leader.log.updateEndpoints(Map.of(formerEndpoint.node(), currentEndpoint));
+        leader.log.membership().updateEndpoints(Map.of(formerEndpoint.node(), currentEndpoint));
 
-        runUntil(() -> leader.log.voters().contains(currentEndpoint)
-                && leader.log.members().size() == 3);
+        runUntil(() -> leader.log.membership().voters().contains(currentEndpoint)
+                && leader.log.membership().members().size() == 3);
     }
 
     /** MicroRaft alone would wait for ever for a target that is no member any more. The first removal shows when the next one is due. */
@@ -476,12 +476,12 @@ class ReplicatedLogTest {
         ReplicaEndpoint removedFirst = followersOf(leader).get(0);
         ReplicaEndpoint target = followersOf(leader).get(1);
         removeDeadNode(leader, removedFirst);
-        runUntil(() -> !leader.log.members().contains(removedFirst));
+        runUntil(() -> !leader.log.membership().members().contains(removedFirst));
         runFor(400);
 
         removeDeadNode(leader, target);
         leader.log.transferLeadership(target);
-        runUntil(() -> !leader.log.members().contains(target));
+        runUntil(() -> !leader.log.membership().members().contains(target));
         runFor(1_000);
         append(leader);
     }
@@ -495,26 +495,28 @@ class ReplicatedLogTest {
         ReplicaNode unused = new ReplicaNode(added);
         Set<String> planned =
                 Set.of(leader.self.node(), followersOf(leader).get(1).node(), added.node());
-        ReplicaGroup earlierGroup = leader.log.group();
-        leader.log.updateEndpoints(Stream.concat(Stream.of(added), initialMembers.stream())
-                .collect(Collectors.toMap(ReplicaEndpoint::node, each -> each)));
-        leader.log.plan(earlierGroup, planned);
-        runUntil(() -> leader.log.members().contains(added));
+        ReplicaGroup earlierGroup = leader.log.membership().group();
+        leader.log
+                .membership()
+                .updateEndpoints(Stream.concat(Stream.of(added), initialMembers.stream())
+                        .collect(Collectors.toMap(ReplicaEndpoint::node, each -> each)));
+        leader.log.membership().plan(earlierGroup, planned);
+        runUntil(() -> leader.log.membership().members().contains(added));
 
         runFor(5_000);
-        assertThat(leader.log.members()).contains(unplanned);
+        assertThat(leader.log.membership().members()).contains(unplanned);
 
-        leader.log.plan(leader.log.group(), planned);
-        runUntil(() -> !leader.log.members().contains(unplanned));
+        leader.log.membership().plan(leader.log.membership().group(), planned);
+        runUntil(() -> !leader.log.membership().members().contains(unplanned));
     }
 
     private void removeDeadNode(ReplicaNode leader, ReplicaEndpoint dead) {
         partitioned.add(dead);
-        Map<String, ReplicaEndpoint> others = leader.log.members().stream()
+        Map<String, ReplicaEndpoint> others = leader.log.membership().members().stream()
                 .filter(each -> !each.equals(dead))
                 .collect(Collectors.toMap(ReplicaEndpoint::node, each -> each));
-        leader.log.updateEndpoints(others);
-        leader.log.plan(leader.log.group(), others.keySet());
+        leader.log.membership().updateEndpoints(others);
+        leader.log.membership().plan(leader.log.membership().group(), others.keySet());
     }
 
     /** With so few entries, MicroRaft alone would keep all entries before the snapshot. */

@@ -73,7 +73,7 @@ class RestoredReplicaTest {
         ReplicatedLog log = start(open(disk.afterKill(), new SimulatedThreads(1)));
 
         scheduler.runUntil(100);
-        assertThat(log.isVoter()).isTrue();
+        assertThat(log.membership().isVoter()).isTrue();
     }
 
     private ReplicatedLog start(ReplicaStorage storage) {

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.raft;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.report.RaftGroupMembers;
+import io.microraft.report.RaftNodeReport;
+import io.rtmlocks.log.ReplicaGroup;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The members of a Raft group as one replica knows them, and the plan that {@link MembershipRepair} follows while it leads. */
+final class GroupMembership {
+
+    private final RaftNodeImpl node;
+    private final MembershipRepair repair;
+
+    /** The latest committed group that any node has reported. */
+    private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
+
+    GroupMembership(RaftNodeImpl node, int learnerLagEntriesMax) {
+        this.node = node;
+        this.repair = new MembershipRepair(node, learnerLagEntriesMax);
+    }
+
+    void onReport(RaftNodeReport report) {
+        repair.onReport(report);
+    }
+
+    /** Sets the current endpoint of every reachable node. */
+    void updateEndpoints(Map<String, ReplicaEndpoint> endpointsByNode) {
+        repair.updateEndpoints(endpointsByNode);
+    }
+
+    /** Sets the nodes that are to have a replica as long as the group is this one; none for no change. */
+    void plan(ReplicaGroup group, Set<String> nodes) {
+        reportedGroup = group;
+        repair.plan(group, nodes);
+    }
+
+    /** @return all members known to this replica, learners included */
+    List<ReplicaEndpoint> members() {
+        return ReplicaEndpoint.listOf(node.getCommittedMembers().getMembers());
+    }
+
+    /** @return the voting members */
+    List<ReplicaEndpoint> voters() {
+        return ReplicaEndpoint.listOf(node.getCommittedMembers().getVotingMembers());
+    }
+
+    /**
+     * A promotion also counts if only another node knows that it is committed. Without a leader this replica would not hear of it, and the
+     * nodes would conclude that the group has lost a voter.
+     */
+    boolean isVoter() {
+        RaftGroupMembers effective = node.getEffectiveMembers();
+        RaftEndpoint self = node.getLocalEndpoint();
+        return voters().contains(self)
+                || (effective.getVotingMembers().contains(self)
+                        && ReplicaEndpoint.groupOf(effective).equals(reportedGroup));
+    }
+
+    ReplicaGroup group() {
+        return ReplicaEndpoint.groupOf(node.getCommittedMembers());
+    }
+}
