@@ -46,7 +46,7 @@
     <javadoc.phase>install</javadoc.phase>
 
     <!-- More JVMs than cores, because many tests wait for browsers or real time. FreePorts has a range of ports for each. -->
-    <test.jvm.count>3</test.jvm.count>
+    <test.jvm.count>4</test.jvm.count>
     <it.jvm.count>4</it.jvm.count>
     <!-- Ends a test JVM that hangs. Set it to 0 for a long search. -->
     <test.jvm.timeoutSeconds>2700</test.jvm.timeoutSeconds>
