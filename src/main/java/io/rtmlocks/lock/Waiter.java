@@ -87,6 +87,13 @@ final class Waiter {
         return origin == null ? 0 : origin.arrival();
     }
 
+    /** Two waits of an earlier release have only their times to tell them apart. */
+    private boolean arrivedAfter(Waiter other) {
+        return origin == null && other.origin == null
+                ? since.monotonicMillis() > other.since.monotonicMillis()
+                : arrival() > other.arrival();
+    }
+
     /** Puts the wait at the head of its queue, and begins to take the lock over. */
     void promote(Request.TakeOverTerms takeOver, ApplyContext context) {
         isPromoted = context.hasExplicitGrants();
@@ -101,7 +108,7 @@ final class Waiter {
         if (isAhead()) {
             endTakeOver(context);
             isPromoted = false;
-            lock.queue.putBefore(this, other -> !other.isAhead() && other.arrival() > arrival());
+            lock.queue.putBefore(this, other -> !other.isAhead() && other.arrivedAfter(this));
             reportPosition(lock, lock.queue.positionOf(this), context);
             context.touch(lock);
         }
