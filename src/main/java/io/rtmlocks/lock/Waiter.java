@@ -89,7 +89,7 @@ final class Waiter {
 
     /** Two waits of an earlier release have only their times to tell them apart. */
     private boolean arrivedAfter(Waiter other) {
-        return origin == null && other.origin == null
+        return (origin == null && other.origin == null)
                 ? since.monotonicMillis() > other.since.monotonicMillis()
                 : arrival() > other.arrival();
     }
