@@ -7,6 +7,7 @@ import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,12 +75,14 @@ class BackendRecipesTest {
                         "--no-audit",
                         "--no-fund",
                         "--install-links",
-                        "jose@6",
-                        "pg@8",
+                        "jose@6.3.1",
+                        "pg@8.23.1",
                         sdk)
                 .directory(app.toFile())
-                .inheritIO()
+                .redirectErrorStream(true)
                 .start();
-        assertThat(npm.waitFor()).isZero();
+        // Node.js would make inherited streams non-blocking, and Surefire talks to this JVM through them.
+        String output = new String(npm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(npm.waitFor()).as(output).isZero();
     }
 }
