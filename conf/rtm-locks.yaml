@@ -299,8 +299,8 @@ limits:
   # slows down all clients.
   handshakesPerSecond: 2000
   # The number of new WebSockets per second from one address; any more are refused with 429. 0 for no limit. If it is too low, clients
-  # behind a proxy take longer to reconnect after a restart. The allowance of an address, which pays for refused login tokens and paces
-  # requests without a login, is three times this number.
+  # behind a proxy take longer to reconnect after a restart. The allowance of an address for refused login tokens, and its share of
+  # the node's time for all else that it sends without a login, grow with this number. 0 lifts those limits too.
   handshakesPerSecondPerAddress: 1000
   # How long a client has to send a complete HTTP request before the connection is closed, counted from the start of the connection or, for
   # later requests, from their first byte. If it is too short, clients on slow networks are disconnected. If it is too long, clients that

@@ -2,16 +2,15 @@
 package io.rtmlocks.budget;
 
 import io.rtmlocks.config.Config.GatewayLimits;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that one user, or one address, may cause at this node, in units of {@link Cost}. It refills at a steady rate and saves up for a
+ * The work that one user, or one address, may cause at this node, in units of {@link Cost}. It refills by the {@link RefillClock} and saves up for a
  * burst. When it is used up, requests are {@linkplain #draw refused}.
  *
  * <p>A burst must not reach the node in one piece, or other clients would wait behind it. So work is also {@linkplain #pace paced}: beyond
  * a second's worth, it is spread out at {@value #PACE_FACTOR} times the rate. While the allowance is used up, the pace is the rate itself,
- * which also bounds what is never refused, and the refusals.
+ * which also bounds what is never refused, and the refusals. Both paces slow down with the clock.
  *
  * <p>Thread-safe.
  */
@@ -21,8 +20,13 @@ public final class Allowance {
     public static final int DELAY_MILLIS_MAX = 1_000;
 
     private static final int BURST_SECONDS = 10;
-    private static final int PACE_FACTOR = 8;
+    private static final int PACE_FACTOR = 2;
+
+    /** Ordinary users have bursts too, so congestion slows those down less than the refill. */
+    private static final double BURST_SPEED_MIN = 0.25;
+
     private static final int EVENTS_FACTOR = 3;
+    private static final int EVENTS_BURST_SECONDS = 2;
     private static final int OPEN_READS_MAX = 4;
     private static final int OPEN_SMALL_READS_MAX = 64;
     private static final int LARGE_REPLY_COST = 10;
@@ -31,11 +35,12 @@ public final class Allowance {
     /** With less recent work, a user is of no interest to an operator. */
     private static final int NOTABLE_WORK = 100;
 
-    private final LongSupplier monotonicMillis;
+    private final RefillClock clock;
     private final boolean isLimited;
     private final RateLimit work;
     private final RateLimit pace;
     private final RateLimit events;
+    private final TimeShare time;
 
     /** What the user's closed sessions have left of their bursts; null if that is all. */
     private @Nullable RequestRates leftBursts;
@@ -52,16 +57,20 @@ public final class Allowance {
      * @param perSecond 0 for no limit
      * @param burstMin what it can save up at least
      */
-    Allowance(int perSecond, int burstMin, LongSupplier monotonicMillis) {
-        long nowMillis = monotonicMillis.getAsLong();
-        this.monotonicMillis = monotonicMillis;
+    Allowance(int perSecond, int burstMin, RefillClock clock) {
+        long nowMillis = clock.millis();
+        this.clock = clock;
         this.isLimited = perSecond > 0;
         this.work = new RateLimit(perSecond, Math.max(burstMin, perSecond * BURST_SECONDS), nowMillis);
         this.events = new RateLimit(
-                perSecond * EVENTS_FACTOR,
-                (int) Math.min(Integer.MAX_VALUE, (long) perSecond * EVENTS_FACTOR * BURST_SECONDS),
-                nowMillis);
-        this.pace = new RateLimit(perSecond, nowMillis * PACE_FACTOR);
+                perSecond * EVENTS_FACTOR, perSecond * EVENTS_FACTOR * EVENTS_BURST_SECONDS, nowMillis);
+        this.pace = new RateLimit(perSecond, paceMillis());
+        this.time = new TimeShare(perSecond, clock::millis);
+    }
+
+    /** For reading from the WebSockets of a user. */
+    TimeShare time() {
+        return time;
     }
 
     /** @return 0 if the cost has been drawn; otherwise nothing is drawn, and this is the time to wait before trying again */
@@ -77,14 +86,15 @@ public final class Allowance {
 
     /** @return 0 unless the allowance is used up */
     public synchronized long retryAfterMillis() {
-        return isLimited ? work.waitMillis(monotonicMillis.getAsLong()) : 0;
+        long waitMillis = isLimited ? work.waitMillis(clock.millis()) : 0;
+        return Math.max(waitMillis, Math.min((long) (waitMillis / clock.speed()), BURST_SECONDS * 1_000L));
     }
 
     /** Draws for work that is never refused. A negative cost returns a deposit. */
     public synchronized void charge(int cost) {
         recentWork += cost;
         if (isLimited) {
-            work.take(cost, BURST_SECONDS, monotonicMillis.getAsLong());
+            work.take(cost, BURST_SECONDS, clock.millis());
         }
     }
 
@@ -94,7 +104,7 @@ public final class Allowance {
             synchronized (this) {
                 areReadsSmall &= cost < LARGE_REPLY_COST;
                 charge(cost);
-                takePace(cost, monotonicMillis.getAsLong());
+                takePaceOfBurst(cost);
             }
         }
     }
@@ -109,9 +119,12 @@ public final class Allowance {
         if (!isLimited) {
             return 0;
         }
-        long nowMillis = monotonicMillis.getAsLong();
-        long waitMillis = Math.min(pace.waitMillis(nowMillis * PACE_FACTOR) / PACE_FACTOR, DELAY_MILLIS_MAX);
-        takePace(work.waitMillis(nowMillis) == 0 ? cost : (long) costIfUsedUp * PACE_FACTOR, nowMillis);
+        long waitMillis = Math.min(pace.waitMillis(paceMillis()) / PACE_FACTOR, DELAY_MILLIS_MAX);
+        if (work.waitMillis(clock.millis()) == 0) {
+            takePaceOfBurst(cost);
+        } else {
+            takePace(costIfUsedUp * PACE_FACTOR / clock.speed());
+        }
         return waitMillis;
     }
 
@@ -125,14 +138,17 @@ public final class Allowance {
         return pace(cost, cost);
     }
 
-    /** Whether work would have to wait for its turn. */
-    public synchronized boolean isBusy() {
-        return isLimited && pace.waitMillis(monotonicMillis.getAsLong() * PACE_FACTOR) > 0;
+    private void takePaceOfBurst(int cost) {
+        takePace(cost / Math.max(BURST_SPEED_MIN, clock.speed()));
+    }
+
+    private void takePace(double cost) {
+        pace.take(Math.round(cost), DELAY_MILLIS_MAX * PACE_FACTOR / 1_000, paceMillis());
     }
 
     /** This bucket has a faster clock, so that it holds less than a second of its rate. */
-    private void takePace(long cost, long nowMillis) {
-        pace.take(cost, DELAY_MILLIS_MAX * PACE_FACTOR / 1_000, nowMillis * PACE_FACTOR);
+    private long paceMillis() {
+        return clock.realMillis() * PACE_FACTOR;
     }
 
     // Reads whose size is known only afterwards. Each has drawn a deposit.
@@ -141,7 +157,7 @@ public final class Allowance {
         if (!hasRecentReads()) {
             openReads = 0;
             areReadsSmall = false;
-            lastReadMillis = monotonicMillis.getAsLong();
+            lastReadMillis = clock.realMillis();
         }
         openReads++;
     }
@@ -149,7 +165,7 @@ public final class Allowance {
     /** Returns the deposit. If the reply is large, {@link #settle} follows. */
     public synchronized void onReadEnded() {
         openReads = Math.max(0, openReads - 1);
-        lastReadMillis = monotonicMillis.getAsLong();
+        lastReadMillis = clock.realMillis();
         areReadsSmall = true;
         charge(-Cost.DEPOSIT);
     }
@@ -163,21 +179,21 @@ public final class Allowance {
     }
 
     private boolean hasRecentReads() {
-        return monotonicMillis.getAsLong() < lastReadMillis + STALLED_READ_MILLIS;
+        return clock.realMillis() < lastReadMillis + STALLED_READ_MILLIS;
     }
 
     // Events. They are not drawn from the allowance, because others cause them.
 
     /** Whether the user's subscribers together have got no more events lately than one user may. */
     public synchronized boolean takesEvents() {
-        return !isLimited || events.waitMillis(monotonicMillis.getAsLong()) == 0;
+        return !isLimited || events.waitMillis(clock.millis()) == 0;
     }
 
     /** Counts one write of events or of a snapshot to a subscriber. */
     public void onEventsSent(int bytes) {
         if (isLimited) {
             synchronized (this) {
-                events.take(Cost.FRAME + Cost.ofBytesOut(bytes), 1, monotonicMillis.getAsLong());
+                events.take(Cost.FRAME + Cost.ofBytesOut(bytes), 1, clock.millis());
             }
         }
     }
@@ -186,9 +202,9 @@ public final class Allowance {
 
     /** The rates for a new session. It gets no more of a burst than the user's closed sessions have left. */
     synchronized RequestRates newRates(GatewayLimits limits) {
-        RequestRates rates = new RequestRates(limits, monotonicMillis);
+        RequestRates rates = new RequestRates(limits, clock::realMillis);
         if (leftBursts != null) {
-            rates.lowerTo(leftBursts, monotonicMillis.getAsLong());
+            rates.lowerTo(leftBursts, clock.realMillis());
         }
         return rates;
     }
@@ -199,9 +215,9 @@ public final class Allowance {
 
     synchronized void onDisconnected(RequestRates rates, GatewayLimits limits) {
         sessions--;
-        long nowMillis = monotonicMillis.getAsLong();
+        long nowMillis = clock.realMillis();
         if (!rates.hasFullBursts(nowMillis)) {
-            leftBursts = leftBursts == null ? new RequestRates(limits, monotonicMillis) : leftBursts;
+            leftBursts = leftBursts == null ? new RequestRates(limits, clock::realMillis) : leftBursts;
             leftBursts.lowerTo(rates, nowMillis);
         }
     }
@@ -237,10 +253,11 @@ public final class Allowance {
         if (sessions > 0 || subscriptions > 0 || recentWork >= NOTABLE_WORK) {
             return false;
         }
-        long nowMillis = monotonicMillis.getAsLong();
+        long nowMillis = clock.millis();
         return work.hasFullBurst(nowMillis)
                 && events.hasFullBurst(nowMillis)
-                && pace.hasFullBurst(nowMillis * PACE_FACTOR)
-                && (leftBursts == null || leftBursts.hasFullBursts(nowMillis));
+                && time.hasRecovered()
+                && pace.hasFullBurst(paceMillis())
+                && (leftBursts == null || leftBursts.hasFullBursts(clock.realMillis()));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.budget;
 
+import java.util.function.Supplier;
 import io.rtmlocks.config.Config.GatewayLimits;
 import java.util.Comparator;
 import java.util.List;
@@ -40,14 +41,18 @@ public final class Allowances {
     public record Usage(String userId, int sessions, long work, long refusals) {}
 
     private final GatewayLimits limits;
-    private final LongSupplier monotonicMillis;
+    private final RefillClock clock;
     private final ConcurrentMap<String, Allowance> users = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Allowance> addresses = new ConcurrentHashMap<>();
-    private final ConcurrentMap<String, Allowance> traffic = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, TimeShare> traffic = new ConcurrentHashMap<>();
 
     public Allowances(GatewayLimits limits, LongSupplier monotonicMillis) {
         this.limits = limits;
-        this.monotonicMillis = monotonicMillis;
+        this.clock = new RefillClock(monotonicMillis);
+    }
+
+    public RefillClock clock() {
+        return clock;
     }
 
     /** Ask again for each request: without a session, the allowance may be replaced by an equal one. */
@@ -55,8 +60,13 @@ public final class Allowances {
         return users.computeIfAbsent(userId, key -> newUser());
     }
 
+    /** Finds the share of the user's present allowance, whenever it is asked. */
+    public Supplier<TimeShare> timeOfUser(String userId) {
+        return () -> ofUser(userId).time();
+    }
+
     private Allowance newUser() {
-        return new Allowance(limits.workPerSecond(), limits.requestBurst() * UNITS_PER_BURST_REQUEST, monotonicMillis);
+        return new Allowance(limits.workPerSecond(), limits.requestBurst() * UNITS_PER_BURST_REQUEST, clock);
     }
 
     /** @return null if the user has used nothing lately. For a user id that nobody has proved yet */
@@ -70,15 +80,16 @@ public final class Allowances {
     }
 
     /**
-     * Paces all else that an address sends without a login. It is apart from {@link #ofAddress} and refuses nothing, so that cheap requests
-     * cannot keep the users at that address from logging in. Ask again for each request.
+     * Pays for all else that an address sends without a login. It is apart from {@link #ofAddress} and refuses no request, so that junk
+     * cannot keep the users at that address from logging in. Ask again each time.
      */
-    public Allowance ofTraffic(String address) {
-        return traffic.computeIfAbsent(networkOf(address), key -> newAddress());
+    public TimeShare ofTraffic(String address) {
+        return traffic.computeIfAbsent(
+                networkOf(address), key -> new TimeShare(limits.handshakesPerSecondPerAddress(), clock::millis));
     }
 
     private Allowance newAddress() {
-        return new Allowance(limits.handshakesPerSecondPerAddress() * UNITS_PER_HANDSHAKE, 0, monotonicMillis);
+        return new Allowance(limits.handshakesPerSecondPerAddress() * UNITS_PER_HANDSHAKE, 0, clock);
     }
 
     /** A session of the user has got a connection. The allowance stays the user's until {@link #onDisconnected}. */
@@ -115,11 +126,12 @@ public final class Allowances {
     }
 
     public void sweep() {
-        for (ConcurrentMap<String, Allowance> all : List.of(users, addresses, traffic)) {
+        for (ConcurrentMap<String, Allowance> all : List.of(users, addresses)) {
             for (String key : all.keySet()) {
                 all.computeIfPresent(key, (same, allowance) -> allowance.fade(FADE_FACTOR) ? null : allowance);
             }
         }
+        traffic.values().removeIf(TimeShare::hasRecovered);
     }
 
     int size() {

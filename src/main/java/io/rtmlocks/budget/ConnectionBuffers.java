@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.budget;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Counts what one TCP connection holds towards the {@link BufferBudget}, and decides whether it is read. It is not read while its client
- * does not read, while its {@link Intake} is full, or while the budget is tight.
+ * does not read, while its {@link Intake} is full, while its {@link ReadThrottle} holds bytes back, or while the budget is tight.
  *
  * <p>Sits between TLS and the decoder. Confined to the event loop of the connection.
  */
@@ -49,6 +50,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     private final Channel channel;
     private final BufferBudget.Holder holder;
+    private final @Nullable ReadThrottle throttle;
     private Intake intake;
     private long queuedBytes;
     private long requestBytes;
@@ -60,6 +62,10 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     ConnectionBuffers(Channel channel, BufferBudget budget, Intake intake, Runnable onEvicted) {
         this.channel = channel;
         this.intake = intake;
+        this.throttle = channel.pipeline().get(ReadThrottle.class);
+        if (throttle != null) {
+            throttle.setListener(this::update);
+        }
         this.holder = budget.newHolder(() -> channel.eventLoop().execute(() -> evict(onEvicted)));
     }
 
@@ -166,9 +172,10 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     /** Counts again, and stops or resumes reading. */
     public void update() {
-        holder.hold(intake.heldBytes() + requestBytes + queuedBytes + unsentBytes());
+        int throttledBytes = throttle == null ? 0 : throttle.waitingBytes();
+        holder.hold(throttledBytes + intake.heldBytes() + requestBytes + queuedBytes + unsentBytes());
         boolean wasStopped = isStopped;
-        isStopped = intake.isFull() || isJammed() || !holder.mayRead();
+        isStopped = throttledBytes > 0 || intake.isFull() || isJammed() || !holder.mayRead();
         // Vert.x switches reading on and off as well, but off only while the intake is full.
         if (isStopped || wasStopped) {
             channel.config().setAutoRead(!isStopped);

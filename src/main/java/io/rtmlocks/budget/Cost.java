@@ -32,7 +32,22 @@ public final class Cost {
     private static final int BYTES_OUT_PER_UNIT = 4_096;
     private static final int BYTES_COPIED_PER_UNIT = 16_384;
 
+    private static final int MICROS_PER_UNIT = 50;
+    private static final int CONNECTION = 8;
+    private static final int TLS_CONNECTION = 24;
+    private static final int ITEMS_PER_UNIT = 4;
+
     private Cost() {}
+
+    /** For a {@link TimeShare}, which is charged by units where the time cannot be measured. */
+    public static long toMicros(long units) {
+        return units * MICROS_PER_UNIT;
+    }
+
+    /** To accept a TCP connection, and to close it. */
+    public static int ofConnection(boolean isTls) {
+        return isTls ? TLS_CONNECTION : CONNECTION;
+    }
 
     /** To check a login token. */
     public static int ofTokenCheck(AuthSettings auth) {
@@ -47,6 +62,11 @@ public final class Cost {
     /** On top of an operation, for the size of its request. */
     public static int ofBytesIn(long bytes) {
         return (int) (bytes / BYTES_IN_PER_UNIT);
+    }
+
+    /** On top of an operation, for the items of storage that it names. */
+    public static int ofItems(int count) {
+        return count / ITEMS_PER_UNIT;
     }
 
     /** On top of an HTTP request, for bytes that are only copied, such as those of a file. */

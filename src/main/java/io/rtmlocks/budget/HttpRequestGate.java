@@ -25,14 +25,13 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the HTTP requests of a connection through one at a time, and estimates their memory for {@link ConnectionBuffers}. A request waits,
  * and the connection is not read, until the response before it is complete and the client has read most of it.
  *
- * <p>Requests that no login answers for are paced by the {@link Allowance} of their address. Clients that share it with a flood must get
+ * <p>Requests that no login answers for are paced by the {@link TimeShare} of their address. Clients that share it with a flood must get
  * through, so a small request does not wait for that if it follows one with a login, or is the first of its connection and for
  * {@code /rtm} or {@code /health}.
  *
@@ -63,7 +62,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private record Part(HttpObject message, int length, int heldBytes) {}
 
     private final Queue<Part> waiting = new ArrayDeque<>(2);
-    private final @Nullable Supplier<Allowance> address;
+    private final @Nullable ReadThrottle throttle;
     private ChannelHandlerContext context;
     private ConnectionBuffers buffers;
     private int lastReadBytes;
@@ -76,27 +75,29 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private boolean isResponding;
     private boolean isAuthenticated;
     private long heldBytes;
-    private long requestBytes;
     private long responseBytes;
     private long discardedBytes;
 
     @SuppressWarnings("NullAway.Init")
-    private HttpRequestGate(@Nullable Supplier<Allowance> address) {
-        this.address = address;
+    private HttpRequestGate(@Nullable ReadThrottle throttle) {
+        this.throttle = throttle;
     }
 
     /**
      * Puts a new connection of an HTTP/1 server under the budget.
      *
-     * @param address the allowance that paces its requests, null for none
+     * @param throttle paces what it sends, null for nothing
      * @param onEvicted run on the event loop of the connection, before the budget closes it
      */
     public static void install(
-            HttpConnection connection, BufferBudget budget, @Nullable Supplier<Allowance> address, Runnable onEvicted) {
+            HttpConnection connection, BufferBudget budget, @Nullable ReadThrottle throttle, Runnable onEvicted) {
         ChannelHandlerContext vertx = ((HttpServerConnection) connection).channelHandlerContext();
         Channel channel = vertx.channel();
         ChannelPipeline pipeline = channel.pipeline();
-        HttpRequestGate gate = new HttpRequestGate(address);
+        if (throttle != null) {
+            pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), "throttle", throttle);
+        }
+        HttpRequestGate gate = new HttpRequestGate(throttle);
         gate.buffers = new ConnectionBuffers(channel, budget, gate, onEvicted);
         ConnectionBuffers.limitReads(channel);
         pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), "buffers", gate.buffers);
@@ -112,6 +113,9 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         if (gate != null) {
             gate.isAuthenticated = true;
             gate.buffers.setLoggedIn(true);
+            if (gate.throttle != null) {
+                gate.throttle.onRequestAuthenticated();
+            }
         }
     }
 
@@ -124,13 +128,6 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     public void handlerRemoved(ChannelHandlerContext removed) {
         waiting.forEach(part -> ReferenceCountUtil.release(part.message));
         waiting.clear();
-    }
-
-    /** A request that is never finished has taken work as well. */
-    @Override
-    public void channelInactive(ChannelHandlerContext same) {
-        charge(isResponding && !isAuthenticated ? Cost.ofBytesIn(requestBytes) : 0);
-        context.fireChannelInactive();
     }
 
     @Override
@@ -189,7 +186,6 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
             }
             if (isResponding) {
                 heldBytes += next.heldBytes;
-                requestBytes += next.length;
             } else {
                 discard(next.length);
             }
@@ -201,7 +197,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         if (isResponding || isRetryScheduled || !context.channel().isWritable()) {
             return false;
         }
-        if (address == null || isExempt(head) || !address.get().isBusy()) {
+        if (throttle == null || isExempt(head) || throttle.addressShare().waitMillis() == 0) {
             return true;
         }
         isRetryScheduled = true;
@@ -225,7 +221,6 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         isFirstRequest = false;
         isResponding = true;
         isAuthenticated = false;
-        requestBytes = 0;
         responseBytes = 0;
         discardedBytes = 0;
         buffers.setLoggedIn(false);
@@ -235,7 +230,6 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private void discard(int length) {
         boolean wasWithinLimit = discardedBytes <= DISCARDED_BYTES_MAX;
         discardedBytes += length;
-        charge(Cost.ofBytesIn(length));
         if (wasWithinLimit && discardedBytes > DISCARDED_BYTES_MAX) {
             later(LINGER_MILLIS, () -> {
                 var unused = context.close();
@@ -257,18 +251,11 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private void endResponse() {
         isResponding = false;
         heldBytes = 0;
-        charge(
-                isAuthenticated
-                        ? Cost.ofBytesOut(requestBytes)
-                        : Cost.HTTP_REQUEST + Cost.ofBytesIn(requestBytes) + Cost.ofBytesCopied(responseBytes));
+        if (throttle != null && !isAuthenticated) {
+            throttle.onRequestUnauthenticated(Cost.HTTP_REQUEST + Cost.ofBytesCopied(responseBytes));
+        }
         if (!waiting.isEmpty()) {
             later(0, this::resume);
-        }
-    }
-
-    private void charge(int cost) {
-        if (address != null && cost > 0) {
-            address.get().chargeAndPace(cost);
         }
     }
 

@@ -49,6 +49,11 @@ public final class RateLimit {
         return true;
     }
 
+    /** Takes the tokens only if the bucket has them all. */
+    boolean takeIfAvailable(int size, long nowMillis) {
+        return refill(nowMillis) >= size && allows(size, nowMillis);
+    }
+
     /** @return the time until the bucket has a token, 0 if it has one now */
     long waitMillis(long nowMillis) {
         return perSecond == 0

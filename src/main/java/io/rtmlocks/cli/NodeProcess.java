@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import io.rtmlocks.ops.CompilerPriority;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.DemoNodes;
 import io.rtmlocks.node.Node;
@@ -98,7 +99,9 @@ record NodeProcess(
         nodes.forEach(node -> node.failed().toCompletionStage().thenRun(failed::countDown));
         BlockedLoopWatchdog watchdog = new BlockedLoopWatchdog(
                 nodes.stream().flatMap(node -> node.eventLoops().stream()).toList());
+        CompilerPriority compiler = new CompilerPriority(ProcessHandle.current().pid());
         while (!failed.await(BlockedLoopWatchdog.CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+            compiler.onRunningNodes(nodes.get(0).runningNodes());
             Thread blocked = watchdog.check();
             if (blocked != null) {
                 logBlocked(blocked);

@@ -109,9 +109,11 @@ final class ChannelFeed {
         fanOuts.remove(options);
     }
 
-    void onEvent(Effect.Published event, long committedNanos) {
+    /** @return the length of its frame */
+    int onEvent(Effect.Published event, long committedNanos) {
         String text = FrameWriter.event(event);
         fanOuts.values().forEach(fanOut -> fanOut.publish(event, text, committedNanos));
+        return text.length();
     }
 
     // Snapshots

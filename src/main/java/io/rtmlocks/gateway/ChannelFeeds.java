@@ -54,12 +54,13 @@ final class ChannelFeeds {
         return feed;
     }
 
-    /** @param committedNanos see {@link io.rtmlocks.bus.EffectBatch} */
-    void onEvent(Effect.Published event, long committedNanos) {
+    /**
+     * @param committedNanos see {@link io.rtmlocks.bus.EffectBatch}
+     * @return the length of the event's frame, 0 if nobody is subscribed
+     */
+    int onEvent(Effect.Published event, long committedNanos) {
         ChannelFeed feed = receiverOf(event.channel());
-        if (feed != null) {
-            feed.onEvent(event, committedNanos);
-        }
+        return feed == null ? 0 : feed.onEvent(event, committedNanos);
     }
 
     void onRead(Effect.ChannelRead answer) {

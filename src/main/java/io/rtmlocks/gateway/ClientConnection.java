@@ -73,7 +73,6 @@ final class ClientConnection implements ClientSocket.Listener {
         leaveAllowance();
         session = newSession;
         newSession.drawOn(gateway.allowances());
-        socket.onLoggedIn();
         closeTimer.cancel();
     }
 
@@ -81,11 +80,6 @@ final class ClientConnection implements ClientSocket.Listener {
         if (session != null) {
             gateway.allowances().onDisconnected(session.allowance(), session.rates());
         }
-    }
-
-    /** The user's, and before the login that of the address. */
-    private Allowance allowance() {
-        return session == null ? gateway.allowances().ofTraffic(socket.remoteAddress()) : session.allowance();
     }
 
     @Override
@@ -126,14 +120,11 @@ final class ClientConnection implements ClientSocket.Listener {
         });
     }
 
-    @Override
-    public void onOtherFrame() {
-        pace(Cost.FRAME);
-    }
-
     /** Slows down a client that floods the node with frames that lead to nothing. */
     private void pace(int cost) {
-        long delayMillis = allowance().chargeAndPace(cost);
+        long delayMillis = session == null
+                ? workLimits.paceStranger(socket.remoteAddress(), cost)
+                : session.allowance().chargeAndPace(cost);
         if (delayMillis > 0) {
             socket.delayReading(delayMillis, () -> {});
         }

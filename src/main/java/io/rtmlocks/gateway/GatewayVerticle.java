@@ -93,7 +93,7 @@ public final class GatewayVerticle extends VerticleBase {
                     authenticator,
                     clocks,
                     meters,
-                    NodeLimits.of(settings.config(), settings.connectionsMax(), clocks::monotonicMillis),
+                    NodeLimits.of(settings.config(), settings.connectionsMax(), clocks),
                     new AtomicInteger(),
                     new NodeSessions());
         }
@@ -168,6 +168,7 @@ public final class GatewayVerticle extends VerticleBase {
         AlignedTimers sweeps = new AlignedTimers(vertx, shared.clocks.nanos());
         sweeps.schedulePeriodic(SWEEP_MILLIS, this::sweep);
         if (bus.isFirstGateway()) {
+            sweeps.schedulePeriodic(SWEEP_MILLIS, shared.limits.allowances().clock()::update);
             sweeps.schedulePeriodic(Allowances.SWEEP_MILLIS, shared.limits.allowances()::sweep);
         }
         return bus.open();

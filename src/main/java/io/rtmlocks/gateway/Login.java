@@ -91,6 +91,7 @@ final class Login {
 
     private void onAuthenticated(Access granted) {
         access = granted;
+        connection.socket().onLoggedIn(gateway.allowances().timeOfUser(userId));
         if (isAbandoned()) {
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.lock.StorageEvent;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.budget.Cost;
@@ -265,7 +266,11 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (pending.isWaitingAcquire()) {
             session.delivery().sendFirst(frame);
         } else {
-            gateway.meters().recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
+            long elapsedNanos = batchReceivedNanos - pending.receivedNanos();
+            gateway.meters().recordLatency(operation, elapsedNanos);
+            if (error == null && (operation == Operation.ACQUIRE_LOCK || operation == Operation.RELEASE_LOCK)) {
+                gateway.allowances().clock().onReply(elapsedNanos);
+            }
             session.delivery().sendIfConnected(frame);
         }
         gateway.subscriptions().onReply(session, pending, error != null);
@@ -318,9 +323,13 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         gateway.subscriptions().feeds().onRead(effect);
     }
 
+    /** The smallest write makes an event with the whole storage of its channel, so its author pays for that. */
     @Override
     public void eventPublished(Effect.ChannelEvent effect) {
-        gateway.subscriptions().feeds().onEvent(effect.event(), batchCommittedNanos);
+        int cost = Cost.ofBytesOut(gateway.subscriptions().feeds().onEvent(effect.event(), batchCommittedNanos));
+        if (cost > 0 && effect.event() instanceof StorageEvent write) {
+            gateway.allowances().ofUser(write.publisher()).settle(cost);
+        }
     }
 
     /** Stays in the shard. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.budget.Allowance;
 import io.rtmlocks.budget.Allowances;
 import io.rtmlocks.budget.Cost;
@@ -71,7 +72,7 @@ final class WorkLimits {
             case GET_LOCK -> !listsAllLocks(frame);
             default -> false;
         };
-        int sizeCost = Cost.ofBytesIn(frameLength);
+        int sizeCost = Cost.ofBytesIn(frameLength) + Cost.ofItems(frame.itemCount());
         return new Price(cost + sizeCost, Cost.FRAME + sizeCost, isVital);
     }
 
@@ -133,6 +134,17 @@ final class WorkLimits {
         }
         String reason = "too many logins from this address have failed: try again later";
         return new Refusal(Limit.WORK_PER_ADDRESS, reason, "TOO_MUCH_WORK", addressWaitMillis);
+    }
+
+    /**
+     * Charges for a frame that came without a login, and was none.
+     *
+     * @return for how long the next one waits
+     */
+    long paceStranger(String address, int cost) {
+        TimeShare share = allowances.ofTraffic(address);
+        share.charge(Cost.toMicros(cost));
+        return Math.min(share.waitMillis(), Allowance.DELAY_MILLIS_MAX);
     }
 
     /** The token of a login has been checked. */

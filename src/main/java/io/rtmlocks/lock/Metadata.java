@@ -55,13 +55,9 @@ public final class Metadata {
      * @return the rejection, null for none
      */
     public static @Nullable Reply validate(Request any, int bytesMax) {
-        Commit commit = any.commit();
-        if (!((commit == null ? any : commit.toWrite(any.channel())) instanceof Request.WriteMetadata request)) {
-            return null;
-        }
-        List<Change> changes = request.items();
+        List<Change> changes = changesOf(any);
         Rejection rejection = checkKeys(changes);
-        if (rejection == null && changes != null && request.operation() != Operation.REMOVE_METADATA) {
+        if (rejection == null && !changes.isEmpty() && any.operation() != Operation.REMOVE_METADATA) {
             long bytes = changes.stream()
                     .mapToLong(change -> bytes(change.key, change.value))
                     .sum();
@@ -70,6 +66,15 @@ public final class Metadata {
                     : bytes > bytesMax ? tooLarge(bytes, bytesMax) : null;
         }
         return rejection == null ? null : Reply.Rejected.of(any, rejection);
+    }
+
+    /** The items that a write or a commit names; none for other requests. */
+    public static List<Change> changesOf(Request any) {
+        Commit commit = any.commit();
+        if (commit != null) {
+            return commit.items();
+        }
+        return any instanceof Request.WriteMetadata write && write.items() != null ? write.items() : List.of();
     }
 
     /**
@@ -168,9 +173,13 @@ public final class Metadata {
     }
 
     private static long utf8Length(String text) {
-        return text.codePoints()
-                .mapToLong(c -> c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4)
-                .sum();
+        long bytes = 0;
+        for (int i = 0; i < text.length(); ) {
+            int c = text.codePointAt(i);
+            bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
+            i += Character.charCount(c);
+        }
+        return bytes;
     }
 
     private static Rejection tooManyKeys(int keys) {

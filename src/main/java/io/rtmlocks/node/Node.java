@@ -262,6 +262,13 @@ public final class Node {
         return loops;
     }
 
+    /** How many nodes this one hears, including itself. Any thread may ask. */
+    public long runningNodes() {
+        return parts.bus().liveNodes().addresses().stream()
+                .filter(parts.bus().pulses()::isRunning)
+                .count();
+    }
+
     /** Completes when the disk has failed. The node cannot continue then, so the caller must end the process. */
     public Future<Void> failed() {
         DataFolder data = parts.data();

@@ -14,6 +14,8 @@ public enum Metric {
     HTTP_CONNECTIONS(
             Kind.GAUGE, "rtm_http_connections", "Client connections that use the HTTP fallback instead of a WebSocket"),
     BUFFER_BYTES(Kind.GAUGE, "rtm_buffer_bytes", "Bytes that connections hold of limits.bufferBytes"),
+    ALLOWANCE_REFILL(
+            Kind.GAUGE, "rtm_allowance_refill_percent", "How fast allowances refill; below 100 while replies are late"),
     CONNECTIONS_OPENED(Kind.COUNTER, "rtm_connections_opened_total", "Connections opened by clients"),
     CONNECTIONS_CLOSED(
             Kind.COUNTER, "rtm_connections_closed_total", "Closed connections by close code", Label.CLOSE_CODE),

@@ -131,6 +131,12 @@ public final class RequestFrame {
         return fields.get("lockNames") instanceof List<?> list ? Math.max(1, list.size()) : 1;
     }
 
+    /** How many items of storage the frame names, whether or not they are valid. */
+    public int itemCount() {
+        return (fields.get("data") instanceof List<?> data ? data.size() : 0)
+                + (fields.get("storage") instanceof List<?> committed ? committed.size() : 0);
+    }
+
     public boolean has(String field) {
         return fields.has(field);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import static io.rtmlocks.bench.FloodScripts.request;
 
 import ch.qos.logback.classic.Level;
@@ -56,7 +57,7 @@ public final class FloodBenchmark {
     private final Vertx vertx =
             Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true));
     private final NetClient net = vertx.createNetClient();
-    private final ExecutorService floods = Executors.newFixedThreadPool(2);
+    private final ExecutorService floods = Executors.newFixedThreadPool(2, new DefaultThreadFactory("flood", true));
     private final Recorder latencies = new Recorder(3);
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final Servers nodes;
@@ -107,25 +108,24 @@ public final class FloodBenchmark {
         failures.clear();
         Histogram quiet = report("quiet", measure(quietMillis));
         Histogram flooded = flood(millis);
+        if (!nodes.deaths().isEmpty()) {
+            nodes.deaths().forEach(System.out::println);
+            return false;
+        }
         measure(quietMillis / 3);
         quiet.add(report("quiet", measure(quietMillis)));
-        long dead = nodes.pids().stream()
-                .filter(pid -> ProcessHandle.of(pid).isEmpty())
-                .count();
         long lost = 0;
         for (OtherUser user : users) {
             lost += await(user.finish()) ? 0 : 1;
         }
-        if (dead == 0) {
-            printCounters();
-        }
+        printCounters();
         failures.stream().limit(10).forEach(System.out::println);
         double ratio = (double) report("all floods", flooded).getValueAtPercentile(99)
                 / report("all quiet", quiet).getValueAtPercentile(99);
         System.out.printf(
-                "%d nodes died, %d users lost a lock, %d requests failed; p99 is %.2f times that of the quiet periods (target: %d)%n",
-                dead, lost, failures.size(), ratio, RATIO_MAX);
-        return dead == 0 && lost == 0 && failures.isEmpty() && ratio <= RATIO_MAX;
+                "No node died, %d users lost a lock, %d requests failed; p99 is %.2f times that of the quiet periods (target: %d)%n",
+                lost, failures.size(), ratio, RATIO_MAX);
+        return lost == 0 && failures.isEmpty() && ratio <= RATIO_MAX;
     }
 
     private Histogram measure(long millis) throws Exception {
@@ -143,7 +143,7 @@ public final class FloodBenchmark {
         Flood stranger = new Flood("127.0.0.3", nodes.endpoints());
         long phaseMillis = Math.min(PHASE_MILLIS_MAX, millis / ofUser.size());
         Histogram all = new Histogram(3);
-        for (int phase = 0; phase < millis / phaseMillis; phase++) {
+        for (int phase = 0; phase < millis / phaseMillis && nodes.deaths().isEmpty(); phase++) {
             var first = ofUser.get(phase % ofUser.size());
             var second = ofStranger.get((phase + phase / ofUser.size()) % ofStranger.size());
             List<Callable<Flood>> both = List.of(

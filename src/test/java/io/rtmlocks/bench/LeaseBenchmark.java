@@ -39,7 +39,7 @@ public final class LeaseBenchmark {
     private static final int NODES = 3;
     private static final int ROUNDS = 3;
     private static final int CLIENTS_MAX = 16;
-    private static final int WARM_UP_SECONDS = 30;
+    private static final int WARM_UP_SECONDS = Integer.getInteger("warm", 120);
     private static final int WINDOW_SECONDS = 2;
 
     private final HttpClient http;

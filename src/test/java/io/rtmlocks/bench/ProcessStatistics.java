@@ -30,6 +30,8 @@ final class ProcessStatistics {
         for (long pid : pids) {
             try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid), "task"))) {
                 millis -= threads.mapToLong(ProcessStatistics::compilerMillis).sum();
+            } catch (NoSuchFileException ended) {
+                // It has used nothing.
             }
         }
         return millis;

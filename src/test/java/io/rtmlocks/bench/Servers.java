@@ -23,6 +23,7 @@ final class Servers implements AutoCloseable {
 
     private static final int READY_TIMEOUT_SECONDS = 90;
     private static final int EXIT_TIMEOUT_SECONDS = 10;
+    private static final int LAST_LINES = 40;
 
     private final List<Program.Command> commands;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
@@ -130,6 +131,21 @@ final class Servers implements AutoCloseable {
     /** Kills one of the processes. */
     void kill(int number) {
         processes.get(number).destroyForcibly();
+    }
+
+    /** For each process that has ended, its status and the end of what it wrote. */
+    List<String> deaths() throws IOException {
+        List<String> deaths = new ArrayList<>();
+        for (int i = 0; i < processes.size(); i++) {
+            Process process = processes.get(i);
+            if (!process.isAlive()) {
+                List<String> lines = new ArrayList<>(Files.readAllLines(logs.get(i)));
+                process.inputReader(StandardCharsets.UTF_8).lines().forEach(lines::add);
+                deaths.add("server " + i + " ended with status " + process.exitValue() + ":\n"
+                        + String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
+            }
+        }
+        return deaths;
     }
 
     /** From the start of the first process until the last was ready. */

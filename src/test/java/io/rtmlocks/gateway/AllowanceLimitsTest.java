@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.admin.AdminClient;
+import java.time.Duration;
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import io.rtmlocks.ops.Scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
@@ -104,6 +109,29 @@ class AllowanceLimitsTest {
     }
 
     @Test
+    void connectionsWithoutALogin_getTheirAddressRefused_whileItsUsersCarryOn() {
+        node = RunningNode.with("limits.handshakesPerSecond", "0", "limits.handshakesPerSecondPerAddress", "1000");
+        TestClient alice = node.login("alice");
+        alice.callLock("acquireLock", "l", "create", true);
+        byte[] head = ("GET / HTTP/1.1\r\n" + "a:\r\n".repeat(500)).getBytes(StandardCharsets.US_ASCII);
+        int port = node.node().managementPort();
+
+        Awaitility.await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
+            for (int i = 0; i < 100; i++) {
+                try (RawClient stranger = new RawClient(node.port())) {
+                    stranger.write(head);
+                } catch (UncheckedIOException reset) {
+                    break;
+                }
+            }
+            return Scrape.of(port).valueOrZero("rtm_refusals_total{limit=\"work_per_address\"}") > 0;
+        });
+
+        alice.callLock("releaseLock", "l");
+        Awaitility.await().ignoreExceptions().untilAsserted(() -> node.login("bob"));
+    }
+
+    @Test
     void largeReplies_costByTheirSize() {
         node = RunningNode.with("limits.workPerSecond", "100", "limits.requestBurst", "0", "limits.opsPerSecond", "0");
         node.login("bob")
@@ -117,6 +145,28 @@ class AllowanceLimitsTest {
         }
         long refilled = 100 * (System.nanoTime() - startNanos) / 1_000_000_000;
         assertThat(served * 5L).isBetween(970L, 1_005 + refilled);
+    }
+
+    @Test
+    void writes_costByTheirItems_andByTheEventsThatTheyMake() {
+        node = RunningNode.with("http.threads", "1");
+        node.login("bob").subscribe("withStorage", true);
+        JsonArray items = new JsonArray(IntStream.range(0, 400)
+                .mapToObj(i -> JsonObject.of("key", "k" + i, "value", ""))
+                .toList());
+        node.login("alice").callSuccessfully("setChannelMetadata", "channel", "c", "data", items);
+        TestClient carol = node.login("carol");
+
+        for (int i = 0; i < 20; i++) {
+            carol.callSuccessfully("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k0", "" + i));
+        }
+
+        assertThat(workOf("alice")).isGreaterThan(400 / 4);
+        assertThat(workOf("carol")).as("each event has 30 KB").isGreaterThan(20 * 6);
+    }
+
+    private long workOf(String userId) {
+        return new AdminClient(node.node().managementPort()).get("users/" + userId).getLong("work");
     }
 
     @Test

@@ -227,7 +227,7 @@ final class Invariants {
 
     /**
      * A client that returns while its session is remembered gets its locks and queue places back, unless a late login without {@code
-     * attempt} has outdated its resume token, or its user was signed out (protocol.md §2).
+     * attempt} has outdated its resume token, or its user is just being signed out (protocol.md §2).
      */
     static final class SessionsAreResumed implements Invariant {
         private final Simulation simulation;
@@ -238,11 +238,14 @@ final class Invariants {
 
         @Override
         public void onNewSession(Client client, String formerSessionId) {
-            if (client.logins().mayHaveOutdatedToken()
-                    || simulation.signOuts().includes(client.logins().user())) {
+            if (client.logins().mayHaveOutdatedToken()) {
                 return;
             }
-            for (CommittedHistory history : simulation.histories()) {
+            for (int shard = 0; shard < simulation.histories().size(); shard++) {
+                if (simulation.signOuts().isAheadOf(shard, client.logins().user())) {
+                    continue;
+                }
+                CommittedHistory history = simulation.histories().get(shard);
                 for (Snapshot.ChannelState channel : history.snapshot().channels()) {
                     if (channel.locks().stream()
                             .anyMatch(lock -> lock.owners().stream()

@@ -33,9 +33,13 @@ final class SignOuts implements Invariant {
     private final Simulation simulation;
     private final VirtualScheduler scheduler;
     private final SplittableRandom random;
-    private final Set<String> signedOutUsers = new HashSet<>();
+    /** Each sign-out that no gateway has refused, by its user. Its reason tells it from the others. */
+    private final Map<String, Set<Revocation>> signOutsByUser = new HashMap<>();
+
+    private final Map<Integer, Set<Revocation>> signOutsByShard = new HashMap<>();
     private final Map<Integer, UserBlocks> blocksByShard = new HashMap<>();
     private final Map<String, Client> clientsBySession = new HashMap<>();
+    private int signOutCount;
 
     SignOuts(Simulation simulation, VirtualScheduler scheduler, SplittableRandom random) {
         this.simulation = simulation;
@@ -67,20 +71,26 @@ final class SignOuts implements Invariant {
             return;
         }
         simulation.trace(() -> user + " is signed out");
-        signedOutUsers.add(user);
+        Revocation revocation = new Revocation("", "sign-out " + ++signOutCount);
+        Set<Revocation> ofUser = signOutsByUser.computeIfAbsent(user, any -> new HashSet<>());
+        ofUser.add(revocation);
         long banMillis = random.nextBoolean() ? 0 : random.nextInt(BAN_MILLIS_MAX);
         SignOut.SeenTokens seen = new SignOut.SeenTokens(simulation.utcMillis(), TOKEN_LIFE_MILLIS);
-        gateway.signOut(new SignOut(user, banMillis, new Revocation("", ""), seen, true))
-                .onSuccess(result -> simulation.count("sign-outs " + result.outcome()));
+        gateway.signOut(new SignOut(user, banMillis, revocation, seen, true)).onSuccess(result -> {
+            simulation.count("sign-outs " + result.outcome());
+            if (result.block() == null) {
+                ofUser.remove(revocation);
+            }
+        });
     }
 
     private static void liftAll(GatewayUsers gateway) {
         gateway.blocks().onSuccess(blocks -> blocks.forEach(block -> gateway.lift(block.userId())));
     }
 
-    /** Whether a gateway may have ended a session of this user. */
-    boolean includes(String user) {
-        return signedOutUsers.contains(user);
+    /** Whether a gateway may have ended a session of this user, by a sign-out that has not taken effect in the shard. */
+    boolean isAheadOf(int shard, String user) {
+        return !signOutsByShard.getOrDefault(shard, Set.of()).containsAll(signOutsByUser.getOrDefault(user, Set.of()));
     }
 
     @Override
@@ -92,7 +102,11 @@ final class SignOuts implements Invariant {
     public void onApplied(int shard, Command command, List<Effect> effects) {
         UserBlocks blocks = blocksByShard.computeIfAbsent(shard, any -> new UserBlocks());
         if (command instanceof Command.UserBlocked blocked) {
-            blocks.merge(blocked.block());
+            UserBlock block = blocked.block();
+            blocks.merge(block);
+            if (block.tokens() != null && block.equals(blocks.of(block.userId()))) {
+                signOutsByShard.computeIfAbsent(shard, any -> new HashSet<>()).add(block.revocation());
+            }
         }
         for (Effect effect : effects) {
             if (effect instanceof Effect.LockEventPublished published

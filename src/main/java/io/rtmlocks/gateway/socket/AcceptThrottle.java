@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import java.util.function.Predicate;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -115,11 +116,14 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         private static final long SWEEP_MILLIS = 1_000;
 
         private final int acceptsPerSecondPerAddress;
+        private final Predicate<String> canPay;
         private final RateLimit totalLimit;
         private final Map<String, RateLimit> addressLimits = new HashMap<>();
         private long lastSweepMillis;
 
-        AcceptRate(GatewayLimits limits, long nowMillis) {
+        /** @param canPay charges an address for a connection, if it is not too deep in debt */
+        AcceptRate(GatewayLimits limits, Predicate<String> canPay, long nowMillis) {
+            this.canPay = canPay;
             this.acceptsPerSecondPerAddress = acceptsPerSecond(limits.handshakesPerSecondPerAddress());
             this.totalLimit = new RateLimit(acceptsPerSecond(limits.handshakesPerSecond()), nowMillis);
             this.lastSweepMillis = nowMillis;
@@ -138,7 +142,10 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
             if (!addressLimit.allows(nowMillis)) {
                 return Limit.HANDSHAKES_PER_ADDRESS;
             }
-            return totalLimit.allows(nowMillis) ? null : Limit.HANDSHAKES_PER_SECOND;
+            if (!totalLimit.allows(nowMillis)) {
+                return Limit.HANDSHAKES_PER_SECOND;
+            }
+            return canPay.test(address) ? null : Limit.WORK_PER_ADDRESS;
         }
 
         private void sweep(long nowMillis) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import java.util.function.Supplier;
+import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.budget.RateLimit;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Limit;
@@ -49,9 +51,6 @@ public final class ClientSocket implements FrameTransport.Receiver {
     /** What the socket reports, on the gateway's context. */
     public interface Listener {
         void onText(String text);
-
-        /** A frame came that completes no text: a ping, a pong or a fragment. */
-        void onOtherFrame();
 
         /** The heartbeat interval is over, and the client reads fast enough for another event. */
         void onHeartbeatDue();
@@ -124,9 +123,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
         return transport.remoteAddress();
     }
 
-    /** From now on the connection is among the last that the buffer budget closes. */
-    public void onLoggedIn() {
-        transport.onLoggedIn();
+    /** A token has been accepted, see {@link FrameTransport#onLoggedIn}. */
+    public void onLoggedIn(Supplier<TimeShare> user) {
+        transport.onLoggedIn(user);
     }
 
     /** @param bytes of a request that is under way, for the buffer budget; negative when it has its reply */
@@ -205,7 +204,6 @@ public final class ClientSocket implements FrameTransport.Receiver {
         if (!shouldProcess(frameBytes) || (needsReply && !canQueue(frameBytes))) {
             return;
         }
-        listener.onOtherFrame();
         if (isOverByteRate && message.isEmpty()) {
             isOverByteRate = false;
             meters.limitExceeded(Limit.BYTES_PER_SECOND, remoteAddress());
@@ -242,8 +240,6 @@ public final class ClientSocket implements FrameTransport.Receiver {
             closeForLimit(Limit.FRAME_BYTES, CloseCode.FRAME_TOO_LARGE);
         } else if (isFinal) {
             onMessage(message.finish(fragment));
-        } else {
-            listener.onOtherFrame();
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import java.util.function.Supplier;
+import io.rtmlocks.budget.TimeShare;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -61,8 +63,8 @@ interface FrameTransport {
     /** Flushes what is written in this turn before what others are sent. */
     void flushFirst();
 
-    /** From now on the connection is among the last that the buffer budget closes. */
-    void onLoggedIn();
+    /** From now on the connection is among the last that the buffer budget closes, and a WebSocket is read at the user's expense. */
+    void onLoggedIn(Supplier<TimeShare> user);
 
     /** @param bytes of a request that is under way, for the buffer budget; negative when it has its reply */
     void addRequestBytes(long bytes);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.rtmlocks.budget.ReadThrottle;
+import io.rtmlocks.budget.Cost;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -58,7 +60,8 @@ final class HandshakeGuard {
 
     void onConnection(HttpConnection connection) {
         Channel channel = channelOf(connection);
-        installAcceptThrottle(channel.parent());
+        long acceptMicros = Cost.toMicros(Cost.ofConnection(connection.isSsl()));
+        installAcceptThrottle(channel.parent(), acceptMicros);
         String address = connection.remoteAddress().hostAddress();
         Limit exceededLimit = connectionLimits.admitConnection(address, timers.monotonicMillis());
         if (exceededLimit != null) {
@@ -78,7 +81,7 @@ final class HandshakeGuard {
         HttpRequestGate.install(
                 connection,
                 nodeLimits.buffers(),
-                () -> nodeLimits.allowances().ofTraffic(address),
+                new ReadThrottle(() -> nodeLimits.allowances().ofTraffic(address), acceptMicros, nodeLimits.nanos()),
                 () -> meters.limitExceeded(Limit.BUFFER_BYTES, address));
         channel.closeFuture()
                 .addListener(done -> afterCurrentTurn.execute(() -> {
@@ -91,14 +94,14 @@ final class HandshakeGuard {
      * Vert.x gives no access to the listening channel but through its connections, so the first connection installs the throttle. The
      * gateways of a node share the channel.
      */
-    private void installAcceptThrottle(Channel listener) {
+    private void installAcceptThrottle(Channel listener, long acceptMicros) {
         if (listener.equals(throttledListener)) {
             return;
         }
         throttledListener = listener;
         synchronized (connectionLimits) {
             if (listener.pipeline().get(AcceptThrottle.class) == null) {
-                AcceptRate rate = new AcceptRate(limits, timers.monotonicMillis());
+                AcceptRate rate = new AcceptRate(limits, address -> nodeLimits.allowances().ofTraffic(address).admitConnection(acceptMicros), timers.monotonicMillis());
                 listener.pipeline()
                         .addFirst(new AcceptThrottle(
                                 rate, timers::monotonicMillis, meters::limitExceeded, afterCurrentTurn));

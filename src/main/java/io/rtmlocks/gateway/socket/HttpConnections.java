@@ -213,7 +213,7 @@ public final class HttpConnections {
         } else if (!isOriginAllowed) {
             refuse(request, HttpResponseStatus.FORBIDDEN, CloseCode.ORIGIN_REFUSED.reason());
         } else {
-            Response response = responseTo(request);
+            Response response = responseTo(request, () -> true);
             if (transports.containsKey(connection) || !gateways.forward(connection, body, response)) {
                 serve(connection, lines, response);
             }
@@ -252,7 +252,7 @@ public final class HttpConnections {
         });
         transports.put(id, transport);
         opener.open(transport, isOriginAllowed);
-        transport.onRequest(lines.envelope, lines.frames, responseTo(request));
+        transport.onRequest(lines.envelope, lines.frames, responseTo(request, transport::isLoggedIn));
     }
 
     private void abort(String connection) {
@@ -281,13 +281,14 @@ public final class HttpConnections {
         }
     }
 
-    private static Response responseTo(HttpServerRequest request) {
+    /** @param isProven whether the client has shown a token or the id of a connection */
+    private static Response responseTo(HttpServerRequest request, BooleanSupplier isProven) {
         HttpServerResponse response = request.response();
         return (lines, isLast) -> {
             if (response.ended() || response.closed()) {
                 return;
             }
-            if (!GONE.equals(lines)) {
+            if (!GONE.equals(lines) && isProven.getAsBoolean()) {
                 HttpRequestGate.onAuthenticated(request);
             }
             if (isLast) {
@@ -306,9 +307,10 @@ public final class HttpConnections {
 
         static Lines of(Buffer body) throws BadFrameException {
             List<Buffer> lines = new ArrayList<>();
+            byte[] bytes = body.getBytes();
             int start = 0;
-            for (int end = 0; end <= body.length(); end++) {
-                if (end == body.length() || body.getByte(end) == '\n') {
+            for (int end = 0; end <= bytes.length; end++) {
+                if (end == bytes.length || bytes[end] == '\n') {
                     if (end > start) {
                         lines.add(body.slice(start, end));
                     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import java.util.function.Supplier;
+import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
@@ -61,6 +63,7 @@ final class HttpTransport implements FrameTransport {
     private long heldInputBytes;
     private long requestBytes;
 
+    private boolean isLoggedIn;
     private boolean isPaused;
     private boolean isFlushScheduled;
     private boolean isOver;
@@ -162,8 +165,13 @@ final class HttpTransport implements FrameTransport {
     }
 
     @Override
-    public void onLoggedIn() {
+    public void onLoggedIn(Supplier<TimeShare> user) {
+        isLoggedIn = true;
         holder.setLoggedIn(true);
+    }
+
+    boolean isLoggedIn() {
+        return isLoggedIn;
     }
 
     @Override

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.rtmlocks.budget.ReadThrottle;
+import java.util.function.Supplier;
+import io.rtmlocks.budget.TimeShare;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
@@ -116,9 +119,11 @@ final class WebSocketTransport implements FrameTransport {
     }
 
     @Override
-    public void onLoggedIn() {
-        if (buffers != null) {
+    public void onLoggedIn(Supplier<TimeShare> user) {
+        ReadThrottle throttle = channelContext().pipeline().get(ReadThrottle.class);
+        if (buffers != null && throttle != null) {
             buffers.setLoggedIn(true);
+            throttle.onLoggedIn(user);
         }
     }
 

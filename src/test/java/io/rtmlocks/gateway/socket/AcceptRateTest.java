@@ -22,7 +22,7 @@ class AcceptRateTest {
     private static final String OTHER_ADDRESS = "192.0.2.2";
 
     private static AcceptThrottle.AcceptRate acceptLimits(int perSecond, int perSecondPerAddress) {
-        return new AcceptThrottle.AcceptRate(limits(perSecond, perSecondPerAddress), 0);
+        return new AcceptThrottle.AcceptRate(limits(perSecond, perSecondPerAddress), address -> true, 0);
     }
 
     static GatewayLimits limits(int perSecond, int perSecondPerAddress) {

@@ -84,7 +84,7 @@ class ConnectionLimitsTest {
     void thousandClientsReturnAtOnce_defaultLimitsAdmitAll() {
         GatewayLimits defaults = Config.of(Map.of()).limits();
         ConnectionLimits connectionLimits = new ConnectionLimits(defaults, defaults.connections(), 0);
-        AcceptThrottle.AcceptRate acceptRate = new AcceptThrottle.AcceptRate(defaults, 0);
+        AcceptThrottle.AcceptRate acceptRate = new AcceptThrottle.AcceptRate(defaults, address -> true, 0);
 
         assertThat(IntStream.range(0, 1_000))
                 .allMatch(i -> acceptRate.admitConnection(BUSY_ADDRESS, 0) == null

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.ops;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Lets the JVM's optimizing compiler give way to the threads that serve clients, from the first time that the cluster loses a node.
+ *
+ * <p>For speed: when a node is lost, its owners have seconds to resume at the others. That runs code which has hardly run before, and on two
+ * cores the compiler then takes half of the processor time. The priority is not lowered from the start, because a node that is busy from
+ * the start would take minutes longer to reach its full speed, and only root could raise it again.
+ *
+ * <p>Java has no call for this, so it needs Linux and {@code renice}. Elsewhere it does nothing.
+ */
+public final class CompilerPriority {
+
+    /** A tenth of the weight of other threads. */
+    private static final int NICENESS = 10;
+
+    private final long pid;
+    private long runningNodes;
+    private boolean isLowered;
+
+    public CompilerPriority(long pid) {
+        this.pid = pid;
+    }
+
+    /** To be called periodically, by one thread. Returns before the priority has changed. */
+    public void onRunningNodes(long count) {
+        if (count < runningNodes && !isLowered) {
+            isLowered = true;
+            lower();
+        }
+        runningNodes = count;
+    }
+
+    private void lower() {
+        List<String> command = new ArrayList<>(List.of("renice", "-n", String.valueOf(NICENESS), "-p"));
+        try {
+            compilerThreads().forEach(thread -> command.add(thread.getFileName().toString()));
+            new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (IOException unavailable) {
+            // The node works all the same.
+        }
+    }
+
+    private List<Path> compilerThreads() throws IOException {
+        try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid), "task"))) {
+            return threads.filter(CompilerPriority::isCompiler).toList();
+        }
+    }
+
+    private static boolean isCompiler(Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm")).startsWith("C2 Compiler");
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+}
