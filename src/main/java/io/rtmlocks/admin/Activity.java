@@ -25,7 +25,7 @@ final class Activity {
 
     /** The first call in an interval ends the one before; further calls do nothing. */
     synchronized void add(long utcMillis, Totals totals) {
-        long endMillis = utcMillis - utcMillis % INTERVAL_MILLIS;
+        long endMillis = lastIntervalEnd(utcMillis);
         if (endMillis == lastEndMillis) {
             return;
         }
@@ -47,7 +47,11 @@ final class Activity {
 
     /** Whether {@link #add} would begin a new interval. */
     synchronized boolean isDue(long utcMillis) {
-        return utcMillis - utcMillis % INTERVAL_MILLIS != lastEndMillis;
+        return lastIntervalEnd(utcMillis) != lastEndMillis;
+    }
+
+    private static long lastIntervalEnd(long utcMillis) {
+        return utcMillis - utcMillis % INTERVAL_MILLIS;
     }
 
     synchronized List<JsonObject> samples() {

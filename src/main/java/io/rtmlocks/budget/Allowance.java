@@ -62,8 +62,8 @@ public final class Allowance {
         this.clock = clock;
         this.isLimited = perSecond > 0;
         this.work = new RateLimit(perSecond, Math.max(burstMin, perSecond * BURST_SECONDS), nowMillis);
-        this.events = new RateLimit(
-                perSecond * EVENTS_FACTOR, perSecond * EVENTS_FACTOR * EVENTS_BURST_SECONDS, nowMillis);
+        this.events =
+                new RateLimit(perSecond * EVENTS_FACTOR, perSecond * EVENTS_FACTOR * EVENTS_BURST_SECONDS, nowMillis);
         this.pace = new RateLimit(perSecond, paceMillis());
         this.time = new TimeShare(perSecond, clock::millis);
     }

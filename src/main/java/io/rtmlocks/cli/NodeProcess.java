@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import io.rtmlocks.ops.CompilerPriority;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.DemoNodes;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.node.PortDiagnosis;
 import io.rtmlocks.ops.BlockedLoopWatchdog;
+import io.rtmlocks.ops.CompilerPriority;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.Future;

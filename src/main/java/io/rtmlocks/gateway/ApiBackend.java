@@ -85,7 +85,8 @@ final class ApiBackend implements Backend {
         if (signedOut != null) {
             throw new Problem(signedOut.code(), signedOut.reason());
         }
-        int sizeCost = Math.max(1, request.lockNames().size()) + Cost.ofItems(Metadata.changesOf(request).size());
+        int sizeCost = Math.max(1, request.lockNames().size())
+                + Cost.ofItems(Metadata.changesOf(request).size());
         allowanceOf(access).charge(sizeCost + (ticket == null ? 0 : Cost.SIGNATURE));
         Request allowed =
                 access.authorize(request, ticket, tickets, gateway.timers().utcMillis());

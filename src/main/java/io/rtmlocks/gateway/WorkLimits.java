@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.budget.Allowance;
 import io.rtmlocks.budget.Allowances;
 import io.rtmlocks.budget.Cost;
+import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.lock.Operation;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.BadFrameException;

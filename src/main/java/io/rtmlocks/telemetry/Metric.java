@@ -71,7 +71,10 @@ public enum Metric {
             "rtm_handoffs_total",
             "Locks granted to a waiter when the owner lost them, by cause",
             Label.CAUSE),
-    WAIT_SECONDS(Kind.LONG_HISTOGRAM, "rtm_wait_seconds", "Time that granted requests waited in the queue of a lock"),
+    WAIT_SECONDS(
+            Kind.LONG_HISTOGRAM,
+            "rtm_wait_seconds",
+            "Time that granted requests of sessions waited in the queue of a lock"),
     HOLD_SECONDS(Kind.LONG_HISTOGRAM, "rtm_hold_seconds", "Time from the grant of a lock to its end"),
     CHANNELS(Kind.GAUGE, "rtm_channels", "Channels in the shards that this node leads"),
     LOCKS(Kind.GAUGE, "rtm_locks", "Locks in the shards that this node leads"),

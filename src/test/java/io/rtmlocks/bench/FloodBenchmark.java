@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import static io.rtmlocks.bench.FloodScripts.request;
 
 import ch.qos.logback.classic.Level;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.vertx.core.Future;

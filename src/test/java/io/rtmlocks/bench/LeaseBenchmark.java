@@ -21,9 +21,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,19 +33,34 @@ import org.awaitility.Awaitility;
 /**
  * The time of a lease and its release over the HTTP API, compared with a lock and its unlock over etcd's. Both run as three nodes that sync
  * each change, and take turns with the same HTTP client. etcd's clients reuse one of its leases, which saves them two more requests.
+ *
+ * <p>The JVM's compilers work for minutes, and would slow down both systems. So the nodes are warmed up until they have little left to do,
+ * and each window starts only when the nodes are idle. It needs Linux.
  */
 public final class LeaseBenchmark {
 
     private static final int NODES = 3;
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 5;
     private static final int CLIENTS_MAX = 16;
-    private static final int WARM_UP_SECONDS = Integer.getInteger("warm", 120);
+    private static final int WARM_UP_SECONDS = 15;
+    private static final int WARM_UPS_MAX = 16;
     private static final int WINDOW_SECONDS = 2;
 
-    private final HttpClient http;
-    private final String token = ApiClient.token("backend", "*=*");
+    /** Of one core, for all nodes together. */
+    private static final int IDLE_PERCENT = 20;
 
-    private LeaseBenchmark(Vertx vertx) {
+    private static final int IDLE_CHECK_MILLIS = 500;
+
+    private final HttpClient http;
+    private final Servers servers;
+
+    /** A user for each client, because one would use up its share of the state with its remembered requests. */
+    private final List<String> tokens = IntStream.range(0, CLIENTS_MAX)
+            .mapToObj(client -> ApiClient.token("backend-" + client, "*=*"))
+            .toList();
+
+    private LeaseBenchmark(Vertx vertx, Servers servers) {
+        this.servers = servers;
         http = vertx.createHttpClient(
                 new HttpClientOptions().setTcpNoDelay(true), new PoolOptions().setHttp1MaxSize(CLIENTS_MAX));
     }
@@ -61,7 +76,7 @@ public final class LeaseBenchmark {
             for (int i = 0; i < NODES; i++) {
                 etcd.add(startEtcd(i, ports, folder));
             }
-            new LeaseBenchmark(vertx).compare(servers.endpoints(), ports);
+            new LeaseBenchmark(vertx, servers).compare(ports);
         } finally {
             etcd.forEach(process -> process.destroyForcibly().onExit().join());
             vertx.close();
@@ -92,42 +107,75 @@ public final class LeaseBenchmark {
                 .start();
     }
 
-    private void compare(List<Endpoint> nodes, List<Integer> etcdPorts) {
+    private void compare(List<Integer> etcdPorts) throws IOException {
         String etcdLease = Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
                 .until(
-                        () -> send(etcdPorts.get(0), HttpMethod.POST, "/v3/lease/grant", JsonObject.of("TTL", 3_600))
+                        () -> send(
+                                        etcdPorts.get(0),
+                                        "",
+                                        HttpMethod.POST,
+                                        "/v3/lease/grant",
+                                        JsonObject.of("TTL", 3_600))
                                 .await()
                                 .getString("ID"),
                         id -> id != null);
-        Map<String, Pair> pairs = new LinkedHashMap<>();
-        pairs.put("rtm-locks", (client, turn) -> {
-            int port = nodes.get(turn % NODES).port();
-            String path = "/v1/channels/c" + client + "/leases";
-            return send(port, HttpMethod.POST, path, JsonObject.of("lockName", "l", "seconds", 60, "create", true))
-                    .compose(lease ->
-                            send(port, HttpMethod.DELETE, path + "/" + lease.getString("id"), new JsonObject()));
-        });
-        pairs.put("etcd", (client, turn) -> {
-            int port = etcdPorts.get(turn % NODES);
-            String name = Base64.getEncoder().encodeToString(("c" + client).getBytes(StandardCharsets.UTF_8));
-            return send(port, HttpMethod.POST, "/v3/lock/lock", JsonObject.of("name", name, "lease", etcdLease))
-                    .compose(lock -> send(
-                            port, HttpMethod.POST, "/v3/lock/unlock", JsonObject.of("key", lock.getString("key"))));
-        });
-        pairs.forEach(
-                (name, pair) -> window(pair, CLIENTS_MAX, name.equals("etcd") ? WINDOW_SECONDS : WARM_UP_SECONDS));
+        Pair own = this::leaseAndRelease;
+        Pair etcd = (client, turn) -> lockAndUnlock(etcdPorts.get(turn % NODES), etcdLease, client);
+        warmUp(own);
+        window(etcd, CLIENTS_MAX, WINDOW_SECONDS);
         System.out.println("| clients | rtm-locks, p50 of a pair, µs | etcd | ratio |\n|---|---|---|---|");
         for (int clients : List.of(1, CLIENTS_MAX)) {
             for (int round = 0; round < ROUNDS; round++) {
-                double[] micros = pairs.values().stream()
-                        .mapToDouble(pair -> window(pair, clients, WINDOW_SECONDS))
-                        .toArray();
+                double ownMicros = window(own, clients, WINDOW_SECONDS);
+                double etcdMicros = window(etcd, clients, WINDOW_SECONDS);
                 System.out.printf(
-                        "| %d | %.0f | %.0f | %.2f |%n", clients, micros[0], micros[1], micros[0] / micros[1]);
+                        "| %d | %.0f | %.0f | %.2f |%n", clients, ownMicros, etcdMicros, ownMicros / etcdMicros);
             }
         }
+    }
+
+    private Future<?> leaseAndRelease(int client, int turn) {
+        int port = servers.endpoints().get(turn % NODES).port();
+        String path = "/v1/channels/c" + client + "/leases";
+        String token = tokens.get(client);
+        return send(port, token, HttpMethod.POST, path, JsonObject.of("lockName", "l", "seconds", 60, "create", true))
+                .compose(lease ->
+                        send(port, token, HttpMethod.DELETE, path + "/" + lease.getString("id"), new JsonObject()));
+    }
+
+    private Future<?> lockAndUnlock(int port, String lease, int client) {
+        String name = Base64.getEncoder().encodeToString(("c" + client).getBytes(StandardCharsets.UTF_8));
+        return send(port, "", HttpMethod.POST, "/v3/lock/lock", JsonObject.of("name", name, "lease", lease))
+                .compose(lock -> send(
+                        port, "", HttpMethod.POST, "/v3/lock/unlock", JsonObject.of("key", lock.getString("key"))));
+    }
+
+    private void warmUp(Pair own) throws IOException {
+        long percent = 100;
+        for (int i = 0; i < WARM_UPS_MAX && percent > IDLE_PERCENT; i++) {
+            long before = compilerMillis();
+            window(own, i % 2 == 0 ? CLIENTS_MAX : 1, WARM_UP_SECONDS);
+            percent = (compilerMillis() - before) / (10L * WARM_UP_SECONDS);
+            System.out.printf("warming up: the compilers used %d%% of a core%n", percent);
+        }
+    }
+
+    private long compilerMillis() throws IOException {
+        return ProcessStatistics.cpuMillis(servers.pids()) - ProcessStatistics.cpuMillisWithoutCompiler(servers.pids());
+    }
+
+    private void awaitIdleNodes() {
+        AtomicLong lastMillis = new AtomicLong();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(5))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(IDLE_CHECK_MILLIS))
+                .until(() -> {
+                    long millis = ProcessStatistics.cpuMillis(servers.pids());
+                    return 100 * (millis - lastMillis.getAndSet(millis)) < IDLE_PERCENT * IDLE_CHECK_MILLIS;
+                });
     }
 
     /** Takes the lock of a client, and gives it back. The nodes take turns, as behind a load balancer. */
@@ -136,7 +184,8 @@ public final class LeaseBenchmark {
     }
 
     /** @return the median time of a pair, in µs */
-    private static double window(Pair pair, int clients, int seconds) {
+    private double window(Pair pair, int clients, int seconds) {
+        awaitIdleNodes();
         List<Long> nanos = Collections.synchronizedList(new ArrayList<>());
         long endNanos = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
         Future.all(IntStream.range(0, clients)
@@ -160,9 +209,9 @@ public final class LeaseBenchmark {
         });
     }
 
-    private Future<JsonObject> send(int port, HttpMethod method, String path, JsonObject body) {
+    private Future<JsonObject> send(int port, String token, HttpMethod method, String path, JsonObject body) {
         return http.request(method, port, "127.0.0.1", path).compose(request -> {
-            if (path.startsWith("/v1/")) {
+            if (!token.isEmpty()) {
                 request.putHeader("Authorization", "Bearer " + token);
             }
             return request.send(body.toBuffer())

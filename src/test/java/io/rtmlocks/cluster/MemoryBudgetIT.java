@@ -23,6 +23,7 @@ class MemoryBudgetIT {
 
     private static final HeapShares SHARES = new HeapShares(256L << 20);
     private static final int CONNECTIONS = 300;
+    private static final int PAGES = 1_000;
     private static final int WRITES_MAX = 5_000;
 
     /** Long values have the most copies in snapshots and logs. */
@@ -74,6 +75,28 @@ class MemoryBudgetIT {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> write(alice).isEmpty());
+        }
+    }
+
+    @Test
+    void pageThatWatchesTwoChannels_staysWithinTheBytesOfAConnection(@TempDir Path directory) throws IOException {
+        try (ProcessCluster cluster = new ProcessCluster(1, directory, Map.of())) {
+            openPages(cluster, 0, PAGES / 10);
+            long bytesBefore = cluster.liveHeapBytes(0);
+
+            openPages(cluster, PAGES / 10, PAGES);
+
+            assertThat((cluster.liveHeapBytes(0) - bytesBefore) / PAGES)
+                    .isBetween(HeapShares.CONNECTION_BYTES / 2L, (long) HeapShares.CONNECTION_BYTES);
+        }
+    }
+
+    /** Each has a user of its own, and shares a channel with two others. */
+    private static void openPages(ProcessCluster cluster, int first, int count) {
+        for (int i = first; i < first + count; i++) {
+            TestClient page = cluster.login(0, "page-" + i);
+            page.callSuccessfully("subscribe", "channel", "news");
+            page.callSuccessfully("subscribe", "channel", "document-" + i / 3);
         }
     }
 

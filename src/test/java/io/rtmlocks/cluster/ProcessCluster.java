@@ -30,7 +30,7 @@ final class ProcessCluster implements AutoCloseable {
     static final int SHARDS = 6;
 
     private static final long READY_SECONDS_MAX = 240;
-    private static final int CLIENTS_MAX = 500;
+    private static final int CLIENTS_MAX = 1_500;
 
     private final Path directory;
     private final List<Map<String, String>> environments = new ArrayList<>();

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +49,11 @@ class BackendRecipesTest {
             for (String program : List.of("locks.js", "program.js")) {
                 Files.copy(programs.resolve(program), app.resolve(program));
             }
-            install();
+            NodeRuntime.install(
+                    app,
+                    "jose@6.3.1",
+                    "pg@8.23.1",
+                    Path.of("src/main/js").toAbsolutePath().toString());
 
             NodeRuntime.Outcome outcome = NodeRuntime.run(List.of(
                     "--no-warnings",
@@ -63,26 +65,5 @@ class BackendRecipesTest {
 
             assertThat(outcome.output()).isEqualTo("all recipes work\n");
         }
-    }
-
-    private void install() throws IOException, InterruptedException {
-        Files.writeString(app.resolve("package.json"), "{\"type\": \"module\"}");
-        String sdk = Path.of("src/main/js").toAbsolutePath().toString();
-        Process npm = new ProcessBuilder(
-                        "npm",
-                        "install",
-                        "--silent",
-                        "--no-audit",
-                        "--no-fund",
-                        "--install-links",
-                        "jose@6.3.1",
-                        "pg@8.23.1",
-                        sdk)
-                .directory(app.toFile())
-                .redirectErrorStream(true)
-                .start();
-        // Node.js would make inherited streams non-blocking, and Surefire talks to this JVM through them.
-        String output = new String(npm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(npm.waitFor()).as(output).isZero();
     }
 }

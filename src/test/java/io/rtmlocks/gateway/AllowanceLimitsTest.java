@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.admin.AdminClient;
-import java.time.Duration;
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
-import io.rtmlocks.ops.Scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
+import io.rtmlocks.admin.AdminClient;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.ops.Scrape;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +166,9 @@ class AllowanceLimitsTest {
     }
 
     private long workOf(String userId) {
-        return new AdminClient(node.node().managementPort()).get("users/" + userId).getLong("work");
+        return new AdminClient(node.node().managementPort())
+                .get("users/" + userId)
+                .getLong("work");
     }
 
     @Test

@@ -29,6 +29,23 @@ public final class NodeRuntime {
         return Path.of(driver.createProcessBuilder().command().get(0));
     }
 
+    /** Makes a folder an app of ES modules with these packages. Needs npm on the path. */
+    public static void install(Path app, String... packages) throws IOException, InterruptedException {
+        Files.writeString(app.resolve("package.json"), "{\"type\": \"module\"}");
+        List<String> command =
+                new ArrayList<>(List.of("npm", "install", "--silent", "--no-audit", "--no-fund", "--install-links"));
+        command.addAll(List.of(packages));
+        Process npm = new ProcessBuilder(command)
+                .directory(app.toFile())
+                .redirectErrorStream(true)
+                .start();
+        // Node.js would make inherited streams non-blocking, and Surefire talks to this JVM through them.
+        String output = new String(npm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (npm.waitFor() != 0) {
+            throw new IOException(output);
+        }
+    }
+
     /** Runs Node in the project's directory. Throws if it takes more than four minutes. */
     public static Outcome run(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(executable().toString()));

@@ -21,7 +21,7 @@ import java.util.Set;
 final class CallInvariants implements Invariant {
 
     private static final Set<Integer> EXPECTED_STATUSES =
-            Set.of(Worker.NO_RESPONSE, 200, 201, 204, 404, 409, 410, 503, 504);
+            Set.of(Worker.NO_RESPONSE, 200, 201, 204, 404, 409, 410, 429, 503, 504);
 
     private static final int FORBIDDEN = 403;
 
@@ -62,7 +62,8 @@ final class CallInvariants implements Invariant {
     public void onResponse(Worker.Job job, long sentMillis, int status, JsonObject body) {
         boolean hasOutcome = job.method().equals("POST");
         boolean isLeaseGone = status == 410 && job.path().equals("leases");
-        boolean isRefused = (status >= 400 && status < 500 && !isLeaseGone) || (status == 503 && !job.hasKey());
+        boolean isTemporary = status == 429 || status == 503;
+        boolean isRefused = isTemporary ? !job.hasKey() : status >= 400 && status < 500 && !isLeaseGone;
         boolean isForSignedOut = simulation.signOuts().includes(job.body().getString("for", ""));
         if (!EXPECTED_STATUSES.contains(status) && !(status == FORBIDDEN && isForSignedOut)) {
             fail("%s gets %s", job, body);

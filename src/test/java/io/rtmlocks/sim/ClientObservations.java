@@ -69,10 +69,19 @@ final class ClientObservations {
         CommittedHistory.RequestKey request = new CommittedHistory.RequestKey(client.sessionId(), id);
         if (first != null
                 && !first.equals(text)
+                && !isSameGrantAgain(request, first, text)
                 && simulation.histories().stream().noneMatch(each -> each.mayHaveForgotten(request))) {
             throw new InvariantViolation(
                     "OneOutcome", client.name() + " heard " + first + ", and when it asked again " + text);
         }
+    }
+
+    /** The acquire of a grant that the session still has gets a new reply if the first one was dropped. */
+    private boolean isSameGrantAgain(CommittedHistory.RequestKey request, String first, String text) {
+        Long token = new JsonObject(first).getLong("fencingToken");
+        return token != null
+                && token.equals(new JsonObject(text).getLong("fencingToken"))
+                && simulation.histories().stream().anyMatch(each -> each.hasDropped(request));
     }
 
     /** Whether the client has seen the last event of each channel. */

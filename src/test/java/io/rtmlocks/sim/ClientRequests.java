@@ -22,6 +22,7 @@ final class ClientRequests {
     private static final Set<Integer> REFUSED = Set.of(-14_009, -12_019);
     private static final Set<Integer> EXPECTED_REJECTIONS =
             Set.of(-14_001, -14_003, -14_004, -14_006, -14_007, -14_008, -12_008, -12_014);
+    private static final int RATE_LIMITED = -10_021;
     private static final int FORBIDDEN = -14_010;
     private static final Set<Integer> NOT_THE_OWNER = Set.of(-14_006, -14_008);
     private static final long RETRY_MILLIS = 1_000;
@@ -198,21 +199,23 @@ final class ClientRequests {
             if (isOutcome) {
                 client.observations().checkSameOutcome(id, text);
             }
+        } else if (UNKNOWN_OUTCOME.contains(code) && text.contains("use a new id")) {
+            simulation.count("replies dropped for memory");
+            giveUp(pendingRequest);
         } else if (UNKNOWN_OUTCOME.contains(code) || mayBeApplied(pendingRequest, reply)) {
             pendingRequest.wasForbidden |= code == FORBIDDEN;
             simulation.count("outcomes unknown for a while");
-            scheduler.after(RETRY_MILLIS, () -> {
-                if (pendingRequests.get(id) == pendingRequest) {
-                    send(pendingRequest);
-                }
-            });
+            sendLater(pendingRequest, RETRY_MILLIS);
+        } else if (code == RATE_LIMITED) {
+            simulation.count("requests refused for their allowance");
+            sendLater(pendingRequest, reply.getLong("retryAfterMs"));
         } else if (REFUSED.contains(code)) {
             simulation.count("definite refusals");
             simulation.notifyInvariants(invariant -> invariant.onRefused(client, id));
-            onRefused(pendingRequest);
+            giveUp(pendingRequest);
         } else if (code == FORBIDDEN) {
             simulation.count("requests without a right");
-            onRefused(pendingRequest);
+            giveUp(pendingRequest);
         } else if (isOutcome) {
             pendingRequests.remove(id);
             onOutcome(pendingRequest, reply, text);
@@ -220,6 +223,21 @@ final class ClientRequests {
             throw new InvariantViolation(
                     "Protocol", client.name() + " asked " + pendingRequest.frame + " and heard " + text);
         }
+    }
+
+    /** A subscription that has been changed in the meantime is not asked for again. */
+    private void sendLater(PendingRequest request, long millis) {
+        scheduler.after(millis, () -> {
+            if (pendingRequests.get(request.id()) != request) {
+                return;
+            }
+            if (request.op().equals("subscribe")
+                    && lastSubscriptionRequestIds.get(Frames.channelOf(request.frame)) != request.id()) {
+                pendingRequests.remove(request.id());
+            } else {
+                send(request);
+            }
+        });
     }
 
     /**
@@ -233,7 +251,7 @@ final class ClientRequests {
                 : REFUSED.contains(code) && request.wasForbidden;
     }
 
-    private void onRefused(PendingRequest pendingRequest) {
+    private void giveUp(PendingRequest pendingRequest) {
         pendingRequests.remove(pendingRequest.id());
         client.heldLocks().releases().forget(pendingRequest.id());
         client.heldLocks().ends().onAcquireEnded(pendingRequest.id());

@@ -88,6 +88,11 @@ final class SignOuts implements Invariant {
         gateway.blocks().onSuccess(blocks -> blocks.forEach(block -> gateway.lift(block.userId())));
     }
 
+    /** Whether the user has been signed out at some time. */
+    boolean includes(String user) {
+        return !signOutsByUser.getOrDefault(user, Set.of()).isEmpty();
+    }
+
     /** Whether a gateway may have ended a session of this user, by a sign-out that has not taken effect in the shard. */
     boolean isAheadOf(int shard, String user) {
         return !signOutsByShard.getOrDefault(shard, Set.of()).containsAll(signOutsByUser.getOrDefault(user, Set.of()));

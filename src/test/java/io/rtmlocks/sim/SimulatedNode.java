@@ -314,8 +314,9 @@ final class SimulatedNode {
 
     /** On every second node, a few clients make a crowd. */
     private GatewaySettings settings(String node) {
+        int workPerSecond = simulation.workPerSecond();
         return new GatewaySettings(
-                CONFIGS.computeIfAbsent(node, SimulatedNode::config),
+                CONFIGS.computeIfAbsent(node + " " + workPerSecond, key -> config(node, workPerSecond)),
                 UNLIMITED,
                 List.of("secret"),
                 Times.DELIVERY_MILLIS,
@@ -324,7 +325,7 @@ final class SimulatedNode {
                 node.hashCode() % 2 == 0 ? FanOutLimits.STANDARD : new FanOutLimits(2, 2));
     }
 
-    private static Config config(String node) {
+    private static Config config(String node, int workPerSecond) {
         return Config.of(Map.ofEntries(
                 Map.entry("node.name", node),
                 Map.entry("data.dir", "simulated"),
@@ -336,6 +337,7 @@ final class SimulatedNode {
                 Map.entry("limits.acquirePerSecond", "0"),
                 Map.entry("limits.opsPerSecond", "0"),
                 Map.entry("limits.requestBurst", "0"),
+                Map.entry("limits.workPerSecond", "" + workPerSecond),
                 Map.entry("limits.subscriptionsPerUser", "" + UNLIMITED),
                 Map.entry("limits.inFlightPerSession", "1000"),
                 Map.entry("limits.refusalsInARow", "" + UNLIMITED),

@@ -80,6 +80,7 @@ final class Simulation {
     private static final long LOSS_DELAY_MILLIS = 1_000;
     private static final int EARLIER_VERSION = Math.max(FormatVersion.OLDEST, FormatVersion.CURRENT - 1);
     private static final long WIND_DOWN_MILLIS = 60_000;
+    private static final int SCARCE_WORK_PER_SECOND = 12;
     private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000_000_000;
     private static final long START_UTC_MILLIS = 1_800_000_000_000L;
 
@@ -97,6 +98,8 @@ final class Simulation {
 
     /** In one seed of five, clients send bursts to nodes that can take little work at a time. */
     private final boolean isOverloaded;
+
+    private final int workPerSecond;
 
     /** In two seeds of seven, the clients use up the budget for state. */
     private final boolean hasLittleMemory;
@@ -149,6 +152,7 @@ final class Simulation {
         this.hasSeveralGateways = Math.floorMod(seed, 3) == 0;
         this.hasClientsOverHttp = Math.floorMod(seed, 4) == 3;
         this.isOverloaded = Math.floorMod(seed, 5) == 4;
+        this.workPerSecond = Math.floorMod(seed, 7) >= 5 ? SCARCE_WORK_PER_SECOND : 0;
         this.hasLittleMemory = Math.floorMod(seed, 7) >= 5;
         this.hasSignOuts = Math.floorMod(seed, 5) == 3;
         this.signOuts = new SignOuts(this, scheduler, new SplittableRandom(~seed));
@@ -242,6 +246,11 @@ final class Simulation {
 
     boolean isOverloaded() {
         return isOverloaded;
+    }
+
+    /** The allowance of a user: none, or one that a few busy clients use up. */
+    int workPerSecond() {
+        return workPerSecond;
     }
 
     boolean hasClientsOverHttp() {

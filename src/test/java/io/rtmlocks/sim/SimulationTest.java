@@ -78,6 +78,7 @@ class SimulationTest {
                             "webhooks repeated",
                             "gaps told",
                             "requests refused for overload",
+                            "requests refused for their allowance",
                             "requests refused for memory");
         }
     }

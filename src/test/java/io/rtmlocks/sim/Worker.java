@@ -135,7 +135,7 @@ final class Worker {
             simulation.count("responses of the HTTP API with " + status);
             simulation.notifyInvariants(invariant -> invariant.onResponse(job, sentMillis, status, body));
             boolean isFull = body.getString("cause", "").matches("(STATE|SHARE)_FULL");
-            if (job.hasKey && !isFull && (status == NO_RESPONSE || status > 500)) {
+            if (job.hasKey && !isFull && (status == NO_RESPONSE || status == 429 || status > 500)) {
                 scheduler.after(random.nextInt(PAUSE_MILLIS_MAX), () -> run(job, onSuccess));
                 return;
             }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import java.util.function.Supplier;
-import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.budget.RateLimit;
+import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

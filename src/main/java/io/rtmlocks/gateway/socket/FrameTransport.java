@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import java.util.function.Supplier;
 import io.rtmlocks.budget.TimeShare;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Supplier;
 
 /**
  * Carries the texts of one connection: a WebSocket, or HTTP requests.

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.ReadThrottle;
-import io.rtmlocks.budget.Cost;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.budget.BufferBudget;
+import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.HttpRequestGate;
+import io.rtmlocks.budget.ReadThrottle;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.socket.AcceptThrottle.AcceptRate;
 import io.rtmlocks.telemetry.Limit;
@@ -101,7 +101,10 @@ final class HandshakeGuard {
         throttledListener = listener;
         synchronized (connectionLimits) {
             if (listener.pipeline().get(AcceptThrottle.class) == null) {
-                AcceptRate rate = new AcceptRate(limits, address -> nodeLimits.allowances().ofTraffic(address).admitConnection(acceptMicros), timers.monotonicMillis());
+                AcceptRate rate = new AcceptRate(
+                        limits,
+                        address -> nodeLimits.allowances().ofTraffic(address).admitConnection(acceptMicros),
+                        timers.monotonicMillis());
                 listener.pipeline()
                         .addFirst(new AcceptThrottle(
                                 rate, timers::monotonicMillis, meters::limitExceeded, afterCurrentTurn));

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.budget.Allowances;
 import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.time.NodeClocks;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
  *
  * @param nanos the clock by which the time for reading is measured
  */
-public record NodeLimits(ConnectionLimits connections, Allowances allowances, BufferBudget buffers, LongSupplier nanos) {
+public record NodeLimits(
+        ConnectionLimits connections, Allowances allowances, BufferBudget buffers, LongSupplier nanos) {
 
     /** The budget has room for a few of the largest messages, however large those are set. */
     private static final long FRAMES_IN_BUDGET_MIN = 8;
@@ -27,6 +28,6 @@ public record NodeLimits(ConnectionLimits connections, Allowances allowances, Bu
                 new ConnectionLimits(config.limits(), connectionsMax, monotonicMillis.getAsLong()),
                 new Allowances(config.limits(), monotonicMillis),
                 new BufferBudget(bufferBytes, monotonicMillis),
- clocks.nanos());
+                clocks.nanos());
     }
 }

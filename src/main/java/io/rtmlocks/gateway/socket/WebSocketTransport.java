@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.ReadThrottle;
-import java.util.function.Supplier;
-import io.rtmlocks.budget.TimeShare;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.budget.ConnectionBuffers;
+import io.rtmlocks.budget.ReadThrottle;
+import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
@@ -18,6 +17,7 @@ import io.vertx.core.http.WebSocketFrameType;
 import io.vertx.core.internal.http.WebSocketInternal;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A WebSocket. For speed, whole texts go past Vert.x: see {@link InboundFrameHandler}, {@link WriteCoalescer} and {@link TextFrame}. */

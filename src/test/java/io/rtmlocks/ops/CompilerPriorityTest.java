@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.ops;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** The loss of a node lowers the priority of the optimizing compiler, and of no other thread. */
+@Tag(Tags.SLOW)
+@EnabledOnOs(OS.LINUX)
+class CompilerPriorityTest {
+
+    private static final int NICENESS_FIELD = 16;
+
+    @Test
+    void lostNode_lowersOnlyTheCompiler() throws IOException {
+        Process jvm = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        WaitingMain.class.getName())
+                .start();
+        try {
+            assertThat(jvm.getInputStream().read()).isNotNegative();
+            int usual = nicenessByThread(jvm).get("java");
+            CompilerPriority priority = new CompilerPriority(jvm.pid());
+
+            for (int runningNodes : List.of(1, 3, 3, 2)) {
+                priority.onRunningNodes(runningNodes);
+            }
+
+            Awaitility.await().until(() -> nicenessByThread(jvm).get("C2 CompilerThre") >= 10);
+            assertThat(nicenessByThread(jvm)).containsEntry("java", usual).containsEntry("C1 CompilerThre", usual);
+        } finally {
+            jvm.destroyForcibly();
+        }
+    }
+
+    private static Map<String, Integer> nicenessByThread(Process process) throws IOException {
+        Map<String, Integer> all = new TreeMap<>();
+        try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(process.pid()), "task"))) {
+            for (Path thread : threads.toList()) {
+                String[] parts = Files.readString(thread.resolve("stat")).split(" \\(|\\) ");
+                all.merge(parts[1], Integer.valueOf(parts[2].split(" ")[NICENESS_FIELD]), Math::max);
+            }
+        }
+        return all;
+    }
+
+    static final class WaitingMain {
+        private WaitingMain() {}
+
+        public static void main(String[] arguments) throws IOException {
+            System.out.println("started");
+            System.exit(System.in.read());
+        }
+    }
+}
