@@ -5,8 +5,8 @@ import io.rtmlocks.config.Config.GatewayLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that one user, or one address, may cause at this node, in units of {@link Cost}. It refills by the {@link RefillClock} and saves up for a
- * burst. When it is used up, requests are {@linkplain #draw refused}.
+ * The work that one user, or one address, may cause at this node, in units of {@link Cost}. It refills by the {@link RefillClock} and
+ * saves up for a burst. When it is used up, requests are {@linkplain #draw refused}.
  *
  * <p>A burst must not reach the node in one piece, or other clients would wait behind it. So work is also {@linkplain #pace paced}: beyond
  * a second's worth, it is spread out at {@value #PACE_FACTOR} times the rate. While the allowance is used up, the pace is the rate itself,
@@ -26,7 +26,6 @@ public final class Allowance {
     private static final double BURST_SPEED_MIN = 0.25;
 
     private static final int EVENTS_FACTOR = 3;
-    private static final int EVENTS_BURST_SECONDS = 2;
     private static final int OPEN_READS_MAX = 4;
     private static final int OPEN_SMALL_READS_MAX = 64;
     private static final int LARGE_REPLY_COST = 10;
@@ -63,7 +62,7 @@ public final class Allowance {
         this.isLimited = perSecond > 0;
         this.work = new RateLimit(perSecond, Math.max(burstMin, perSecond * BURST_SECONDS), nowMillis);
         this.events =
-                new RateLimit(perSecond * EVENTS_FACTOR, perSecond * EVENTS_FACTOR * EVENTS_BURST_SECONDS, nowMillis);
+                new RateLimit(perSecond * EVENTS_FACTOR, (int) Math.min(Integer.MAX_VALUE, (long) perSecond * EVENTS_FACTOR * BURST_SECONDS), nowMillis);
         this.pace = new RateLimit(perSecond, paceMillis());
         this.time = new TimeShare(perSecond, clock::millis);
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts what one TCP connection holds towards the {@link BufferBudget}, and decides whether it is read. It is not read while its client
- * does not read, while its {@link Intake} is full, while its {@link ReadThrottle} holds bytes back, or while the budget is tight.
+ * does not read, while its {@link Intake} is full, while its {@link ReadThrottle} holds bytes back, or while the budget is
+ * tight.
  *
  * <p>Sits between TLS and the decoder. Confined to the event loop of the connection.
  */

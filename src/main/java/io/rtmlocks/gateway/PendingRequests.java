@@ -89,7 +89,9 @@ final class PendingRequests {
     /** The client has another connection, and repeats there what has no reply. Only waits go on without that. */
     void dropRepeated() {
         for (PendingRequest request : all()) {
-            if (!request.isWaitingAcquire()) {
+            if (request.isWaitingAcquire()) {
+                request.isPossiblyApplied = true;
+            } else {
                 byId.remove(request.id());
                 if (!request.isSurelyNotApplied()) {
                     markOutcomeUnknown(request.id());
@@ -204,7 +206,7 @@ final class PendingRequests {
             }
         }
 
-        /** Whether a shard may have applied an earlier copy of the request. */
+        /** Whether a shard may have applied an earlier copy of the request, or the client may be sending another. */
         boolean isPossiblyApplied() {
             return isPossiblyApplied;
         }

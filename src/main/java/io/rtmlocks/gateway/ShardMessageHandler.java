@@ -219,7 +219,10 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         complete(session, pending, error, frame);
     }
 
-    /** An earlier copy of the request may still be applied, if the shard got one. */
+    /**
+     * Another copy of the request may still be applied: one that the shard got earlier, or the one with which the client repeats the request
+     * on its next connection, before it reads this refusal there.
+     */
     @Override
     public void notAccepted(Effect.NotAccepted effect) {
         String cause = effect.isOverloaded() ? "OVERLOADED" : "DISK_FULL";
@@ -235,7 +238,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (session == null || pending == null) {
             return;
         }
-        boolean isOutcomeUnknown = pending.isPossiblyApplied();
+        boolean isOutcomeUnknown = pending.isPossiblyApplied() || !session.delivery().isOpen();
         if (isOutcomeUnknown) {
             session.requests().markOutcomeUnknown(effect.requestId());
         }

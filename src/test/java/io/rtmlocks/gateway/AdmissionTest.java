@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
@@ -77,6 +79,29 @@ class AdmissionTest {
         gateway.deliver(1, 0, new Effect.NotAccepted(alice.sessionId, id, true, false));
 
         assertOverloaded(alice.reply(id));
+    }
+
+    /** The client repeats the wait as soon as it has the reply to its login, and that copy may be granted. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitIsRefusedAroundAResume_outcomeIsUnknown(boolean isBeforeResume) {
+        TestClient former = gateway.login("alice");
+        long id = former.send("acquireLock", "channel", "c", "lockName", "l", "retry", true);
+        former.awaitReplies();
+        former.disconnect();
+        Awaitility.await().until(() -> gateway.counts().connections() == 0);
+        Effect refusal = new Effect.NotAccepted(former.sessionId, id, true, false);
+
+        if (isBeforeResume) {
+            gateway.deliver(1, sentEffects++, refusal);
+        }
+        TestClient alice = resume(former, true);
+        confirm(awaitResumes(1).get(0));
+        if (!isBeforeResume) {
+            gateway.deliver(1, sentEffects++, refusal);
+        }
+
+        TestClient.assertRefused(-14002, alice.reply(id));
     }
 
     private static void assertOverloaded(JsonObject reply) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import java.util.regex.Pattern;
+import java.util.regex.MatchResult;
+import java.util.List;
 import io.rtmlocks.lock.ChannelKey;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
@@ -10,6 +13,8 @@ import java.util.Set;
 
 /** Records the frames that a client gets in its session, and checks them against the protocol (protocol.md §1, §4, §5, §6). */
 final class ClientObservations {
+
+    private static final Pattern FENCING_TOKEN = Pattern.compile("\"fencingToken\":\\d+");
 
     private final Simulation simulation;
     private final Client client;
@@ -78,10 +83,13 @@ final class ClientObservations {
 
     /** The acquire of a grant that the session still has gets a new reply if the first one was dropped. */
     private boolean isSameGrantAgain(CommittedHistory.RequestKey request, String first, String text) {
-        Long token = new JsonObject(first).getLong("fencingToken");
-        return token != null
-                && token.equals(new JsonObject(text).getLong("fencingToken"))
+        return !tokensOf(first).isEmpty()
+                && tokensOf(first).equals(tokensOf(text))
                 && simulation.histories().stream().anyMatch(each -> each.hasDropped(request));
+    }
+
+    private static List<String> tokensOf(String reply) {
+        return FENCING_TOKEN.matcher(reply).results().map(MatchResult::group).toList();
     }
 
     /** Whether the client has seen the last event of each channel. */
