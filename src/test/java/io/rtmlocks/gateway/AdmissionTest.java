@@ -98,6 +98,8 @@ class AdmissionTest {
         TestClient alice = resume(former, true);
         confirm(awaitResumes(1).get(0));
         if (!isBeforeResume) {
+            // The first report lacks the wait, so the gateway asks again.
+            confirm(awaitResumes(2).get(1));
             gateway.deliver(1, sentEffects++, refusal);
         }
 
