@@ -16,7 +16,9 @@ settings.configure(
 )
 django.setup()
 
+import hooks
 import shop
+import stock
 from django.core.servers.basehttp import run
 from django.core.wsgi import get_wsgi_application
 from django.db import connection
@@ -33,10 +35,17 @@ def checkout(request, order):
     return shop.checkout(request, order)
 
 
+def hold_ended(request):
+    """Both guides have a view for the webhook."""
+    response = hooks.locks_hook(request)
+    return shop.hold_ended(request) if response.status_code == 204 else response
+
+
 urlpatterns = [
     path("checkout/<order>", checkout),
     path("paid/<order>", shop.paid),
-    path("hold-ended", shop.hold_ended),
+    path("hold-ended", hold_ended),
+    path("restocked", lambda request: JsonResponse(sorted(stock.restocked), safe=False)),
     path("orders", lambda request: JsonResponse(dict(Order.objects.values_list("id", "state")))),
 ]
 

@@ -21,10 +21,6 @@ public final class Allowance {
 
     private static final int BURST_SECONDS = 10;
     private static final int PACE_FACTOR = 2;
-
-    /** Ordinary users have bursts too, so congestion slows those down less than the refill. */
-    private static final double BURST_SPEED_MIN = 0.25;
-
     private static final int EVENTS_FACTOR = 3;
     private static final int OPEN_READS_MAX = 4;
     private static final int OPEN_SMALL_READS_MAX = 64;
@@ -61,8 +57,10 @@ public final class Allowance {
         this.clock = clock;
         this.isLimited = perSecond > 0;
         this.work = new RateLimit(perSecond, Math.max(burstMin, perSecond * BURST_SECONDS), nowMillis);
-        this.events =
-                new RateLimit(perSecond * EVENTS_FACTOR, (int) Math.min(Integer.MAX_VALUE, (long) perSecond * EVENTS_FACTOR * BURST_SECONDS), nowMillis);
+        this.events = new RateLimit(
+                perSecond * EVENTS_FACTOR,
+                (int) Math.min(Integer.MAX_VALUE, (long) perSecond * EVENTS_FACTOR * BURST_SECONDS),
+                nowMillis);
         this.pace = new RateLimit(perSecond, paceMillis());
         this.time = new TimeShare(perSecond, clock::millis);
     }
@@ -137,8 +135,9 @@ public final class Allowance {
         return pace(cost, cost);
     }
 
+    /** A burst gets one rate on top of the refill, so it is over after the same time however slow that is. */
     private void takePaceOfBurst(int cost) {
-        takePace(cost / Math.max(BURST_SPEED_MIN, clock.speed()));
+        takePace(cost * PACE_FACTOR / (PACE_FACTOR - 1 + clock.speed()));
     }
 
     private void takePace(double cost) {

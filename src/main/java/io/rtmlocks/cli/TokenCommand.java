@@ -62,7 +62,8 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                     "The rights of the token. Default: auth.defaultAllow. PATTERN is a channel or CHANNEL/LOCK; * matches any "
                             + "text. OPS is * or a comma-separated list of "
                             + "subscribe, get, set, acquire, release, revoke, remove, storage.read and "
-                            + "storage.write. A subscription to storage also needs storage.read. The option can be repeated."
+                            + "storage.write, and for the HTTP API delegate, journal and signOut. A subscription to "
+                            + "storage also needs storage.read. The option can be repeated."
                 })
         private @Nullable List<String> allow;
 

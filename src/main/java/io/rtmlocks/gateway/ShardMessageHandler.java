@@ -238,7 +238,8 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (session == null || pending == null) {
             return;
         }
-        boolean isOutcomeUnknown = pending.isPossiblyApplied() || !session.delivery().isOpen();
+        boolean isOutcomeUnknown =
+                pending.isPossiblyApplied() || !session.delivery().isOpen();
         if (isOutcomeUnknown) {
             session.requests().markOutcomeUnknown(effect.requestId());
         }

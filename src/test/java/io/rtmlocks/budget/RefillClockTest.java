@@ -64,6 +64,20 @@ class RefillClockTest {
         assertThat(mallory.draw(1)).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void flood_isRefusedAfterTenSeconds_withAndWithoutCongestion(int slowCount) {
+        pass(2, 1, slowCount, 20);
+        Allowance mallory = allowances.ofUser("mallory");
+        long startMillis = nowMillis;
+
+        do {
+            nowMillis += mallory.pace(100, 1);
+        } while (mallory.draw(100) == 0);
+
+        assertThat(nowMillis - startMillis).isBetween(8_000L, 10_000L);
+    }
+
     @Test
     void fullSpeed_returnsWithinHalfAMinute_evenWithoutReplies() {
         pass(2, 1, 2, 20);

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackendGuideIT {
 
     private static final String GUIDE = "src/docs/guides/use-the-http-api.md";
+    private static final String WEBHOOK_GUIDE = "src/docs/guides/journal-and-webhooks.md";
     private static final String PYTHON = "/usr/bin/python3";
     private static final String WEBHOOK_SECRET = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIz";
     private static final int KILLED = 0;
@@ -176,6 +177,7 @@ class BackendGuideIT {
         ApiClient again = new ApiClient(nodes.get(2).webPort(), ApiClient.token("mallory", "*=*"));
         patiently().until(() -> again.get("channels/hall/locks").status() == 401);
         patiently().untilAsserted(() -> assertThat(orders()).containsEntry("o4", "restocked"));
+        assertThat(post("restocked", "").body()).isEqualTo("[\"s4\", \"s5\", \"s6\"]");
     }
 
     private static TestClient login(ProcessCluster cluster, String user) {
@@ -236,6 +238,8 @@ class BackendGuideIT {
                     folder.resolve(file),
                     JavaExamples.code(GUIDE, file.endsWith(".py") ? "python" : "php", " " + file + "\n"));
         }
+        Files.writeString(folder.resolve("hooks.py"), JavaExamples.code(WEBHOOK_GUIDE, "python", " hooks.py\n"));
+        Files.copy(Path.of("src/test/resources/shop/stock.py"), folder.resolve("stock.py"));
         Files.copy(Path.of("src/test/resources/shop/server.py"), folder.resolve("server.py"));
         Files.copy(
                 Path.of("src/test/resources/shop/models.py"),

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import java.util.regex.Pattern;
-import java.util.regex.MatchResult;
-import java.util.List;
 import io.rtmlocks.lock.ChannelKey;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** Records the frames that a client gets in its session, and checks them against the protocol (protocol.md §1, §4, §5, §6). */
 final class ClientObservations {

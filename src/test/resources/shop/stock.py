@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the view of journal-and-webhooks.md calls. It notes the seats."""
+restocked = set()
+
+
+def restock(channel, seat, hold):
+    restocked.add(seat)
+
+
+def reconcile():
+    pass
