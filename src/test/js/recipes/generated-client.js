@@ -40,6 +40,7 @@ await call("removeLock", { lockName: "s1", onlyIfFree: true });
 
 assert.equal((await call("readJournal", { lock: "s1" })).events.length, 8);
 const { holds } = await call("listHolds", { lock: "s1", $from: "2020-01-01T00:00:00Z" });
-assert.deepEqual(holds.map((hold) => `${hold.owner} ${hold.cause}`), ["alice COMMITTED", "bob RELEASED", "carol REVOKED", "mallory REVOKED"]);
+const ends = holds.map((hold) => `${hold.owner} ${hold.cause}`);
+assert.deepEqual(ends, ["alice COMMITTED", "bob RELEASED", "carol REVOKED", "mallory REVOKED"]);
 
 console.log(`operations that were not called: ${unused.size}`);

@@ -157,7 +157,7 @@ public final class ReadThrottle extends ChannelInboundHandlerAdapter {
     }
 
     private void retryLater(ChannelHandlerContext context) {
-        long delayMillis = retryMillis - Math.floorMod(nowMillis(), RETRY_MILLIS_MIN);
+        int delayMillis = retryMillis - Math.floorMod(nowMillis(), RETRY_MILLIS_MIN);
         Future<?> unused = context.executor().schedule(() -> retry(context), delayMillis, TimeUnit.MILLISECONDS);
     }
 

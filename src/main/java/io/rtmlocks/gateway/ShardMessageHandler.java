@@ -220,8 +220,8 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
     }
 
     /**
-     * Another copy of the request may still be applied: one that the shard got earlier, or the one with which the client repeats the request
-     * on its next connection, before it reads this refusal there.
+     * Another copy of the request may still be applied: one that the shard got earlier, or the one with which the client repeats the
+     * request on its next connection, before it reads this refusal there.
      */
     @Override
     public void notAccepted(Effect.NotAccepted effect) {

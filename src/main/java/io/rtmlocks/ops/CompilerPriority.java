@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /**
  * Lets the JVM's optimizing compiler give way to the threads that serve clients, from the first time that the cluster loses a node.
  *
- * <p>For speed: when a node is lost, its owners have seconds to resume at the others. That runs code which has hardly run before, and on two
- * cores the compiler then takes half of the processor time. The priority is not lowered from the start, because a node that is busy from
- * the start would take minutes longer to reach its full speed, and only root could raise it again.
+ * <p>For speed: when a node is lost, its owners have seconds to resume at the others. That runs code which has hardly run before, and on
+ * two cores the compiler then takes half of the processor time. The priority is not lowered from the start, because a node that is busy
+ * from the start would take minutes longer to reach its full speed, and only root could raise it again.
  *
  * <p>Java has no call for this, so it needs Linux and {@code renice}. Elsewhere it does nothing.
  */
