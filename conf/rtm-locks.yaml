@@ -289,7 +289,7 @@ limits:
   # have not read yet. Near it, the node closes the connections that hold the most. 0 means an eighth of the heap.
   bufferBytes: 0
   # The number of connections to this node; any more are closed (1013). Each takes a few tens of kilobytes and a file descriptor. 0 means
-  # as many as fit into the heap: about 26,000 with 512 MiB.
+  # as many as fit into the heap: about 18,700 with 512 MiB.
   connections: 0
   # The number of connections from one address, or from one /64 network for IPv6; any more are refused with 429. 0 for no limit.
   # Behind a proxy, all clients have the same address: set this and handshakesPerSecondPerAddress to 0, and limit clients in the proxy.

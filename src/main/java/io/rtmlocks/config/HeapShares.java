@@ -10,8 +10,8 @@ public record HeapShares(long heapBytes) {
     /** What an idle node needs. */
     public static final long PROCESS_BYTES = 24L << 20;
 
-    /** A connection with a session and a few subscriptions, without its buffers. */
-    public static final int CONNECTION_BYTES = 10 << 10;
+    /** A connection with a session and two subscriptions, without its buffers. */
+    public static final int CONNECTION_BYTES = 14 << 10;
 
     private static final int STATE_DIVISOR = 4;
     private static final int BUFFER_DIVISOR = 8;

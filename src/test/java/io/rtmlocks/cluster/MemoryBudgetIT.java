@@ -80,7 +80,7 @@ class MemoryBudgetIT {
 
     @Test
     void pageThatWatchesTwoChannels_staysWithinTheBytesOfAConnection(@TempDir Path directory) throws IOException {
-        try (ProcessCluster cluster = new ProcessCluster(1, directory, Map.of())) {
+        try (ProcessCluster cluster = new ProcessCluster(1, directory, Map.of("RTM_HTTP_THREADS", "1"))) {
             openPages(cluster, 0, PAGES / 10);
             long bytesBefore = cluster.liveHeapBytes(0);
 
@@ -91,11 +91,11 @@ class MemoryBudgetIT {
         }
     }
 
-    /** Each has a user of its own, and shares a channel with two others. */
+    /** Each has a user of its own, and shares its channels with two others and with nineteen. */
     private static void openPages(ProcessCluster cluster, int first, int count) {
         for (int i = first; i < first + count; i++) {
             TestClient page = cluster.login(0, "page-" + i);
-            page.callSuccessfully("subscribe", "channel", "news");
+            page.callSuccessfully("subscribe", "channel", "team-" + i / 20);
             page.callSuccessfully("subscribe", "channel", "document-" + i / 3);
         }
     }

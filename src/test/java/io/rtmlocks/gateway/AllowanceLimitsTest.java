@@ -117,7 +117,7 @@ class AllowanceLimitsTest {
         int port = node.node().managementPort();
 
         Awaitility.await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
-            for (int i = 0; i < 100; i++) {
+            for (int i = 0; i < 500; i++) {
                 try (RawClient stranger = new RawClient(node.port())) {
                     stranger.write(head);
                 } catch (UncheckedIOException reset) {
@@ -168,6 +168,7 @@ class AllowanceLimitsTest {
     private long workOf(String userId) {
         return new AdminClient(node.node().managementPort())
                 .get("users/" + userId)
+                .getJsonObject("user")
                 .getLong("work");
     }
 

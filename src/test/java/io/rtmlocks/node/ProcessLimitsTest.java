@@ -31,11 +31,11 @@ class ProcessLimitsTest {
 
     @Test
     void limitsOutOfReach_areNamed() {
-        assertThat(warnings(new ProcessLimits(50_000, 1L << 30), false)).containsExactly("few-descriptors");
+        assertThat(warnings(new ProcessLimits(50_000, 2L << 30), false)).containsExactly("few-descriptors");
         assertThat(warnings(new ProcessLimits(70_000, 512L << 20), false)).containsExactly("small-heap");
         assertThat(warnings(new ProcessLimits(20_000, 512L << 20), true)).isEmpty();
-        assertThat(warnings(new ProcessLimits(1_024, 1L << 30), true)).containsExactly("few-descriptors");
-        assertThat(warnings(new ProcessLimits(70_000, 1L << 30), false)).isEmpty();
+        assertThat(warnings(new ProcessLimits(1_024, 2L << 30), true)).containsExactly("few-descriptors");
+        assertThat(warnings(new ProcessLimits(70_000, 2L << 30), false)).isEmpty();
         assertThat(ProcessLimits.current().fileDescriptors()).isPositive();
     }
 }

@@ -144,7 +144,8 @@ class ArchitectureTest {
 
     /** They read what the kernel or the node itself has written. */
     private static final String READERS_OF_OTHER_FILES =
-            ".*\\.(cli\\.(InheritedDescriptors|NativeText|ProcessFamily|ProcessStatus)|log\\.EarlierGrants|time\\.BootClock)(\\$.*)?";
+            ".*\\.(cli\\.(InheritedDescriptors|NativeText|ProcessFamily|ProcessStatus)|log\\.EarlierGrants"
+                    + "|ops\\.CompilerPriority|time\\.BootClock)(\\$.*)?";
 
     private static final Pattern STANDARD_STREAMS =
             Pattern.compile("java.lang.System.(out|err)|picocli.CommandLine.get(Out|Err)\\(\\)");
