@@ -134,6 +134,12 @@ class ClusterIT {
         cluster.kill(0);
 
         TestClient reconnected = resumeEventually(2, alice);
+        while (reconnected.loginReply.getJsonArray("held").size() < LOCKS) {
+            // The login has left out a shard whose election was slow. Its return closes the connection.
+            assertThat(reconnected.loginReply.getBoolean("partial")).isTrue();
+            assertThat(reconnected.closeCode()).isEqualTo(1013);
+            reconnected = resumeEventually(2, reconnected);
+        }
         assertThat(reconnected.loginReply.getJsonArray("held")).hasSize(LOCKS);
         for (int i = 0; i < LOCKS; i++) {
             callUntilSuccess(
