@@ -51,7 +51,7 @@ public final class OverHttpBenchmark {
                     .setURI("/rtm");
             System.out.println("| | WebSocket | HTTP | ratio |\n|---|---|---|---|");
             for (int round = 0; round < ROUNDS; round++) {
-                Cost webSocket = measure(servers, () -> TestClient.connect(webSockets, options));
+                Cost webSocket = measure(servers, () -> TestClient.connect(vertx, webSockets, options));
                 Cost overHttp = measure(servers, () -> TestClient.connectOverHttp(vertx, http, port));
                 print("grant of a free lock, p50, µs", webSocket.grantMicros, overHttp.grantMicros);
                 print("processor time of 1,000 idle clients, ms/s", webSocket.idleMillis, overHttp.idleMillis);

@@ -80,6 +80,7 @@ class InvalidMessagesTest {
                                 .filter(each -> !each.name().equals("stranger"))
                                 .forEach(each -> nodeAddress.complete(NodeBus.addressOf(each.id()))));
         alice = TestClient.connect(
+                clientVertx,
                 webSockets,
                 new WebSocketConnectOptions()
                         .setHost("127.0.0.1")

@@ -108,8 +108,10 @@ class AddressesIT {
 
     /** All shards serve a client of the node. */
     private static void acquire(int node, String lock) {
+        Vertx vertx = Vertx.vertx();
         TestClient client = TestClient.connect(
-                Vertx.vertx().createWebSocketClient(),
+                vertx,
+                vertx.createWebSocketClient(),
                 new WebSocketConnectOptions()
                         .setHost("n" + node + ".test")
                         .setPort(8080)

@@ -42,6 +42,7 @@ class DistantNodesTest {
         List<Node> nodes = RunningCluster.await(Future.all(starting)).list();
         try {
             TestClient client = TestClient.connect(
+                    vertx,
                     vertx.createWebSocketClient(),
                     new WebSocketConnectOptions()
                             .setHost("127.0.0.1")

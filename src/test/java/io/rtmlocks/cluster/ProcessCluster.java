@@ -197,6 +197,7 @@ final class ProcessCluster implements AutoCloseable {
     /** Connects a client without logging in. */
     TestClient connect(int node) {
         return TestClient.connect(
+                vertx,
                 webSockets,
                 new WebSocketConnectOptions()
                         .setHost(addresses.get(node).webHost())

@@ -132,7 +132,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
                 .setHost("127.0.0.1")
                 .setPort(gateway.port())
                 .setURI("/rtm");
-        return TestClient.connect(webSockets, options);
+        return TestClient.connect(vertx, webSockets, options);
     }
 
     /** The commands that the gateway has sent to the shard of {@link #CHANNEL}. */

@@ -97,6 +97,7 @@ public final class RunningCluster implements AutoCloseable {
     /** A client that is connected to a node, and not logged in. */
     public TestClient connect(int number) {
         return TestClient.connect(
+                vertx,
                 webSockets,
                 new WebSocketConnectOptions()
                         .setHost("127.0.0.1")

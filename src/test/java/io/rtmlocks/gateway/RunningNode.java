@@ -133,7 +133,7 @@ public final class RunningNode implements AutoCloseable {
 
     private TestClient connect(WebSocketConnectOptions options, String uri) {
         options.setHost("127.0.0.1").setPort(port()).setURI(uri);
-        TestClient client = TestClient.connect(webSockets, options);
+        TestClient client = TestClient.connect(vertx, webSockets, options);
         clients.add(client);
         return client;
     }

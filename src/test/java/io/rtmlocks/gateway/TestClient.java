@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.WebSocket;
@@ -43,11 +44,18 @@ public final class TestClient {
         link.open(this::onText, this::onClose);
     }
 
-    public static TestClient connect(WebSocketClient webSockets, WebSocketConnectOptions options) {
-        return RunningNode.await(webSockets.connect(options).map(socket -> {
-            socket.pause();
-            return new TestClient(new ClientLink.OfWebSocket(webSockets, socket));
-        }));
+    /**
+     * Connects from an event loop. Another thread could set the handlers too late, when the node has already closed the socket.
+     *
+     * @param vertx that of {@code webSockets}
+     */
+    public static TestClient connect(Vertx vertx, WebSocketClient webSockets, WebSocketConnectOptions options) {
+        Promise<TestClient> client = Promise.promise();
+        vertx.runOnContext(v -> webSockets
+                .connect(options)
+                .map(socket -> new TestClient(new ClientLink.OfWebSocket(webSockets, socket.pause())))
+                .onComplete(client));
+        return RunningNode.await(client.future());
     }
 
     /** A client without a WebSocket. */

@@ -88,6 +88,7 @@ class TlsTest {
                         .setTrustAll(true)
                         .setVerifyHost(false));
         TestClient alice = TestClient.connect(
+                node.vertx(),
                 webSockets,
                 new WebSocketConnectOptions()
                         .setHost("127.0.0.1")

@@ -11,7 +11,6 @@ import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -48,19 +47,18 @@ class DevNodesTest {
                 assertThat(jsonOf(cluster.node(i), TICKET_KEYS)).isEqualTo(jsonOf(cluster.node(0), TICKET_KEYS));
             }
 
-            WebSocketClient webSockets = vertx.createWebSocketClient();
             Node last = cluster.node(2);
             for (String page : List.of("http://localhost:" + port, "http://127.0.0.1:" + (port + 1))) {
-                connect(webSockets, last, page).login("alice");
+                connect(vertx, last, page).login("alice");
             }
-            connect(webSockets, last, "https://shop.example").login("alice");
+            connect(vertx, last, "https://shop.example").login("alice");
             for (String page : List.of(
                     "http://localhost:" + (port + 3),
                     "https://localhost:" + port,
                     "http://localhost",
                     "http://192.168.0.1:" + port,
                     "http://node-1:" + port)) {
-                assertThat(connect(webSockets, last, page).closeCode()).as(page).isEqualTo(4403);
+                assertThat(connect(vertx, last, page).closeCode()).as(page).isEqualTo(4403);
             }
         } finally {
             RunningNode.await(vertx.close());
@@ -199,9 +197,10 @@ class DevNodesTest {
         return new JsonObject(response.body());
     }
 
-    private static TestClient connect(WebSocketClient webSockets, Node node, String page) {
+    private static TestClient connect(Vertx vertx, Node node, String page) {
         return TestClient.connect(
-                webSockets,
+                vertx,
+                vertx.createWebSocketClient(),
                 new WebSocketConnectOptions()
                         .setHost("127.0.0.1")
                         .setPort(node.httpPort())
