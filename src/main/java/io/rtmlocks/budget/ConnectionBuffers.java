@@ -12,6 +12,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +60,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private boolean isStopped;
     private boolean isRecheckScheduled;
 
-    /** @param onEvicted run on the event loop of the connection, before the budget closes it */
-    ConnectionBuffers(Channel channel, BufferBudget budget, Intake intake, Runnable onEvicted) {
+    /** See {@link HttpRequestGate#install}. */
+    ConnectionBuffers(
+            Channel channel, BufferBudget budget, @Nullable ReadThrottle throttle, Intake intake, Runnable onEvicted) {
         this.channel = channel;
         this.intake = intake;
-        this.throttle = channel.pipeline().get(ReadThrottle.class);
+        this.throttle = throttle;
         if (throttle != null) {
             throttle.setListener(this::update);
         }
@@ -92,7 +94,15 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         intake = frames;
     }
 
-    public void setLoggedIn(boolean isLoggedIn) {
+    /** The token of a WebSocket has been accepted. From now on its user pays for reading. */
+    public void onLoggedIn(Supplier<TimeShare> user) {
+        setLoggedIn(true);
+        if (throttle != null) {
+            throttle.onLoggedIn(user);
+        }
+    }
+
+    void setLoggedIn(boolean isLoggedIn) {
         holder.setLoggedIn(isLoggedIn);
     }
 

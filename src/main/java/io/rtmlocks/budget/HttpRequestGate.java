@@ -98,7 +98,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
             pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), "throttle", throttle);
         }
         HttpRequestGate gate = new HttpRequestGate(throttle);
-        gate.buffers = new ConnectionBuffers(channel, budget, gate, onEvicted);
+        gate.buffers = new ConnectionBuffers(channel, budget, throttle, gate, onEvicted);
         ConnectionBuffers.limitReads(channel);
         pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), "buffers", gate.buffers);
         pipeline.addBefore(vertx.name(), "gate", gate);

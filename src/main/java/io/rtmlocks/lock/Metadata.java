@@ -56,8 +56,11 @@ public final class Metadata {
      */
     public static @Nullable Reply validate(Request any, int bytesMax) {
         List<Change> changes = changesOf(any);
+        if (changes.isEmpty()) {
+            return null;
+        }
         Rejection rejection = checkKeys(changes);
-        if (rejection == null && !changes.isEmpty() && any.operation() != Operation.REMOVE_METADATA) {
+        if (rejection == null && any.operation() != Operation.REMOVE_METADATA) {
             long bytes = changes.stream()
                     .mapToLong(change -> bytes(change.key, change.value))
                     .sum();

@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.budget.ConnectionBuffers;
-import io.rtmlocks.budget.ReadThrottle;
 import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
@@ -120,10 +119,8 @@ final class WebSocketTransport implements FrameTransport {
 
     @Override
     public void onLoggedIn(Supplier<TimeShare> user) {
-        ReadThrottle throttle = channelContext().pipeline().get(ReadThrottle.class);
-        if (buffers != null && throttle != null) {
-            buffers.setLoggedIn(true);
-            throttle.onLoggedIn(user);
+        if (buffers != null) {
+            buffers.onLoggedIn(user);
         }
     }
 
