@@ -2,6 +2,7 @@
 package io.rtmlocks.lock;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Executes each command. A request of a client is executed once, and only in the present epoch of its session. */
 final class CommandHandler implements Command.Visitor {
@@ -33,11 +34,10 @@ final class CommandHandler implements Command.Visitor {
         Snapshot.CachedReply cachedReply = command.isDeduplicated() ? session.replyCache.get(caller.requestId()) : null;
         Waiter pending = session.waiterOf(caller.requestId());
         if (cachedReply != null && cachedReply.isForgotten()) {
-            if (pending == null && isInForce(cachedReply) && !isAboutPresentGrant(command, session)) {
-                context.send(
-                        session,
-                        caller.requestId(),
-                        context.stamp(Reply.Rejected.of(request, Rejection.replyForgotten())));
+            StampedReply substitute =
+                    pending == null && isInForce(cachedReply) ? substituteFor(command, session) : null;
+            if (substitute != null) {
+                context.send(session, caller.requestId(), substitute);
                 return;
             }
             cachedReply = null;
@@ -57,17 +57,21 @@ final class CommandHandler implements Command.Visitor {
         return context.moment.monotonicMillis() - marker.repliedAtMillis() <= context.limits.replyRetentionMillis();
     }
 
-    /** Whether the request made a grant that the session still has, or releases exactly that one. It is safe without its first reply. */
-    private boolean isAboutPresentGrant(Command.ClientRequest command, Session session) {
+    /** @return the answer to a request whose reply may have been dropped; null for the release of a present grant, which has not been executed */
+    private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
         Lock lock = context.channels.findLock(request.channel(), request.lockName());
         Owner own = lock == null ? null : lock.grantOf(session);
-        if (own != null && request instanceof Request.ReleaseLock release) {
-            return release.fencingToken() == own.fencingToken || release.acquireId() >= Math.max(1, own.acquireId);
+        if (own != null
+                && request instanceof Request.ReleaseLock release
+                && (release.fencingToken() == own.fencingToken || release.acquireId() >= Math.max(1, own.acquireId))) {
+            return null;
         }
-        return own != null
-                && request instanceof Request.AcquireLock
-                && own.acquireId == command.caller().requestId();
+        boolean isItsAcquire =
+                own != null && request instanceof Request.AcquireLock && own.acquireId == context.requestId();
+        return isItsAcquire && own.acquireReply != null
+                ? own.acquireReply
+                : context.stamp(Reply.Rejected.of(request, Rejection.replyForgotten()));
     }
 
     private void rejectReusedId(Session session, long requestId, Request request) {

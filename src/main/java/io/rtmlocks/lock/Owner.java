@@ -23,6 +23,10 @@ final class Owner {
     /** The highest id of the requests that have made or renewed the grant; 0 if an earlier release did. */
     long acquireId;
 
+    /** The reply to that request, once the session's cache has had to drop it. */
+    @Nullable
+    StampedReply acquireReply;
+
     /** No earlier grant of the lock had a higher token; 0 if that is not known. */
     long previousToken;
 
@@ -84,9 +88,15 @@ final class Owner {
     }
 
     void acquiredBy(long requestId, ApplyContext context) {
-        if (context.hasExplicitGrants()) {
-            acquireId = Math.max(acquireId, requestId);
+        if (context.hasExplicitGrants() && requestId > acquireId) {
+            acquireId = requestId;
+            setAcquireReply(null);
         }
+    }
+
+    void setAcquireReply(@Nullable StampedReply reply) {
+        session.charge(StateBytes.of(reply) - StateBytes.of(acquireReply));
+        acquireReply = reply;
     }
 
     /** Whether the session has asked for the lock after the acquire that its release means. The ids of other sessions say nothing. */

@@ -14,7 +14,8 @@ import java.util.Set;
  * one, so refusing cannot bound them. They give way instead.
  *
  * <p>The first {@value #RESERVED_BYTES} bytes of a session's cache count for its user. The rest is <em>spare</em>. When a user has more
- * spare replies than allowed, their largest cache {@linkplain ReplyCache#forgetOlderHalf forgets its older half}.
+ * spare replies than allowed, their largest cache {@linkplain ReplyCache#forgetOlderHalf forgets its older half}. A grant takes over
+ * the reply to its acquire, because the client must be able to learn of a lock that it owns.
  */
 final class ReplyBudget {
 
@@ -76,8 +77,19 @@ final class ReplyBudget {
             Session largest = Collections.max(spare.sessions, BY_CACHE_SIZE);
             context.openScans.beforeChange(largest);
             long bytesBefore = largest.replyCache.bytes();
-            forgottenReplies += largest.replyCache.forgetOlderHalf();
+            List<Snapshot.CachedReply> dropped = largest.replyCache.forgetOlderHalf();
+            forgottenReplies += dropped.size();
             count(largest, bytesBefore);
+            dropped.forEach(cached -> passToGrant(cached, largest, context));
+        }
+    }
+
+    private static void passToGrant(Snapshot.CachedReply cached, Session session, ApplyContext context) {
+        Lock lock = context.channels.findLock(cached.stampedReply().reply().channel(), cached.lockName());
+        Owner own = lock == null ? null : lock.grantOf(session);
+        if (own != null && own.acquireId == cached.requestId()) {
+            context.openScans.beforeChange(own.lock);
+            own.setAcquireReply(cached.stampedReply());
         }
     }
 

@@ -2,6 +2,7 @@
 package io.rtmlocks.lock;
 
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -114,23 +115,22 @@ final class ReplyCache {
      * Drops replies before their time, until half of the bytes are gone. A marker with the highest of their ids takes their place as the
      * oldest reply, so that none of their requests is executed again.
      *
-     * @return how many replies were dropped
+     * @return the replies that were dropped
      */
-    int forgetOlderHalf() {
+    List<Snapshot.CachedReply> forgetOlderHalf() {
         long bytesMax = bytes / 2;
-        int count = 0;
-        Snapshot.CachedReply last = readRow(oldestRow);
-        long highestId = last.requestId();
-        for (; bytes > bytesMax; count++) {
-            last = readRow(oldestRow);
-            highestId = Math.max(highestId, last.requestId());
+        List<Snapshot.CachedReply> dropped = new ArrayList<>();
+        long highestId = Long.MIN_VALUE;
+        while (bytes > bytesMax) {
+            dropped.add(readRow(oldestRow));
+            highestId = Math.max(highestId, number(oldestRow, REQUEST_ID));
             evictOldest();
         }
         List<Snapshot.CachedReply> kept = entries();
         reset(capacity);
-        add(last.toMarker(highestId));
+        add(dropped.get(dropped.size() - 1).toMarker(highestId));
         restore(kept);
-        return count;
+        return dropped;
     }
 
     /** @return the highest request id with a cached reply, 0 for none */

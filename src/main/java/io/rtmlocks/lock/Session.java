@@ -88,8 +88,7 @@ final class Session implements Deadline.Subject {
     }
 
     private static long bytesOf(Snapshot.PendingReply pending) {
-        return StateBytes.cachedReply(
-                pending.stampedReply().reply(), pending.stampedReply().reply().lockName());
+        return StateBytes.of(pending.stampedReply());
     }
 
     void addGrant(Owner owner) {

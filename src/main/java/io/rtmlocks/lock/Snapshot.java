@@ -138,7 +138,8 @@ public record Snapshot(
             @Since(13) @Nullable KeepState keep,
             @Since(14) long acquireId,
             @Since(15) long previousToken,
-            @Since(15) Hold.@Nullable Start holdStart) {}
+            @Since(15) Hold.@Nullable Start holdStart,
+            @Since(15) @Nullable StampedReply acquireReply) {}
 
     /** How the lock outlives its session, see {@link Keep}. */
     public record KeepState(
@@ -325,7 +326,8 @@ public record Snapshot(
                 stateOf(owner.keep),
                 owner.acquireId,
                 owner.previousToken,
-                owner.holdStart);
+                owner.holdStart,
+                owner.acquireReply);
     }
 
     private static @Nullable KeepState stateOf(@Nullable Keep keep) {

@@ -75,6 +75,7 @@ final class SnapshotRestorer {
         owner.holdEnd = restoreDeadline(state.holdEnd(), owner.holdEndAction());
         owner.isEnding = state.isEnding();
         owner.acquireId = state.acquireId();
+        owner.acquireReply = state.acquireReply();
         owner.previousToken = state.previousToken();
         owner.holdStart = state.holdStart();
         if (state.keep() != null) {

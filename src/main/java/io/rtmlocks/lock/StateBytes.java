@@ -60,12 +60,8 @@ public final class StateBytes {
             return command instanceof Command.SessionOnline ? SESSION : 0;
         }
         Request request = client.request();
-        if (request instanceof Request.WriteMetadata write) {
-            return write.items() == null ? 0 : growthOf(write.items());
-        }
-        Commit commit = request.commit();
-        if (commit != null) {
-            return growthOf(commit.items());
+        if (request instanceof Request.WriteMetadata || request.commit() != null) {
+            return growthOf(Metadata.changesOf(request));
         }
         int locks = Math.max(1, request.lockNames().size());
         return request.operation().needsSpace() ? locks * (LOCK + WAITER + locks * text(request.lockName())) : 0;
@@ -100,7 +96,13 @@ public final class StateBytes {
                 + text(owner.session.id)
                 + text(owner.lock.channelKey().name())
                 + text(owner.lock.name())
-                + of(owner.terms);
+                + of(owner.terms)
+                + of(owner.acquireReply);
+    }
+
+    /** A reply that is kept outside the cache. */
+    static long of(@Nullable StampedReply kept) {
+        return kept == null ? 0 : cachedReply(kept.reply(), kept.reply().lockName());
     }
 
     /** A snapshot has the whole waiter, with its list of locks, in each of their queues. */

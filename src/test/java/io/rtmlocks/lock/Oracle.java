@@ -82,6 +82,11 @@ final class Oracle implements Command.Visitor {
         boolean isShared;
         long fencingToken;
         long acquireId;
+
+        /** The last reply that was dropped while it was that of {@link #acquireId}. */
+        @Nullable
+        CachedReply droppedReply;
+
         long sinceUtcMillis;
         int ttlSeconds;
         long maxHoldSeconds;
@@ -1343,8 +1348,8 @@ final class Oracle implements Command.Visitor {
         if (isDeduplicated(request.operation())
                 && pending == null
                 && isForgotten(session, id)
-                && !isAboutPresentGrant(request, session)) {
-            sendReply(session, id, unknownOutcome(request.operation(), request.channel(), request.lockName()));
+                && !releasesPresentGrant(request, session)) {
+            sendReply(session, id, replyAfterDrop(request, session));
         } else if (cachedReply != null
                 && isRetry(request, cachedReply.operation, cachedReply.channel, cachedReply.lockName)) {
             sendReply(session, id, cachedReply.stampedReply);
@@ -1402,6 +1407,12 @@ final class Oracle implements Command.Visitor {
         List<CachedReply> known = cachedRepliesOf(session);
         Snapshot.CachedReply marker = !kept.isEmpty() && kept.get(0).isForgotten() ? kept.get(0) : null;
         List<CachedReply> dropped = known.subList(0, known.size() - kept.size() + (marker == null ? 0 : 1));
+        for (CachedReply each : dropped) {
+            ModelHolder own = findHolder(findLock(each.channel, each.lockName), session);
+            if (own != null && own.acquireId == each.requestId) {
+                own.droppedReply = each;
+            }
+        }
         cachedReplies.removeAll(dropped);
         if (marker != null) {
             if (dropped.stream().anyMatch(each -> each.requestId > marker.requestId())) {
@@ -1434,12 +1445,19 @@ final class Oracle implements Command.Visitor {
         return rejection != null && rejection.kind() == Rejection.Kind.OUTCOME_UNKNOWN;
     }
 
-    private boolean isAboutPresentGrant(Request request, ModelSession session) {
+    private boolean releasesPresentGrant(Request request, ModelSession session) {
         ModelHolder own = findHolder(findLock(request.channel(), request.lockName()), session);
         return own != null
-                && (request instanceof Request.ReleaseLock release
-                        ? release.fencingToken() == own.fencingToken || release.acquireId() >= own.acquireId
-                        : request instanceof Request.AcquireLock && own.acquireId == caller().requestId());
+                && request instanceof Request.ReleaseLock release
+                && (release.fencingToken() == own.fencingToken || release.acquireId() >= own.acquireId);
+    }
+
+    private StampedReply replyAfterDrop(Request request, ModelSession session) {
+        ModelHolder own = findHolder(findLock(request.channel(), request.lockName()), session);
+        CachedReply dropped = own == null || !(request instanceof Request.AcquireLock) ? null : own.droppedReply;
+        return dropped != null && dropped.requestId == own.acquireId && dropped.requestId == caller().requestId()
+                ? dropped.stampedReply
+                : unknownOutcome(request.operation(), request.channel(), request.lockName());
     }
 
     private StampedReply unknownOutcome(Operation operation, ChannelKey channel, String lockName) {

@@ -5,16 +5,11 @@ import io.rtmlocks.lock.ChannelKey;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /** Records the frames that a client gets in its session, and checks them against the protocol (protocol.md §1, §4, §5, §6). */
 final class ClientObservations {
-
-    private static final Pattern FENCING_TOKEN = Pattern.compile("\"fencingToken\":\\d+");
 
     private final Simulation simulation;
     private final Client client;
@@ -74,22 +69,10 @@ final class ClientObservations {
         CommittedHistory.RequestKey request = new CommittedHistory.RequestKey(client.sessionId(), id);
         if (first != null
                 && !first.equals(text)
-                && !isSameGrantAgain(request, first, text)
                 && simulation.histories().stream().noneMatch(each -> each.mayHaveForgotten(request))) {
             throw new InvariantViolation(
                     "OneOutcome", client.name() + " heard " + first + ", and when it asked again " + text);
         }
-    }
-
-    /** The acquire of a grant that the session still has gets a new reply if the first one was dropped. */
-    private boolean isSameGrantAgain(CommittedHistory.RequestKey request, String first, String text) {
-        return !tokensOf(first).isEmpty()
-                && tokensOf(first).equals(tokensOf(text))
-                && simulation.histories().stream().anyMatch(each -> each.hasDropped(request));
-    }
-
-    private static List<String> tokensOf(String reply) {
-        return FENCING_TOKEN.matcher(reply).results().map(MatchResult::group).toList();
     }
 
     /** Whether the client has seen the last event of each channel. */

@@ -7,7 +7,6 @@ import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Moment;
-import io.rtmlocks.lock.Rejection;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.lock.invariant.AppliedCommand;
@@ -205,16 +204,6 @@ final class CommittedHistory {
     boolean mayHaveForgotten(RequestKey request) {
         return shardMillis - earlierReplyMillis.getOrDefault(request, shardMillis)
                 > SimulatedNode.REPLY_RETENTION_MILLIS;
-    }
-
-    /** Whether the reply has been dropped for lack of memory (protocol.md §4, rule 6). A marker then stands for it. */
-    boolean hasDropped(RequestKey request) {
-        return snapshot().sessions().stream()
-                .filter(session -> session.id().equals(request.sessionId()))
-                .flatMap(session -> session.cachedReplies().stream().limit(1))
-                .filter(oldest -> oldest.requestId() >= request.id())
-                .map(oldest -> oldest.stampedReply().reply().rejection())
-                .anyMatch(rejection -> rejection != null && rejection.kind() == Rejection.Kind.OUTCOME_UNKNOWN);
     }
 
     boolean hasReply(RequestKey request) {
