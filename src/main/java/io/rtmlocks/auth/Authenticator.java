@@ -68,4 +68,9 @@ public interface Authenticator {
      *     completes on the caller's context within seconds
      */
     Future<Access> authenticate(@Nullable String userId, @Nullable String token);
+
+    /** Whether it has never got the keys of the identity provider. */
+    default boolean lacksProviderKeys() {
+        return false;
+    }
 }

@@ -49,7 +49,9 @@ public final class ProviderKeys {
     private final long refreshMillis;
     private final Timers timers;
     private final List<Waiter> waiters = new ArrayList<>();
-    private volatile KeyParser.ParsedKeys keys = new KeyParser.ParsedKeys(List.of(), List.of());
+    /** Null until a fetch has succeeded. */
+    private volatile KeyParser.@Nullable ParsedKeys keys;
+
     private long fetches;
     private boolean isFetching;
     private boolean isPaused;
@@ -73,7 +75,12 @@ public final class ProviderKeys {
     }
 
     public List<TokenKey> keys() {
-        return keys.keys();
+        KeyParser.ParsedKeys latest = keys;
+        return latest == null ? List.of() : latest.keys();
+    }
+
+    boolean hasFetched() {
+        return keys != null;
     }
 
     /**

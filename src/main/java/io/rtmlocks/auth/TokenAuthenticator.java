@@ -40,6 +40,11 @@ public record TokenAuthenticator(
         }
     }
 
+    @Override
+    public boolean lacksProviderKeys() {
+        return providerKeys != null && !providerKeys.hasFetched();
+    }
+
     private static <T> Future<T> onThisContext(CompletionStage<T> stage) {
         Context context = Vertx.currentContext();
         return context == null ? Future.fromCompletionStage(stage) : Future.fromCompletionStage(stage, context);

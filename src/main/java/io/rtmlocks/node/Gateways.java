@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import io.rtmlocks.admin.Admin;
 import io.rtmlocks.admin.AdminException;
 import io.rtmlocks.api.Problem;
+import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.budget.Allowances;
 import io.rtmlocks.budget.BufferBudget;
@@ -43,6 +44,7 @@ final class Gateways {
 
     private final Vertx vertx;
     private final Config.HttpSettings http;
+    private final Authenticator authenticator;
     private final GatewayVerticle first;
     private final List<GatewayVerticle> all = new ArrayList<>();
     private volatile String url = "";
@@ -54,7 +56,8 @@ final class Gateways {
                 ProcessLimits.current().connectionsMax(config.limits().connections());
         GatewaySettings settings = new GatewaySettings(config, connectionsMax, keys.resumeSecrets());
         TicketSigner tickets = keys.ticketSigner(vertx);
-        this.first = new GatewayVerticle(settings, keys.authenticator(vertx), tickets, bus, NodeClocks.SYSTEM, meters);
+        this.authenticator = keys.authenticator(vertx);
+        this.first = new GatewayVerticle(settings, authenticator, tickets, bus, NodeClocks.SYSTEM, meters);
         all.add(first);
         for (int number = 1; number < http.threadsFor(Runtime.getRuntime().availableProcessors()); number++) {
             all.add(first.another(number));
@@ -127,6 +130,10 @@ final class Gateways {
     /** The URL of the port for clients; empty until it listens. */
     String url() {
         return url;
+    }
+
+    boolean lacksProviderKeys() {
+        return authenticator.lacksProviderKeys();
     }
 
     /** All gateways know the same leaders. */

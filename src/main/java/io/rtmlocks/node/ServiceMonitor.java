@@ -114,6 +114,8 @@ final class ServiceMonitor {
         return new ServiceRules.Observation(
                 node.isDiskStalled(),
                 isLoading,
+                node.gateways().lacksProviderKeys()
+                        && node.config().auth().keysFile().isEmpty(),
                 shards,
                 cluster == null ? node.earlierGrants().trustedMillis() : cluster.grantsHeldMillis(),
                 cluster == null ? ServiceRules.Peers.NONE : cluster.peers());

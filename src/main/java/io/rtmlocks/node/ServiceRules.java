@@ -39,10 +39,16 @@ final class ServiceRules {
      * The node as it sees itself.
      *
      * @param isLoading whether a table lacks something that its log has committed
+     * @param lacksKeys whether it has neither the keys of the identity provider nor a file in their place
      * @param grantsHeldMillis for how long a shard still grants nothing, because clients may trust locks that it has lost
      */
     record Observation(
-            boolean isDiskStalled, boolean isLoading, ShardHealth shards, long grantsHeldMillis, Peers peers) {}
+            boolean isDiskStalled,
+            boolean isLoading,
+            boolean lacksKeys,
+            ShardHealth shards,
+            long grantsHeldMillis,
+            Peers peers) {}
 
     /**
      * The cluster as this node sees it.
@@ -97,6 +103,9 @@ final class ServiceRules {
         }
         if (node.isDiskStalled) {
             reasons.put(Condition.DISK_STALLED, "the disk with data.dir is not responding");
+        }
+        if (node.lacksKeys) {
+            reasons.put(Condition.NO_KEYS, "waiting for the keys of the identity provider at auth.keysUrl");
         }
         if (!peers.hasQuorum) {
             reasons.put(Condition.NO_QUORUM, "no quorum of nodes is reachable" + remedy(peers.missingNodes));

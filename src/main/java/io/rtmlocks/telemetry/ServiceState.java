@@ -44,6 +44,7 @@ public record ServiceState(List<Problem> problems) implements Described {
         WAITING_FOR_NODES(Status.NOT_READY),
         CATCHING_UP(Status.NOT_READY),
         NO_LEADER(Status.NOT_READY),
+        NO_KEYS(Status.NOT_READY),
         GRANTS_HELD(Status.LIMITED),
         DISK_FULL(Status.LIMITED),
         STATE_FULL(Status.LIMITED),

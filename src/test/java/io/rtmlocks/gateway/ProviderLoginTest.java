@@ -4,11 +4,13 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
 import io.rtmlocks.auth.FakeProvider;
 import io.rtmlocks.auth.KeyPairs;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.ops.Scrape;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.security.KeyPair;
@@ -38,17 +40,31 @@ class ProviderLoginTest {
 
     ProviderLoginTest() throws IOException {
         provider = new FakeProvider();
-        node = RunningNode.withoutRateLimits(
-                "auth.mode", "jwt",
-                "auth.algorithms", "EdDSA",
-                "auth.keysUrl", provider.url().toString(),
-                "auth.issuer", "us",
-                "auth.defaultAllow", "c=get",
-                "session.loginWithinMs", "60000");
+        provider.respond(200, keySet("old"));
+        node = start("management.port", "0");
+    }
+
+    private RunningNode start(String setting, String value) {
+        return RunningNode.withoutRateLimits(
+                setting,
+                value,
+                "auth.mode",
+                "jwt",
+                "auth.algorithms",
+                "EdDSA",
+                "auth.keysUrl",
+                provider.url().toString(),
+                "auth.issuer",
+                "us",
+                "auth.defaultAllow",
+                "c=get",
+                "session.loginWithinMs",
+                "60000");
     }
 
     @Test
     void login_isToldToTryAgainWhileTheProviderIsDownAndThenWaitsForItsKey() {
+        provider.respond(503, "");
         TestClient early = node.connect();
         JsonObject refusal =
                 early.callRefused(UNAVAILABLE, "login", "userId", "alice", "token", token().sign(key("a")));
@@ -60,6 +76,22 @@ class ProviderLoginTest {
 
         alice.callSuccessfully("getLock", "channel", "c");
         alice.callRefused(-14010, alice.lockRequest("setLock", "l"));
+    }
+
+    @Test
+    void nodeThatStartsWhileTheProviderIsDown_isNotReadyUntilItHasTheKeys() {
+        provider.respond(503, "");
+        String port = String.valueOf(FreePorts.some(1).get(0));
+        CompletableFuture<RunningNode> starting =
+                CompletableFuture.supplyAsync(() -> start("management.port", port), task -> new Thread(task).start());
+
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> Scrape.of(Integer.parseInt(port)).value("rtm_condition{condition=\"no_keys\"}") == 1);
+        assertThat(starting).isNotDone();
+
+        provider.respond(200, keySet("a"));
+        starting.join().close();
     }
 
     @Test
