@@ -40,6 +40,8 @@ final class Leases {
             extend(grants, extend.seconds(), caller);
         } else if (request instanceof Lease.Finish finish) {
             finish.commit().apply(grants, caller, context);
+            // It had lost nothing before, and a lock that it has removed itself is not lost.
+            grants.get(0).session.takePendingLosses();
         } else if (request instanceof Lease.End) {
             context.reply(caller, new Reply.LocksReleased(request.channel()));
             grants.forEach(

@@ -183,14 +183,18 @@ final class Session implements Deadline.Subject {
         sentLosses.add(loss);
     }
 
+    /** Removes the losses that were kept for the session. */
+    List<Effect.Loss> takePendingLosses() {
+        List<Effect.Loss> losses = List.copyOf(pendingLosses);
+        pendingLosses.clear();
+        losses.forEach(loss -> charge(-StateBytes.of(loss)));
+        return losses;
+    }
+
     /** Sends the recent losses again, then the losses and replies that were kept. The client must learn of losses first. */
     void sendMissed(ApplyContext context) {
         sentLosses.forEach(loss -> context.effects.add(new Effect.LockLost(gateway, id, loss)));
-        for (Effect.Loss loss : pendingLosses) {
-            charge(-StateBytes.of(loss));
-            sendLoss(loss, context);
-        }
-        pendingLosses.clear();
+        takePendingLosses().forEach(loss -> sendLoss(loss, context));
         for (Snapshot.PendingReply pending : pendingReplies) {
             charge(-bytesOf(pending));
             StampedReply reply = pending.stampedReply();

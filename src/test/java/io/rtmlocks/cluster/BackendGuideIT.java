@@ -151,6 +151,7 @@ class BackendGuideIT {
         patiently()
                 .untilAsserted(() -> assertThat(orders())
                         .isEqualTo(Map.of("o1", "sold", "o3", "to refund", "o4", "held", "o5", "restocked")));
+        awaitLock("hall", "s3", lock -> lock.getString("owner").isEmpty());
     }
 
     private void assertBanTakesEverything(ProcessCluster cluster) throws Exception {
