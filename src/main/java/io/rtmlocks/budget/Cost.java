@@ -36,6 +36,7 @@ public final class Cost {
     private static final int CONNECTION = 8;
     private static final int TLS_CONNECTION = 24;
     private static final int ITEMS_PER_UNIT = 4;
+    private static final int RECEIVERS_MAX = 64;
 
     private Cost() {}
 
@@ -72,6 +73,15 @@ public final class Cost {
     /** On top of an HTTP request, for bytes that are only copied, such as those of a file. */
     static int ofBytesCopied(long bytes) {
         return (int) (bytes / BYTES_COPIED_PER_UNIT);
+    }
+
+    /**
+     * For the user who has caused an event. A small request can make a node send much, above all a write to storage, whose event has the
+     * whole storage. At most {@value #RECEIVERS_MAX} receivers count: that bounds what one user can have sent to each member of a crowd, and
+     * a backend can still fill a hall while the crowd is watching.
+     */
+    public static int ofEvent(long bytes, int receivers) {
+        return ofBytesOut(bytes * Math.max(1, Math.min(receivers, RECEIVERS_MAX)));
     }
 
     /** On top of an operation, for the size of its reply or snapshot. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.budget.Cost;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Command;
@@ -40,6 +41,7 @@ final class ChannelFeed {
      * What the feeds of a gateway have in common.
      *
      * @param readNumbers gives a new number above 0 each time
+     * @param countsReceivers one gateway of a node does, so that an event costs no more on a node with more threads
      */
     record Services(
             ShardSender shardSender,
@@ -47,7 +49,8 @@ final class ChannelFeed {
             TimerWheel timers,
             FanOutScheduler scheduler,
             FanOutLimits limits,
-            LongSupplier readNumbers) {}
+            LongSupplier readNumbers,
+            boolean countsReceivers) {}
 
     private final ChannelKey channel;
     private final int shard;
@@ -109,11 +112,14 @@ final class ChannelFeed {
         fanOuts.remove(options);
     }
 
-    /** @return the length of its frame */
+    /** @return what the event costs its publisher */
     int onEvent(Effect.Published event, long committedNanos) {
         String text = FrameWriter.event(event);
-        fanOuts.values().forEach(fanOut -> fanOut.publish(event, text, committedNanos));
-        return text.length();
+        int receivers = 0;
+        for (FanOut fanOut : fanOuts.values()) {
+            receivers += fanOut.publish(event, text, committedNanos);
+        }
+        return Cost.ofEvent(text.length(), services.countsReceivers ? receivers : 1);
     }
 
     // Snapshots

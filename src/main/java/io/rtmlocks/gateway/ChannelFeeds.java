@@ -21,11 +21,16 @@ final class ChannelFeeds {
     private long lastReadNumber;
 
     ChannelFeeds(
-            ShardSender shardSender, GatewayMeters meters, TimerWheel timers, Context context, FanOutLimits limits) {
+            ShardSender shardSender,
+            GatewayMeters meters,
+            TimerWheel timers,
+            Context context,
+            FanOutLimits limits,
+            boolean isFirstGateway) {
         this.shardSender = shardSender;
         this.scheduler = new FanOutScheduler(context, limits.writesPerTurn());
-        this.services =
-                new ChannelFeed.Services(shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber);
+        this.services = new ChannelFeed.Services(
+                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, isFirstGateway);
     }
 
     private Map<ChannelKey, ChannelFeed> feedsOf(int shard) {
@@ -56,7 +61,7 @@ final class ChannelFeeds {
 
     /**
      * @param committedNanos see {@link io.rtmlocks.bus.EffectBatch}
-     * @return the length of the event's frame, 0 if nobody is subscribed
+     * @return what the event costs its publisher, 0 if nobody is subscribed
      */
     int onEvent(Effect.Published event, long committedNanos) {
         ChannelFeed feed = receiverOf(event.channel());

@@ -58,10 +58,13 @@ final class FanOut implements FanOutScheduler.Job {
         return cursor;
     }
 
-    /** @param text the event as a frame */
-    void publish(Effect.Published event, String text, long committedNanos) {
+    /**
+     * @param text the event as a frame
+     * @return the number of subscribers that will get it
+     */
+    int publish(Effect.Published event, String text, long committedNanos) {
         if (!options.includes(event.kind())) {
-            return;
+            return 0;
         }
         if (!latest.takes(event)) {
             latest = latest.end();
@@ -71,6 +74,7 @@ final class FanOut implements FanOutScheduler.Job {
         }
         latest.add(event, text);
         scheduleRound();
+        return cursors.size();
     }
 
     private void scheduleRound() {

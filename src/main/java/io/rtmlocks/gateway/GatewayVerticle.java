@@ -187,7 +187,7 @@ public final class GatewayVerticle extends VerticleBase {
                 this::onStreamStarted,
                 request -> shardMessageHandler.onRefused(request));
         Subscriptions subscriptions = new Subscriptions(
-                new ChannelFeeds(shardSender, meters, timers, context, shared.settings.fanOut()),
+                new ChannelFeeds(shardSender, meters, timers, context, shared.settings.fanOut(), bus.isFirstGateway()),
                 new SubscriptionLimits(config.limits(), meters),
                 shardSender,
                 meters,

@@ -179,16 +179,23 @@ final class RequestHandler {
             boolean shouldFail = isLate || stream.isLeaderLost(nowMillis);
             if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasReply()) {
                 each.remove();
-                if (fail(
-                        next,
-                        ErrorCode.UNAVAILABLE,
-                        "no shard accepted the request, so nothing changed: send it again")) {
+                if (failAsNotApplied(next, stream)) {
                     subscriptions.onReply(next.session, next.pending, true);
                 }
             } else if (isLate && next.pending.isWaitingAcquire()) {
                 each.remove();
             }
         }
+    }
+
+    private boolean failAsNotApplied(TrackedRequest tracked, ShardStream stream) {
+        if (stream.hasLeader() && subscriptions.isHeldBack(tracked.session, tracked.pending)) {
+            String reason = "the request waited too long behind this session's requests to subscribe to the channel,"
+                    + " so nothing changed: send fewer of those";
+            return fail(tracked, ErrorCode.UNAVAILABLE, reason, "OVERLOADED");
+        }
+        String reason = "no shard accepted the request, so nothing changed: send it again";
+        return fail(tracked, ErrorCode.UNAVAILABLE, reason, null);
     }
 
     private void failWithoutReply(long nowMillis, int timeoutMs) {
@@ -201,7 +208,7 @@ final class RequestHandler {
             if (!oldest.pending.hasReply() && !oldest.pending.isWaitingAcquire()) {
                 oldest.session.requests().markOutcomeUnknown(oldest.pending.id());
                 String reason = "the request timed out and may have been applied: send it again with the same id";
-                if (fail(oldest, ErrorCode.OUTCOME_UNKNOWN, reason)) {
+                if (fail(oldest, ErrorCode.OUTCOME_UNKNOWN, reason, null)) {
                     subscriptions.onOutcomeUnknown(oldest.session, oldest.pending);
                 }
             }
@@ -213,12 +220,12 @@ final class RequestHandler {
      *
      * @return false when the request is not pending there
      */
-    private boolean fail(TrackedRequest tracked, ErrorCode code, String reason) {
+    private boolean fail(TrackedRequest tracked, ErrorCode code, String reason, @Nullable String cause) {
         boolean isPending = tracked.session.isConnectedBy(tracked.connection.socket())
                 && tracked.session.requests().fail(tracked.pending);
         if (isPending) {
             Operation operation = tracked.pending.request().operation();
-            tracked.connection.fail(tracked.pending.id(), operation, code, reason, null);
+            tracked.connection.fail(tracked.pending.id(), operation, code, reason, cause);
         }
         return isPending;
     }

@@ -25,10 +25,10 @@ import io.rtmlocks.lock.Rejection;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.StampedReply;
-import io.rtmlocks.lock.StorageEvent;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
+import io.rtmlocks.wire.NameRules;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
@@ -327,12 +327,12 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         gateway.subscriptions().feeds().onRead(effect);
     }
 
-    /** The smallest write makes an event with the whole storage of its channel, so its author pays for that. */
     @Override
     public void eventPublished(Effect.ChannelEvent effect) {
-        int cost = Cost.ofBytesOut(gateway.subscriptions().feeds().onEvent(effect.event(), batchCommittedNanos));
-        if (cost > 0 && effect.event() instanceof StorageEvent write) {
-            gateway.allowances().ofUser(write.publisher()).settle(cost);
+        int cost = gateway.subscriptions().feeds().onEvent(effect.event(), batchCommittedNanos);
+        String publisher = effect.event().publisher();
+        if (cost > 0 && !publisher.isEmpty() && !publisher.equals(NameRules.OPERATOR)) {
+            gateway.allowances().ofUser(publisher).settle(cost);
         }
     }
 

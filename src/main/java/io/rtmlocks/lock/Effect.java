@@ -26,6 +26,11 @@ public sealed interface Effect {
 
         EventKind kind();
 
+        /** The user who has caused it, else empty. */
+        default String publisher() {
+            return "";
+        }
+
         /** The number of a lock event, else 0. */
         default long seq() {
             return 0;

@@ -165,6 +165,60 @@ class AllowanceLimitsTest {
         assertThat(workOf("carol")).as("each event has 30 KB").isGreaterThan(20 * 6);
     }
 
+    @Test
+    void event_costsItsPublisherForEachSubscriber_upToSixtyFour() {
+        node = RunningNode.with("http.threads", "1");
+        node.login("owner")
+                .callSuccessfully(
+                        "setChannelMetadata", "channel", "c", "data", MetadataItems.of("large", "x".repeat(8_192)));
+        IntStream.range(0, 100).forEach(i -> node.login("buyer" + i).subscribe("withStorage", true));
+
+        node.login("alice").callSuccessfully("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "v"));
+        // A login costs 20, and the figures fade with time.
+        assertThat(workOf("alice")).isBetween(100L, 20 + 64 * 3L);
+
+        TestClient bob = node.login("bob");
+        for (int i = 0; i < 20; i++) {
+            bob.callLock("setLock", "l" + i);
+        }
+
+        assertThat(workOf("bob")).isBetween(20 + 20 * 2 + 10L, 20 + 20 * 7L);
+        assertThat(workOf("buyer0")).isLessThan(40);
+    }
+
+    @Test
+    void backendThatFillsAHallWhileACrowdWatches_meetsNoLimit() {
+        node = RunningNode.with("http.threads", "1");
+        IntStream.range(0, 100)
+                .forEach(
+                        i -> node.login("buyer" + i).callSuccessfully("subscribe", "channel", "hall", "compact", true));
+        List<TestClient> pool =
+                IntStream.range(0, 4).mapToObj(i -> node.login("shop")).toList();
+
+        for (int seat = 0; seat < 2_000; seat++) {
+            pool.get(seat % 4).callSuccessfully("setLock", "channel", "hall", "lockName", "seat-" + seat);
+        }
+
+        assertThat(workOf("shop")).isGreaterThan(2_000 * 3L);
+    }
+
+    @Test
+    void requestBehindALoopOfSubscribes_isToldThatItWaitedForThem() {
+        node = RunningNode.with();
+        TestClient alice = node.login("alice");
+        JsonArray seats =
+                new JsonArray(IntStream.range(0, 100).mapToObj(i -> "s" + i).toList());
+        node.login("shop").callSuccessfully("acquireLock", "channel", "c", "lockNames", seats, "create", true);
+
+        // A large channel is read ten times a second.
+        for (int i = 0; i < 60; i++) {
+            alice.send("subscribe", "channel", "c");
+        }
+        JsonObject refusal = alice.callRefused(-14009, "getLock", "channel", "c");
+
+        assertThat(refusal.getJsonObject("detail").getString("cause")).isEqualTo("OVERLOADED");
+    }
+
     private long workOf(String userId) {
         return new AdminClient(node.node().managementPort())
                 .get("users/" + userId)
@@ -182,9 +236,9 @@ class AllowanceLimitsTest {
         bob.subscribe("withStorage", true);
         bob.callSuccessfully(
                 "setChannelMetadata", "channel", "c", "data", MetadataItems.of("large", "x".repeat(16_000)));
-        for (int revision = 2; revision <= 100; revision++) {
-            bob.send("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "" + revision));
-        }
+        List<TestClient> writers =
+                IntStream.range(1, 100).mapToObj(i -> node.login("writer" + i)).toList();
+        writers.forEach(each -> each.send("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "v")));
         for (long revision = 1; revision <= 100; revision++) {
             assertThat(bob.storageEvent("UPDATE").getLong("majorRevision")).isEqualTo(revision);
         }
