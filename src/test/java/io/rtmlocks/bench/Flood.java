@@ -10,7 +10,9 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -57,6 +59,7 @@ final class Flood {
                     + "Sec-WebSocket-Key: cnRtLWxvY2tzLWxvYWQtLQ==\r\nSec-WebSocket-Version: 13\r\n\r\n";
 
     private final ByteBuffer discarded = ByteBuffer.allocateDirect(256 * 1024);
+    private final Map<String, ByteBuffer> openings = new HashMap<>();
     private final String localAddress;
     private final List<Endpoint> nodes;
     private long number;
@@ -76,6 +79,16 @@ final class Flood {
 
     private static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** Thousands of copies would make this process pause for its garbage collector, and the other users with it. */
+    private ByteBuffer openingOf(Script script) {
+        return openings.computeIfAbsent(
+                        script.opening,
+                        text -> ByteBuffer.allocateDirect(text.length())
+                                .put(bytes(text))
+                                .flip())
+                .duplicate();
     }
 
     /** Returns after that time, with all connections closed. */
@@ -117,7 +130,7 @@ final class Flood {
             this.node = node;
             this.missing = missing;
             this.isInHandshake = script.isWebSocket;
-            this.output = bytes(isInHandshake ? HANDSHAKE : script.opening);
+            this.output = isInHandshake ? bytes(HANDSHAKE) : openingOf(script);
         }
 
         void open(Selector selector) throws IOException {
@@ -158,7 +171,7 @@ final class Flood {
             receivedBytes += count;
             if (isInHandshake && count > 0) {
                 isInHandshake = false;
-                output = bytes(script.opening);
+                output = openingOf(script);
                 return discarded.get("HTTP/1.1 ".length()) == '1';
             }
             boolean hasCloseFrame = script.isWebSocket && count > 0 && endsWithCloseFrame(count);
