@@ -4,6 +4,7 @@ package io.rtmlocks.bus;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.version.Since;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node announces that it leads a shard. It repeats that periodically, to every node.
@@ -44,6 +45,14 @@ public record LeaderAnnouncement(
     public LeaderAnnouncement(
             int shard, String bootstrapId, int term, String leader, List<StreamPosition> streams, int version) {
         this(shard, bootstrapId, term, leader, streams, version, 0, false, false);
+    }
+
+    /** @return null if the leader does not have that stream */
+    public @Nullable StreamPosition positionOf(String gateway, long stream) {
+        return streams.stream()
+                .filter(each -> each.gateway.equals(gateway) && each.stream == stream)
+                .findAny()
+                .orElse(null);
     }
 
     @Override

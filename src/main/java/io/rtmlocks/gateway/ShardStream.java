@@ -36,10 +36,13 @@ import org.jspecify.annotations.Nullable;
  * CONNECTED | another leader announces itself in a later term     | CONNECTED  | new stream
  * CONNECTED | a leader announces itself after a new bootstrap     | CONNECTED  | new stream
  * CONNECTED | the shard begins to state grants and to judge waits | CONNECTED  | new stream
- * CONNECTED | a message is missing, in either direction           | CONNECTED  | new stream
- * CONNECTED | the node refuses commands, because it does not lead | NO LEADER  |
+ * CONNECTED | a message of the leader is lost                     | CONNECTED  | new stream
+ * CONNECTED | the leader has not received all messages yet        | CONNECTED  | an empty one, which reveals a gap
+ * CONNECTED | the node refuses: it does not lead, or found a gap  | NO LEADER  |
  * CONNECTED | no announcement for too long, see {@link #onTick}   | NO LEADER  |
  * </pre>
+ *
+ * <p>A message that is merely late never starts a new stream. That would add a resync and new snapshots to the load that made it late.
  *
  * <p>Ignores leaders of another bootstrap than this node belongs to: terms are comparable within one bootstrap only.
  */
@@ -78,7 +81,10 @@ final class ShardStream {
     private long stream;
     private long sentMessages;
     private long receivedMessages;
-    private long sentAtLastAnnouncement = UNKNOWN;
+
+    /** How many messages the leader had sent by its last announcement; unknown until it has listed the stream. */
+    private long announcedMessages = UNKNOWN;
+
     private long lastAnnouncementMillis = UNKNOWN;
 
     /** The message by which the gateway measures how recently the leader has received one. */
@@ -133,9 +139,10 @@ final class ShardStream {
         return version >= FormatVersion.READS;
     }
 
-    /** Whether the leader has acknowledged a message that was sent a short time ago. */
+    /** Whether the leader has acknowledged a message that was sent a short time ago, and all that it has announced has arrived. */
     boolean isAcknowledged(long nowMillis) {
         return leader != null
+                && receivedMessages >= announcedMessages
                 && acknowledgedSentMillis != UNKNOWN
                 && nowMillis - acknowledgedSentMillis < ACKNOWLEDGED_WITHIN_MILLIS;
     }
@@ -272,27 +279,25 @@ final class ShardStream {
         blocksDigest = announcement.blocksDigest();
         isDiskFull = announcement.isDiskFull();
         isStateFull = announcement.isStateFull();
-        if (isNew || hasLostMessages(announcement)) {
+        LeaderAnnouncement.StreamPosition position = announcement.positionOf(bus.address(), stream);
+        // An announcement can overtake the messages for a node's further gateways, so they count as lost only at the
+        // next one.
+        boolean isLost = position == null ? announcedMessages != UNKNOWN : receivedMessages < announcedMessages;
+        if (isNew || isLost) {
             startStream();
-        } else {
-            sentAtLastAnnouncement = sentMessages;
+            return;
+        }
+        if (position != null) {
+            announcedMessages = position.sentMessages();
+            onAcknowledged(position.receivedMessages());
+        }
+        if (position == null || position.receivedMessages() < sentMessages) {
+            send(announcement.leader(), List.of(), List.of());
         }
     }
 
     String bootstrapId() {
         return bootstrapId;
-    }
-
-    /** Whether a message was lost, in either direction. */
-    private boolean hasLostMessages(LeaderAnnouncement announcement) {
-        for (LeaderAnnouncement.StreamPosition gatewayStream : announcement.streams()) {
-            if (gatewayStream.gateway().equals(bus.address()) && gatewayStream.stream() == stream) {
-                onAcknowledged(gatewayStream.receivedMessages());
-                return gatewayStream.sentMessages() != receivedMessages
-                        || gatewayStream.receivedMessages() < sentAtLastAnnouncement;
-            }
-        }
-        return sentAtLastAnnouncement != UNKNOWN;
     }
 
     private void onAcknowledged(long acknowledgedMessages) {
@@ -307,7 +312,7 @@ final class ShardStream {
         stream++;
         sentMessages = 0;
         receivedMessages = 0;
-        sentAtLastAnnouncement = UNKNOWN;
+        announcedMessages = UNKNOWN;
         probeNumber = UNKNOWN;
         acknowledgedSentMillis = UNKNOWN;
         startBatch();

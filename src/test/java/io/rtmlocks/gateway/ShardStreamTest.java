@@ -3,8 +3,11 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.bus.Pulse;
 import io.rtmlocks.lock.Caller;
@@ -17,6 +20,8 @@ import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -109,6 +114,83 @@ class ShardStreamTest {
         announceLeader("a", 4, "node.a");
 
         assertThat(stream.hasLeader()).isFalse();
+    }
+
+    /** Under load, several announcements wait in the gateway's queue while it sends. */
+    @Test
+    void announcementsThatLackRecentMessages_startNoStream() {
+        bus.setBootstrapId(SHARD, "a");
+        for (int i = 0; i < 4; i++) {
+            announceLeader("a", 1, "node.a");
+        }
+        for (int i = 0; i < 4; i++) {
+            announcePosition(1, 0);
+        }
+        assertThat(resyncCount).isOne();
+    }
+
+    @Test
+    void announcementOutOfOrderWithEffects_startsNoStream() {
+        bus.setBootstrapId(SHARD, "a");
+        announceLeader("a", 1, "node.a");
+
+        announcePosition(1, 1);
+        assertThat(stream.isAcknowledged(nowMillis)).isFalse();
+        receiveEffects(0);
+        assertThat(stream.isAcknowledged(nowMillis)).isTrue();
+        receiveEffects(1);
+        announcePosition(1, 1);
+
+        assertThat(resyncCount).isOne();
+    }
+
+    @Test
+    void lastMessageOfTheLeaderIsLost_newStreamAtTheSecondAnnouncement() {
+        bus.setBootstrapId(SHARD, "a");
+        announceLeader("a", 1, "node.a");
+        announcePosition(1, 1);
+        announcePosition(1, 1);
+        assertThat(resyncCount).isEqualTo(2);
+    }
+
+    @Test
+    void leaderHasDroppedTheStream_newStream() {
+        bus.setBootstrapId(SHARD, "a");
+        announceLeader("a", 1, "node.a");
+        announcePosition(1, 0);
+        announceLeader("a", 1, "node.a");
+        assertThat(resyncCount).isEqualTo(2);
+    }
+
+    @Test
+    void lastMessageOfTheGatewayIsLost_anEmptyOneLetsTheLeaderRefuseIt() throws InterruptedException {
+        BlockingQueue<Object> sent = new LinkedBlockingQueue<>();
+        RunningNode.await(vertx.eventBus()
+                .<byte[]>consumer("node.a", message -> sent.addAll(NodeMessages.decode(message.body())))
+                .completion());
+        bus.setBootstrapId(SHARD, "a");
+        announceLeader("a", 1, "node.a");
+        sent.take();
+
+        announceLeader("a", 1, "node.a");
+        CommandBatch next = (CommandBatch) sent.take();
+        assertThat(next.sequenceNumber()).isOne();
+        stream.onRefused(next.refused());
+        announceLeader("a", 1, "node.a");
+
+        assertThat(resyncCount).isEqualTo(2);
+    }
+
+    /** Of the first stream, as the leader sees it. */
+    private void announcePosition(long received, long sent) {
+        var position = new LeaderAnnouncement.StreamPosition(bus.address(), 1, received, sent);
+        stream.onLeaderAnnouncement(
+                new LeaderAnnouncement(SHARD, "a", 1, "node.a", List.of(position), FormatVersion.CURRENT), nowMillis);
+    }
+
+    private void receiveEffects(long number) {
+        assertThat(stream.acceptNext(new EffectBatch(SHARD, 1, number, List.of(), EffectBatch.UNKNOWN_COMMIT_TIME)))
+                .isTrue();
     }
 
     /** Former owners may trust locks that the shard does not know any more. */
