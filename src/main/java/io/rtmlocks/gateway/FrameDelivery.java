@@ -153,6 +153,11 @@ final class FrameDelivery {
         }
     }
 
+    /** Whether the client may not know of a loss. Its shard has to repeat it if the session moves to another gateway. */
+    boolean owesLoss() {
+        return !queuedLosses.isEmpty() || !unacknowledgedLosses.isEmpty();
+    }
+
     /** Tells the next gateway the recent losses that the client knows for certain, and the frames that it has not got. */
     SessionTakeover.Confirmed handOver(SessionTakeover takeover, SessionTakeover.@Nullable Location location) {
         List<Effect.Loss> acknowledged = new ArrayList<>(recentLosses);

@@ -183,6 +183,7 @@ final class Presence {
             onSessionNotOnline(session, shard, session.epoch());
         } else if (shardSender.stream(shard).hasExplicitGrants()
                 && !session.grants().hasAnyIn(shard)
+                && !session.delivery().owesLoss()
                 && session.requests().all().stream()
                         .noneMatch(each -> shardSender.shardOf(each.request().channel()) == shard)) {
             session.shards().onOfflineWithNothing(shard);

@@ -94,8 +94,8 @@ final class SessionShards {
     }
 
     /**
-     * The shard has taken the session offline, and the gateway knows of no grant and no request there. That proves that there is none only
-     * if no report of the shard has been lost since it confirmed the session.
+     * The shard has taken the session offline, and the gateway knows of no grant, request or unreported loss there. That proves that
+     * there is none only if no report of the shard has been lost since it confirmed the session.
      */
     void onOfflineWithNothing(int shard) {
         if (onlineShards.get(shard) && !waitingShards.get(shard)) {

@@ -7,6 +7,7 @@ import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.GrantRef;
+import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.LockView;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.StampedReply;
@@ -111,6 +112,30 @@ class SessionResumeTest {
                         .queuedFrames())
                 .extracting(frame -> new JsonObject(frame).getLong("id"))
                 .containsExactly(acquireId);
+    }
+
+    /** Only the shard can repeat the loss at another gateway. */
+    @Test
+    void lossThatTheClientHasNotAcknowledged_keepsItsShardInUse() {
+        TestClient alice = gateway.login("alice");
+        long releaseId = alice.send("releaseLock", "channel", "c", "lockName", "l");
+        long epoch = awaitCommand(Command.SessionOnline.class, each -> true).epoch();
+        Reply released = new Reply.Released(GatewayWithFakeShards.CHANNEL, "l");
+        Effect.Loss loss = new Effect.Loss(GatewayWithFakeShards.CHANNEL, "k", 7, LockEvent.Cause.REMOVED, 1, null);
+        alice.ignoreHeartbeats();
+        gateway.deliver(1, 0, resumed(alice, epoch, List.of()));
+        gateway.deliver(
+                1, 1, new Effect.Replied("node.n", alice.sessionId, releaseId, false, new StampedReply(1, released)));
+        gateway.deliver(1, 2, new Effect.LockLost("node.n", alice.sessionId, loss));
+        alice.disconnect();
+        awaitCommand(Command.SessionOffline.class, each -> true);
+        gateway.deliver(1, 3, new Effect.OfflineApplied("node.n", alice.sessionId, epoch));
+
+        gateway.connect().send("login", "userId", "alice", "resumeToken", alice.resumeToken);
+
+        assertThat(awaitCommand(Command.SessionOnline.class, each -> each.epoch() > SECOND_LOGIN)
+                        .sessionId())
+                .isEqualTo(alice.sessionId);
     }
 
     /** The shard's first answer, that it does not know the session, was lost. By the second one it knows the session. */
