@@ -408,10 +408,14 @@ final class Client implements SimulatedConnection.ClientHandler {
         List<Grant> held = grantsOf(reply);
         if (isReloaded) {
             held.forEach(grant -> heldLocks.onUnsubscribe(grant.lock().channel(), NO_SUBSCRIPTION_MILLIS));
+            simulation.count("pages reloaded");
+        }
+        // A partial reply may lack waits that go on. A page takes those over at a later login, and this client keeps
+        // them until then.
+        if (isReloaded && !reply.containsKey("partial")) {
             requests.retainPending(Frames.objectsOf(reply, "waiting").stream()
                     .map(each -> each.getLong("requestId"))
                     .collect(Collectors.toSet()));
-            simulation.count("pages reloaded");
         }
         heldLocks.onResumed(held, loginMillis, reply.containsKey("partial"));
         for (JsonObject entry : Frames.objectsOf(reply, "held")) {
