@@ -77,8 +77,8 @@ public final class Cost {
 
     /**
      * For the user who has caused an event. A small request can make a node send much, above all a write to storage, whose event has the
-     * whole storage. At most {@value #RECEIVERS_MAX} receivers count: that bounds what one user can have sent to each member of a crowd, and
-     * a backend can still fill a hall while the crowd is watching.
+     * whole storage. At most {@value #RECEIVERS_MAX} receivers count: that bounds what one user can have sent to each member of a crowd,
+     * and a backend can still fill a hall while the crowd is watching.
      */
     public static int ofEvent(long bytes, int receivers) {
         return ofBytesOut(bytes * Math.max(1, Math.min(receivers, RECEIVERS_MAX)));

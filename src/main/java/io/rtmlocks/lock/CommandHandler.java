@@ -57,7 +57,7 @@ final class CommandHandler implements Command.Visitor {
         return context.moment.monotonicMillis() - marker.repliedAtMillis() <= context.limits.replyRetentionMillis();
     }
 
-    /** @return the answer to a request whose reply may have been dropped; null for the release of a present grant, which has not been executed */
+    /** @return the answer to a request whose reply may have been dropped; null for a release that is plainly not executed yet */
     private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
         Lock lock = context.channels.findLock(request.channel(), request.lockName());
@@ -67,10 +67,9 @@ final class CommandHandler implements Command.Visitor {
                 && (release.fencingToken() == own.fencingToken || release.acquireId() >= Math.max(1, own.acquireId))) {
             return null;
         }
-        boolean isItsAcquire =
-                own != null && request instanceof Request.AcquireLock && own.acquireId == context.requestId();
-        return isItsAcquire && own.acquireReply != null
-                ? own.acquireReply
+        StampedReply kept = own != null && own.acquireId == context.requestId() ? own.acquireReply : null;
+        return kept != null && request instanceof Request.AcquireLock
+                ? kept
                 : context.stamp(Reply.Rejected.of(request, Rejection.replyForgotten()));
     }
 

@@ -202,23 +202,6 @@ class AllowanceLimitsTest {
         assertThat(workOf("shop")).isGreaterThan(2_000 * 3L);
     }
 
-    @Test
-    void requestBehindALoopOfSubscribes_isToldThatItWaitedForThem() {
-        node = RunningNode.with();
-        TestClient alice = node.login("alice");
-        JsonArray seats =
-                new JsonArray(IntStream.range(0, 100).mapToObj(i -> "s" + i).toList());
-        node.login("shop").callSuccessfully("acquireLock", "channel", "c", "lockNames", seats, "create", true);
-
-        // A large channel is read ten times a second.
-        for (int i = 0; i < 60; i++) {
-            alice.send("subscribe", "channel", "c");
-        }
-        JsonObject refusal = alice.callRefused(-14009, "getLock", "channel", "c");
-
-        assertThat(refusal.getJsonObject("detail").getString("cause")).isEqualTo("OVERLOADED");
-    }
-
     private long workOf(String userId) {
         return new AdminClient(node.node().managementPort())
                 .get("users/" + userId)

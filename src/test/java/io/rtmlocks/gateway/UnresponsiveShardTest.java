@@ -36,6 +36,13 @@ class UnresponsiveShardTest {
         assertThat(alice.received()).noneMatch(frame -> Long.valueOf(acquireId).equals(frame.getLong("id")));
     }
 
+    @Test
+    void requestBehindASubscribe_isRefusedAsOverloaded() {
+        alice.send("subscribe", "channel", "c");
+        JsonObject refusal = alice.callRefused(-14009, "getLock", "channel", "c");
+        assertThat(refusal.getJsonObject("detail").getString("cause")).isEqualTo("OVERLOADED");
+    }
+
     /** The gateway replies as the shard would, and does not send the write. */
     @Test
     void invalidWrite_isRefusedByTheGateway() {
