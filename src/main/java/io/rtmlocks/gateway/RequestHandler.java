@@ -189,7 +189,7 @@ final class RequestHandler {
     }
 
     private boolean failAsNotApplied(TrackedRequest tracked, ShardStream stream) {
-        if (stream.hasLeader() && subscriptions.isHeldBack(tracked.session, tracked.pending)) {
+        if (stream.hasLeader() && tracked.pending.forShard() == null) {
             String reason = "the request waited too long behind this session's requests to subscribe to the channel,"
                     + " so nothing changed: send it again after a pause";
             return fail(tracked, ErrorCode.UNAVAILABLE, reason, "OVERLOADED");

@@ -119,12 +119,6 @@ final class Subscriptions {
         }
     }
 
-    /** Whether the request waits for an earlier one to subscribe or unsubscribe. */
-    boolean isHeldBack(ClientSession session, PendingRequest pending) {
-        Subscription subscription = channelsOf(session).get(pending.request().channel());
-        return subscription != null && subscription.heldBack.containsKey(pending.id());
-    }
-
     private void send(ClientSession session, PendingRequest pending, Request forShard) {
         pending.sendAs(forShard);
         shardSender.send(session, pending);

@@ -99,11 +99,6 @@ final class Owner {
         acquireReply = reply;
     }
 
-    /** Whether the session has asked for the lock after the acquire that its release means. The ids of other sessions say nothing. */
-    boolean isLaterThan(Request.ReleaseLock request, Session sender) {
-        return session == sender && Request.isLater(acquireId, request.acquireId());
-    }
-
     /** Tells the gateway of an online session that the grant begins or ends. */
     void reportGrant(boolean isHeld, ApplyContext context) {
         if (context.hasExplicitGrants() && hasClient()) {
@@ -145,13 +140,6 @@ final class Owner {
     /** Whether the lock stays with the owner when its session loses it for this reason. */
     boolean outlasts(LockEvent.Cause cause, ApplyContext context) {
         return keep != null && keep.outlasts(cause, context);
-    }
-
-    /** A release that leaves the lock to the user counts as a logout. */
-    LockEvent.Cause causeOf(Request.ReleaseLock request, ApplyContext context) {
-        return request.keep() && request.to().isEmpty() && outlasts(LockEvent.Cause.LOGOUT, context)
-                ? LockEvent.Cause.LOGOUT
-                : LockEvent.Cause.RELEASED;
     }
 
     /** The session leaves the lock, which is kept. */

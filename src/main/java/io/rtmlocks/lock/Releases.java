@@ -16,13 +16,13 @@ final class Releases {
             context.reject(session, Rejection.notOwner(lock, session));
         } else if (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken) {
             context.reject(session, otherToken(own, request.fencingToken()));
-        } else if (own.isLaterThan(request, session)) {
+        } else if (isOutdated(request, session, own)) {
             context.reject(session, Rejection.laterGrant(lock));
         } else if (heir == null && !request.to().isEmpty()) {
             context.reject(session, Rejection.noHeir(lock, request.to()));
         } else {
             context.reply(session, new Reply.Released(lock.channelKey(), lock.name()));
-            lock.endOwnership(own, heir, own.causeOf(request, context), session.userId, context);
+            lock.endOwnership(own, heir, causeOf(request, own, context), session.userId, context);
         }
     }
 
@@ -65,5 +65,17 @@ final class Releases {
                     new Reply.Revoked(lock.channelKey(), lock.name(), revoked.get(0).session.userId, revoked.size()));
             revoked.forEach(owner -> lock.endOwnership(owner, null, LockEvent.Cause.REVOKED, session.userId, context));
         }
+    }
+
+    /** Whether the owner has asked for the lock after the acquire that its release means. The ids of other sessions say nothing. */
+    static boolean isOutdated(Request.ReleaseLock request, Session sender, Owner own) {
+        return own.session == sender && Request.isLater(own.acquireId, request.acquireId());
+    }
+
+    /** A release that leaves the lock to the user counts as a logout. */
+    static LockEvent.Cause causeOf(Request.ReleaseLock request, Owner own, ApplyContext context) {
+        return request.keep() && request.to().isEmpty() && own.outlasts(LockEvent.Cause.LOGOUT, context)
+                ? LockEvent.Cause.LOGOUT
+                : LockEvent.Cause.RELEASED;
     }
 }

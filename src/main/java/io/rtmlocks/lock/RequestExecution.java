@@ -168,7 +168,7 @@ final class RequestExecution {
         for (String name : request.lockNames()) {
             Lock lock = channels.findLock(request.channel(), name);
             Owner own = lock == null ? null : lock.owners.releasedBy(session, request);
-            if (own == null || own.isLaterThan(request, session)) {
+            if (own == null || Releases.isOutdated(request, session, own)) {
                 Rejection rejection = lock == null
                         ? Rejection.noSuchLock(name)
                         : own == null ? Rejection.notOwner(lock, session) : Rejection.laterGrant(lock);
@@ -178,7 +178,8 @@ final class RequestExecution {
             owners.add(own);
         }
         context.reply(session, new Reply.LocksReleased(request.channel()));
-        owners.forEach(own -> own.lock.endOwnership(own, null, own.causeOf(request, context), session.userId, context));
+        owners.forEach(own ->
+                own.lock.endOwnership(own, null, Releases.causeOf(request, own, context), session.userId, context));
     }
 
     private void revokeLock(Request.RevokeLock request) {
