@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +27,7 @@ class ProcessFamily {
     private static final ProcessHandle SELF = ProcessHandle.current();
 
     private final List<byte[]> environmentMarks;
-    private final Set<ProcessHandle> started = new HashSet<>();
+    private final Set<ProcessHandle> started = new LinkedHashSet<>();
     private final long startTicks;
 
     /** @param environmentMarks variables, as {@code NAME=value}, that only the processes of this command have all of */
@@ -37,7 +37,10 @@ class ProcessFamily {
         startTicks = ProcessStatus.of(processId).map(ProcessStatus::startTicks).orElse(Long.MAX_VALUE);
     }
 
-    /** The processes of the command that are running, itself included. */
+    /**
+     * The processes of the command that are running, itself included. Parents come before their children: a script whose child got a signal
+     * first would go on with its next line.
+     */
     synchronized Set<ProcessHandle> running() {
         List<ProcessHandle> descendants =
                 started.stream().flatMap(ProcessHandle::descendants).toList();
@@ -48,7 +51,7 @@ class ProcessFamily {
         // A zombie stays until its parent reaps it: for ever in a container without an init process.
         started.removeIf(each -> !each.isAlive()
                 || ProcessStatus.of(each.pid()).map(ProcessStatus::hasEnded).orElse(false));
-        return Set.copyOf(started);
+        return new LinkedHashSet<>(started);
     }
 
     /**
