@@ -101,7 +101,7 @@ record NodeProcess(
                 nodes.stream().flatMap(node -> node.eventLoops().stream()).toList());
         CompilerPriority compiler = new CompilerPriority(ProcessHandle.current().pid());
         while (!failed.await(BlockedLoopWatchdog.CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-            compiler.onRunningNodes(nodes.get(0).runningNodes());
+            compiler.update(nodes.get(0).runningNodes(), nodes.get(0).clientCount());
             Thread blocked = watchdog.check();
             if (blocked != null) {
                 logBlocked(blocked);

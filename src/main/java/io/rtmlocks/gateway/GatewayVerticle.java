@@ -285,6 +285,11 @@ public final class GatewayVerticle extends VerticleBase {
         return shared.limits.buffers();
     }
 
+    /** The connections of clients at the whole node. Any thread may ask. */
+    public int clientCount() {
+        return shared.clients.get();
+    }
+
     /** The port of the clients, once {@link #listen} has succeeded. */
     public int port() {
         return server.port();

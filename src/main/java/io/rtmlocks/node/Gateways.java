@@ -145,6 +145,10 @@ final class Gateways {
         return sum(GatewayVerticle::counts, GatewayVerticle.Counts::plus);
     }
 
+    int clientCount() {
+        return first.clientCount();
+    }
+
     /** One for each gateway. */
     List<GatewayUsers> users() {
         return all.stream().map(GatewayVerticle::users).toList();

@@ -246,6 +246,11 @@ public final class Node {
         return parts.gateways().counts();
     }
 
+    /** The connections of clients. Unlike {@link #counts}, this takes no time of an event loop. */
+    public int clientCount() {
+        return parts.gateways().clientCount();
+    }
+
     public Vertx vertx() {
         return parts.vertx();
     }

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lets the JVM's optimizing compiler give way to the threads that serve clients, from the first time that the cluster loses a node.
+ * Lets the JVM's optimizing compiler give way to the threads that serve clients, from the first time that a crowd is at the node or on its
+ * way: the node has {@value #CROWD} clients, or the cluster has lost a node.
  *
- * <p>For speed: when a node is lost, its owners have seconds to resume at the others. That runs code which has hardly run before, and on
- * two cores the compiler then takes half of the processor time. The priority is not lowered from the start, because a node that is busy
- * from the start would take minutes longer to reach its full speed, and only root could raise it again.
+ * <p>For speed: a crowd has seconds to log in or resume. That runs code which has hardly run before, and on two cores the compiler then
+ * takes half of the processor time. The priority is not lowered from the start, because a node that a few clients keep busy would take
+ * minutes longer to reach its full speed, and only root could raise it again.
  *
  * <p>Java has no call for this, so it needs Linux and {@code renice}. Elsewhere it does nothing.
  */
@@ -21,6 +22,8 @@ public final class CompilerPriority {
 
     /** A tenth of the weight of other threads. */
     private static final int NICENESS = 10;
+
+    private static final int CROWD = 500;
 
     private final long pid;
     private long runningNodes;
@@ -30,13 +33,18 @@ public final class CompilerPriority {
         this.pid = pid;
     }
 
-    /** To be called periodically, by one thread. Returns before the priority has changed. */
-    public void onRunningNodes(long count) {
-        if (count < runningNodes && !isLowered) {
+    /**
+     * To be called periodically, by one thread.
+     *
+     * @return whether the priority is lowered, or is about to be
+     */
+    public boolean update(long nodes, int clients) {
+        if (!isLowered && (nodes < runningNodes || clients >= CROWD)) {
             isLowered = true;
             lower();
         }
-        runningNodes = count;
+        runningNodes = nodes;
+        return isLowered;
     }
 
     private void lower() {

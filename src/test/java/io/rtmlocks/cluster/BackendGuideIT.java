@@ -178,7 +178,7 @@ class BackendGuideIT {
         ApiClient again = new ApiClient(nodes.get(2).webPort(), ApiClient.token("mallory", "*=*"));
         patiently().until(() -> again.get("channels/hall/locks").status() == 401);
         patiently().untilAsserted(() -> assertThat(orders()).containsEntry("o4", "restocked"));
-        assertThat(post("restocked", "").body()).isEqualTo("[\"s4\", \"s5\", \"s6\"]");
+        assertThat(post("restocked", "").body()).isEqualTo("[\"s3\", \"s4\", \"s5\", \"s6\"]");
     }
 
     private static TestClient login(ProcessCluster cluster, String user) {

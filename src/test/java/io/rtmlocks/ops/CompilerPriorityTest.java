@@ -7,25 +7,26 @@ import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The loss of a node lowers the priority of the optimizing compiler, and of no other thread. */
+/** A crowd, or the loss of a node, lowers the priority of the optimizing compiler, and of no other thread. */
 @Tag(Tags.SLOW)
 @EnabledOnOs(OS.LINUX)
 class CompilerPriorityTest {
 
     private static final int NICENESS_FIELD = 16;
 
-    @Test
-    void lostNode_lowersOnlyTheCompiler() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"2, 0", "3, 500"})
+    void lostNodeOrCrowd_lowersOnlyTheCompiler(int nodes, int clients) throws IOException {
         Process jvm = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
@@ -37,9 +38,9 @@ class CompilerPriorityTest {
             int usual = nicenessByThread(jvm).get("java");
             CompilerPriority priority = new CompilerPriority(jvm.pid());
 
-            for (int runningNodes : List.of(1, 3, 3, 2)) {
-                priority.onRunningNodes(runningNodes);
-            }
+            assertThat(priority.update(1, 0)).isFalse();
+            assertThat(priority.update(3, 499)).isFalse();
+            assertThat(priority.update(nodes, clients)).isTrue();
 
             Awaitility.await().until(() -> nicenessByThread(jvm).get("C2 CompilerThre") >= 10);
             assertThat(nicenessByThread(jvm)).containsEntry("java", usual).containsEntry("C1 CompilerThre", usual);
