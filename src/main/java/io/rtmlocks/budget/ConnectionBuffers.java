@@ -191,6 +191,10 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         if (isStopped || wasStopped) {
             channel.config().setAutoRead(!isStopped);
         }
+        if (wasStopped && !isStopped) {
+            // If Vert.x has switched it on meanwhile, that read was dropped, and switching it on again starts none.
+            channel.read();
+        }
         if (holder.isCounted() && !isRecheckScheduled) {
             isRecheckScheduled = true;
             Future<?> unused = channel.eventLoop().schedule(this::recheck, RECHECK_MILLIS, TimeUnit.MILLISECONDS);
