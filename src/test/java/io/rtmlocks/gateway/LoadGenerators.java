@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 
 /**
  * Loads that exceed a limit: many requests at once, or a large one. {@link LimitScenario#LIMIT} is the amount that the limit allows. The
@@ -80,9 +81,15 @@ final class LoadGenerators {
     static Load requestOfSize(int unit, RequestFactory factory) {
         return (node, amount) -> {
             LoadResult.Burst burst = new LoadResult.Burst(node.login("offender"));
-            burst.send(factory.create(burst.client(), amount * unit));
-            burst.sendLast(SHARD_OP);
-            return () -> LoadResult.awaitResult(burst);
+            TestClient client = burst.client();
+            burst.send(factory.create(client, amount * unit));
+            return () -> {
+                // A write to a connection that the node has just reset would fail before the close code is read.
+                Awaitility.await()
+                        .until(() -> client.isClosed() || !client.received().isEmpty());
+                burst.sendLast(SHARD_OP);
+                return LoadResult.awaitResult(burst);
+            };
         };
     }
 
