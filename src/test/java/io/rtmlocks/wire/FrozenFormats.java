@@ -16,7 +16,7 @@ public record FrozenFormats(Path folder) {
 
     public static final FrozenFormats OF_PROJECT = new FrozenFormats(Path.of("src/test/resources/wire"));
 
-    /** @param version the version number of the first release that had the format */
+    /** @param version the version number under which the format was frozen */
     record Release(int format, String version) {}
 
     Path releasesFile() {

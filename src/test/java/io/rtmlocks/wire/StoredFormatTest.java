@@ -4,6 +4,7 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.version.FormatVersion;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,15 @@ class StoredFormatTest {
         assertThat(FormatVersion.CURRENT)
                 .as("FormatVersion.CURRENT is raised only once between two releases, see %s", FROZEN.releasesFile())
                 .isBetween(FROZEN.last(), FROZEN.next());
+    }
+
+    @Test
+    void versionOfThisBuild_namesNoOtherFormat() throws IOException {
+        String version = new JsonObject(Files.readString(Path.of("package.json"))).getString("version");
+
+        assertThat(FROZEN.releases())
+                .as("a new format needs a new version, see src/docs/internals/releasing.md")
+                .noneMatch(each -> each.version().equals(version) && each.format() != FormatVersion.CURRENT);
     }
 
     @Test
