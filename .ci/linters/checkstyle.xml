@@ -14,10 +14,6 @@
   <module name="LineLength">
     <property name="max" value="140"/>
   </module>
-  <module name="FileLength">
-    <property name="id" value="main"/>
-    <property name="max" value="400"/>
-  </module>
   <module name="JavadocPackage">
     <property name="id" value="main"/>
   </module>

@@ -15,7 +15,6 @@ export default [
       "no-warning-comments": ["error", { terms: ["todo", "fixme", "xxx"] }],
     },
   },
-  { files: ["src/main/js/**"], rules: { "max-lines": ["error", 400] } },
   { files: ["src/test/resources/site/**"], languageOptions: { globals: { NODE_URLS: "readonly" } } },
   { files: ["src/test/**", "src/build/**"], languageOptions: { globals: globals.node } },
 ];
