@@ -33,6 +33,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not been ready for 5 minutes"
 
+      - alert: RtmReplicaStopped
+        expr: rtm_condition{condition="replica_stopped"} == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot load the data of some shards: keep its data folder, and look for replica-failed in its log"
+
       - alert: RtmGrantsHeld
         expr: rtm_condition{condition="grants_held"} == 1
         for: 1m

@@ -21,6 +21,10 @@ data:
   # sessions survive restarts and power failures. Set it on all nodes of a cluster or on none. If it is empty, the state is kept in memory
   # and is lost when a majority of the nodes stop at the same time.
   dir: ""
+  # When the service may have forgotten grants, it grants no lock until their ttl has passed: after a restart without a data folder, and
+  # after a cluster has lost most of its disks. A lease or a kept lock lasts longer than a ttl, so it can then get a second owner. To rule
+  # that out, set this to the longest lease, keepSeconds or minHoldSeconds that your apps use. No lock at all is granted for that long.
+  waitAfterLossSeconds: 0
 
 # The log, which is written to standard error.
 log:

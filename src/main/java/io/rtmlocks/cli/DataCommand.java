@@ -18,7 +18,11 @@ import picocli.CommandLine.Parameters;
 /** The commands {@code data check}, {@code data backup} and {@code data restore}. */
 @Command(name = "data", description = "Checks, backs up and restores the data folder of a node.")
 final class DataCommand extends ConsoleCommand implements Runnable {
-    private static final String START_NODE = "Start the node: it will fetch the damaged data from the other nodes.";
+    private static final String START_NODE =
+            "Start the node: it will fetch the damaged data from the other nodes, if a majority works.";
+    private static final String WAIT_BEFORE_START =
+            "Locks that were granted after the backup are free, although their owners may still rely on them."
+                    + " To rule out two owners, keep all nodes stopped for the longest ttl, lease or keepSeconds that your apps use.";
     private static final String EMPTY_FOLDER =
             "Start the node with an empty folder: it will fetch all data from the other nodes.";
     private static final String USE_BACKUP = "Restore a backup: there is no other copy of the damaged data.";
@@ -58,8 +62,7 @@ final class DataCommand extends ConsoleCommand implements Runnable {
             description = {
                 "Creates a new data folder from a backup. For a cluster, creates one folder per node, named"
                         + " after the node; copy each folder to its node.",
-                "Before you start the restored nodes, keep all nodes stopped for the longest ttl of any lock,"
-                        + " because clients may still rely on their locks until then."
+                WAIT_BEFORE_START
             })
     void restore(
             @Parameters(
@@ -90,6 +93,12 @@ final class DataCommand extends ConsoleCommand implements Runnable {
             restore.writeSingleNode(folder);
         }
         out().println("Restored: " + folder);
+        out().println("Leased or kept locks that stay taken until their time ends: " + restore.takenLocks());
+        out().println(WAIT_BEFORE_START);
+        if (restore.failedCommands() > 0) {
+            err().println("Stored commands that fail in this release were left out: " + restore.failedCommands()
+                    + ". To keep them, restore with the release that wrote the backup.");
+        }
     }
 
     private void print(StoredNode node) {

@@ -36,10 +36,12 @@ import org.jspecify.annotations.Nullable;
  *              |   and only this node's disk has, for                | BOOTSTRAPPED with one that supersedes
  *              |   RECOVERY_MILLIS                                   |   this one: goes on from the copy
  *              |   and another disk has                              | BOOTSTRAPPED as before
+ * BOOTSTRAPPED | the same, but a replica has stopped                 | BOOTSTRAPPED as before
  * </pre>
  *
  * <p>A node that is down may have the other copies on its disk. So a shard goes on from a single copy, or without one, only when all nodes
- * are up. Several copies without a majority are left to the operator: the latest one counts, and {@code data restore} finds it.
+ * are up. Several copies without a majority are left to the operator: the latest one counts, and {@code data restore} finds it. So is a
+ * replica that has stopped: its files may hold the latest copy, and may load again once the fault is gone.
  *
  * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
@@ -53,7 +55,7 @@ final class BootstrapProtocol {
     /** Time for an operator to stop a node that has started before its disk was there. */
     static final long RECOVERY_MILLIS = 30_000;
 
-    /** A replica counts while it is read from the disk; after this time it has failed. */
+    /** A stored voter counts until its replica votes. One that has run for this long without voting has lost its vote. */
     static final long RESTORE_MILLIS_MAX = 600_000;
 
     private static final long NEVER = -1;
@@ -107,7 +109,11 @@ final class BootstrapProtocol {
     }
 
     ShardStatus status() {
-        return new ShardStatus(bootstrap, isVoter, replica.term(), bootstrap == null ? null : group);
+        return new ShardStatus(
+                bootstrap,
+                isVoter,
+                replica.isStopped() ? ShardStatus.STOPPED : replica.term(),
+                bootstrap == null ? null : group);
     }
 
     /** The nodes with a replica of the shard, as far as this node knows. */
@@ -130,6 +136,17 @@ final class BootstrapProtocol {
         return leader;
     }
 
+    /** The nodes whose replica has stopped. */
+    Set<String> stoppedNodes() {
+        Set<String> nodes = new HashSet<>(replica.isStopped() ? Set.of(self.name()) : Set.of());
+        statusByMember.forEach((member, status) -> {
+            if (status.isStopped() && Objects.equals(bootstrap, status.bootstrap())) {
+                nodes.add(member.name());
+            }
+        });
+        return nodes;
+    }
+
     void onMembers(List<Member> currentMembers) {
         members = currentMembers.stream()
                 .sorted(Comparator.comparing(Member::name))
@@ -148,7 +165,8 @@ final class BootstrapProtocol {
         conditions = currentConditions;
         boolean isOfBootstrap = bootstrap != null && replicaHere.bootstrapId().equals(bootstrap.id());
         replica = isOfBootstrap ? replicaHere : ReplicaStatus.NONE;
-        restoringSinceMillis = restoringSinceMillis == NEVER ? nowMillis : restoringSinceMillis;
+        boolean isRunning = isOfBootstrap && !replica.isStopped();
+        restoringSinceMillis = restoringSinceMillis == NEVER || !isRunning ? nowMillis : restoringSinceMillis;
         isRestoring &= !replica.isVoter() && nowMillis - restoringSinceMillis < RESTORE_MILLIS_MAX;
         isVoter = replica.isVoter() || isRestoring;
         ShardBootstrap previous = bootstrap;
@@ -223,7 +241,7 @@ final class BootstrapProtocol {
                 return other;
             }
         }
-        if (!isEveryMemberKnown() || hasQuorum(current)) {
+        if (!isEveryMemberKnown() || hasQuorum(current) || !stoppedNodes().isEmpty()) {
             quorumLostSinceMillis = NEVER;
         } else if (quorumLostSinceMillis == NEVER) {
             quorumLostSinceMillis = nowMillis;

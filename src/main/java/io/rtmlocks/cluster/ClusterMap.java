@@ -81,7 +81,7 @@ public record ClusterMap(
                         : each)
                 .toList();
         List<Integer> stuck = shardsOf(node).stream()
-                .filter(shard -> new PlacementPlan(without, Map.of(shard, groupOf(shard)))
+                .filter(shard -> new PlacementPlan(without, Map.of(shard, groupOf(shard)), Map.of())
                         .nextNodes()
                         .getOrDefault(shard, Set.of())
                         .equals(groupOf(shard).nodes()))

@@ -49,7 +49,12 @@ public final class ClusterState {
     private @Nullable PlanInput planInput;
     private SortedMap<Integer, Set<String>> plan = new TreeMap<>();
 
-    private record PlanInput(List<ClusterNode> nodes, Map<Integer, ReplicaGroup> groups, boolean mayMove) {}
+    /** @param stopped the nodes whose replica has stopped, only for the shards that have a leader and so work without them */
+    private record PlanInput(
+            List<ClusterNode> nodes,
+            Map<Integer, ReplicaGroup> groups,
+            Map<Integer, Set<String>> stopped,
+            boolean mayMove) {}
 
     /**
      * @param beginSize with how many nodes this node begins a new cluster, 0 if it only joins. The highest number of all nodes counts
@@ -150,6 +155,7 @@ public final class ClusterState {
         Map<Integer, ShardBootstrap> bootstraps = new TreeMap<>();
         SortedMap<Integer, ReplicaGroup> groups = new TreeMap<>();
         SortedMap<Integer, String> leaders = new TreeMap<>();
+        Map<Integer, Set<String>> stopped = new HashMap<>();
         Set<String> replicaNodes = new HashSet<>();
         for (int shard = 0; shard < protocols.size(); shard++) {
             BootstrapProtocol protocol = protocols.get(shard);
@@ -163,10 +169,11 @@ public final class ClusterState {
             Member leader = protocol.leader();
             if (leader != null) {
                 leaders.put(shard, leader.name());
+                stopped.put(shard, protocol.stoppedNodes());
             }
         }
         roster.onTick(nowMillis, replicaNodes);
-        updatePlan(new PlanInput(roster.nodes(), groups, roster.hasQuorum()));
+        updatePlan(new PlanInput(roster.nodes(), groups, stopped, roster.hasQuorum()));
         map = new ClusterMap(roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes());
         return map;
     }
@@ -192,7 +199,7 @@ public final class ClusterState {
     private void updatePlan(PlanInput input) {
         if (!input.equals(planInput)) {
             planInput = input;
-            plan = new PlacementPlan(input.mayMove ? input.nodes : List.of(), input.groups).nextNodes();
+            plan = new PlacementPlan(input.mayMove ? input.nodes : List.of(), input.groups, input.stopped).nextNodes();
         }
     }
 

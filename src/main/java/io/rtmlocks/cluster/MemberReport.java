@@ -45,14 +45,22 @@ record MemberReport(
      *
      * @param bootstrap the bootstrap that the member uses, or null for none
      * @param isVoter whether the member has a voting replica of the shard
-     * @param term the term in which the member leads the shard, 0 if it does not
+     * @param term the term in which the member leads the shard, 0 if it does not, or {@link #STOPPED}
      * @param group the latest group of the bootstrap that the member knows, or null
      */
     record ShardStatus(
             @Nullable ShardBootstrap bootstrap,
             boolean isVoter,
             int term,
-            @Nullable ReplicaGroup group) {}
+            @Nullable ReplicaGroup group) {
+
+        /** In place of the term of a replica that has stopped. Earlier releases of format 15 see a voter that does not lead. */
+        static final int STOPPED = -1;
+
+        boolean isStopped() {
+            return term == STOPPED;
+        }
+    }
 
     /**
      * The shards whose status has changed between two revisions of the sender, see {@link StatusExchange}.

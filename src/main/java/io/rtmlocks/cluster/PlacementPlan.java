@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * more replicas than it needs                       | all but the one that is missed least
  * a replica on a node that leaves or is dead        | the best other node instead of it
  * the same, and there is no other node              | without the one that leaves; a dead one may come back
+ * a replica that has stopped                        | as for a node that leaves, until that replica is gone
  * all it needs, present and voting                  | one exchanged, if that spreads zones or load better
  * </pre>
  *
@@ -46,12 +47,18 @@ final class PlacementPlan {
     private final SortedMap<Integer, Set<String>> nextNodes = new TreeMap<>();
     private final Map<String, Integer> loads = new HashMap<>();
     private final SortedMap<Integer, ReplicaGroup> groups;
+    private final Map<Integer, Set<String>> stopped;
     private final int replicasNeeded;
     private final boolean hasZones;
     private int changes;
 
-    /** @param groups the replicas of each shard; their nodes are among the candidates */
-    PlacementPlan(Collection<ClusterNode> candidates, Map<Integer, ReplicaGroup> groups) {
+    /**
+     * @param groups the replicas of each shard; their nodes are among the candidates
+     * @param stopped the nodes whose replica has stopped, by shard
+     */
+    PlacementPlan(
+            Collection<ClusterNode> candidates, Map<Integer, ReplicaGroup> groups, Map<Integer, Set<String>> stopped) {
+        this.stopped = stopped;
         candidates.forEach(each -> this.candidates.put(each.name(), each));
         this.groups = new TreeMap<>(groups);
         this.replicasNeeded = (int) Math.min(
@@ -93,27 +100,32 @@ final class PlacementPlan {
         return candidate != null && candidate.isStaying();
     }
 
-    private boolean isMajorityPresent(Collection<String> nodes) {
-        return nodes.stream().filter(this::isPresent).count() > nodes.size() / 2;
+    private Set<String> stoppedIn(int shard) {
+        return stopped.getOrDefault(shard, Set.of());
+    }
+
+    private boolean isMajorityPresent(int shard, Collection<String> nodes) {
+        return without(nodes, stoppedIn(shard)).stream().filter(this::isPresent).count() > nodes.size() / 2;
     }
 
     private void repair(int shard) {
         ReplicaGroup group = groupOf(shard);
-        if (changes >= SHARDS_AT_ONCE || !isMajorityPresent(group.voters())) {
+        if (changes >= SHARDS_AT_ONCE || !isMajorityPresent(shard, group.voters())) {
             return;
         }
-        Set<String> kept = new TreeSet<>(group.nodes());
+        Set<String> usable = without(group.nodes(), stoppedIn(shard));
+        Set<String> kept = new TreeSet<>(usable);
         kept.removeIf(node -> !isStaying(node));
         if (kept.size() > replicasNeeded) {
             kept.remove(leastMissed(kept));
         } else if (kept.size() < replicasNeeded) {
             bestAddition(shard, kept).ifPresent(kept::add);
-            without(group.nodes(), kept).stream()
+            without(usable, kept).stream()
                     .sorted(Comparator.comparing(node -> !isPresent(node)))
                     .limit(Math.max(0, replicasNeeded - kept.size()))
                     .forEach(kept::add);
         }
-        if (!kept.equals(group.nodes()) && isMajorityPresent(kept)) {
+        if (!kept.equals(group.nodes()) && isMajorityPresent(shard, kept)) {
             change(shard, kept);
             changes++;
         }
@@ -145,7 +157,8 @@ final class PlacementPlan {
         Set<String> present = groupOf(shard).nodes();
         return candidates.values().stream()
                 .filter(each -> each.isPresent() && each.isStaying() && !present.contains(each.name()))
-                .map(ClusterNode::name);
+                .map(ClusterNode::name)
+                .filter(node -> !stoppedIn(shard).contains(node));
     }
 
     /** Moves the replica that helps most from one node to another, among the shards that have all they need. */

@@ -43,8 +43,9 @@ public record Config(
      * The durable state of a node.
      *
      * @param dir a folder for this node alone; empty to keep everything in memory
+     * @param waitAfterLossSeconds for how long at least no lock is granted after grants may have been lost
      */
-    public record DataSettings(String dir) {}
+    public record DataSettings(String dir, int waitAfterLossSeconds) {}
 
     /**
      * The port for clients.

@@ -41,6 +41,7 @@ public enum ConfigKey {
     NODE_NAME("node.name", "node-1", IDENTIFIER),
     NODE_ZONE("node.zone", "", TEXT),
     DATA_DIR("data.dir", "", TEXT),
+    DATA_WAIT_AFTER_LOSS_SECONDS("data.waitAfterLossSeconds", "0", seconds(0, 86_400)),
 
     LOG_FORMAT("log.format", "auto", oneOf("auto", "text", "json")),
     LOG_LEVEL("log.level", "info", oneOf("error", "warn", "info", "debug")),

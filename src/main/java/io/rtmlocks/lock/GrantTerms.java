@@ -80,6 +80,11 @@ public record GrantTerms(
                 lease);
     }
 
+    /** For how long the lock stays taken without a session that is online, as a lease or a kept lock; 0 for other grants. */
+    public long secondsWithoutSession() {
+        return lease == null ? Math.max(keepSeconds, minHoldSeconds) : maxHoldSeconds;
+    }
+
     boolean outlivesSession() {
         return keepSeconds > 0 || minHoldSeconds > 0;
     }

@@ -3,7 +3,6 @@ package io.rtmlocks.lock;
 
 import io.rtmlocks.version.Since;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -18,9 +17,6 @@ public record Snapshot(
         List<ChannelState> channels,
         List<SessionState> sessions,
         @Since(15) List<JournalEntry> journal) {
-
-    /** More than a channel can count between a backup and its restore, and little of the 2^53 that a client can read. */
-    private static final long NUMBERS_SINCE_BACKUP_MAX = 1L << 40;
 
     /** A snapshot whose journal, if any, has no entries. */
     public Snapshot(Header header, List<ChannelState> channels, List<SessionState> sessions) {
@@ -50,25 +46,12 @@ public record Snapshot(
             @Since(15) Journal.@Nullable State journal) {}
 
     /**
-     * The state after a restore from a backup. Since the backup clients may have seen later event numbers and revisions, so all of
-     * them jump ahead. Fencing tokens follow the clock. Sessions are gone, and with them owners, waiters, and locks that lasted only for
-     * them. Which grants a lock has had since is not known.
+     * The state after a restore from a backup, see {@link BackupState}.
+     *
+     * @param elapsedMillis since the last command
      */
-    public Snapshot afterRestore() {
-        Header next = new Header(
-                header.lastIndex,
-                header.lastMonotonicMillis,
-                header.lastDeadlineSerial,
-                header.highestEvictedSeq + NUMBERS_SINCE_BACKUP_MAX,
-                header.highestEvictedToken,
-                header.limits,
-                header.version,
-                null,
-                header.blocks,
-                null,
-                header.journal == null ? null : header.journal.afterRestore());
-        return new Snapshot(
-                next, channels.stream().map(ChannelState::afterRestore).toList(), List.of(), journal);
+    public Snapshot afterRestore(long elapsedMillis) {
+        return new BackupState(this, elapsedMillis).restore();
     }
 
     /** The index of the last command that was applied. */
@@ -84,24 +67,7 @@ public record Snapshot(
             long majorRevision,
             Map<String, Metadata.Item> items,
             List<LockState> locks,
-            @Since(15) long removedToken) {
-
-        private ChannelState afterRestore() {
-            Map<String, Metadata.Item> newItems = new LinkedHashMap<>();
-            items.forEach((name, item) -> newItems.put(name, item.skipRevisions(NUMBERS_SINCE_BACKUP_MAX)));
-            return new ChannelState(
-                    key,
-                    seq + NUMBERS_SINCE_BACKUP_MAX,
-                    lastToken,
-                    majorRevision + NUMBERS_SINCE_BACKUP_MAX,
-                    newItems,
-                    locks.stream()
-                            .filter(lock -> !lock.isTemporary)
-                            .map(LockState::free)
-                            .toList(),
-                    0);
-        }
-    }
+            @Since(15) long removedToken) {}
 
     /** @param removal when a free temporary lock is removed */
     public record LockState(
@@ -114,12 +80,7 @@ public record Snapshot(
             List<WaiterState> waiters,
             @Since(15) long lastToken,
             @Since(15) @Nullable RemainderState remainder,
-            @Since(15) String creator) {
-
-        private LockState free() {
-            return new LockState(name, ttlSeconds, limits, false, null, List.of(), List.of(), 0, null, creator);
-        }
-    }
+            @Since(15) String creator) {}
 
     /** See {@link HoldRemainder}. */
     public record RemainderState(String userId, DeadlineState end) {}

@@ -45,6 +45,7 @@ public final class DurableShardLog implements ShardLog {
     private final SnapshotTask snapshots;
     private final PendingReads reads = new PendingReads();
     private ShardLogEntry.Builder nextEntry = new ShardLogEntry.Builder();
+    private AppliedMark mark = AppliedMark.none();
     private boolean isLeader;
     private int pendingCommands;
     private long term;
@@ -78,7 +79,7 @@ public final class DurableShardLog implements ShardLog {
     /**
      * Restores the table, and leads as soon as that is recorded.
      *
-     * @throws UncheckedIOException if the shard is damaged; the message says what to do
+     * @throws UncheckedIOException if the shard is damaged, or cannot be read or replayed; the message says what to do
      */
     @Override
     public void start() {
@@ -112,7 +113,8 @@ public final class DurableShardLog implements ShardLog {
         }
     }
 
-    private void restore(ShardContents contents) throws BadMessageException {
+    private void restore(ShardContents contents) throws BadMessageException, StorageException {
+        mark = AppliedMark.open(storage, contents, stateMachine.release());
         StoredSnapshot stored = contents.snapshot();
         if (stored != null) {
             LoadedTable loaded = LoadedTable.of(StoredTable.partsOf(contents.snapshotPieces()));
@@ -126,7 +128,22 @@ public final class DurableShardLog implements ShardLog {
             term = entry.term();
             lastEntryIndex = entry.index();
             bytesSinceSnapshot += entry.payload().length;
-            apply(ShardLogEntry.read(new BinaryReader(entry.payload())));
+            apply(entry.index(), ShardLogEntry.read(new BinaryReader(entry.payload())));
+        }
+        if (stateMachine.lacksEarlierCommand()) {
+            throw new StorageException("shard " + shard + ": " + ReplicaTable.EARLIER_COMMAND_FAILS, null);
+        }
+    }
+
+    @Override
+    public boolean wasAppliedBeforeStart(long commandIndex) {
+        return mark.covers(commandIndex);
+    }
+
+    @Override
+    public void onSettled() {
+        if (disk.takesCommands()) {
+            mark.advance();
         }
     }
 
@@ -204,7 +221,7 @@ public final class DurableShardLog implements ShardLog {
 
     private void onDurable(long index, ShardLogEntry entry, int payloadBytes) {
         pendingCommands -= entry.proposals().size();
-        apply(entry);
+        apply(index, entry);
         bytesSinceSnapshot += payloadBytes;
         if (bytesSinceSnapshot >= snapshotEveryBytes
                 && SnapshotTask.isWorthwhile(bytesSinceSnapshot, snapshotBytes)
@@ -221,13 +238,14 @@ public final class DurableShardLog implements ShardLog {
         }
     }
 
-    private void apply(ShardLogEntry entry) {
+    private void apply(long index, ShardLogEntry entry) {
         for (Proposal each : entry.proposals()) {
             if (isLeader) {
                 reads.beforeApply();
             }
             stateMachine.apply(++lastCommandIndex, entry.moment(), each.gateway(), each.command());
         }
+        mark.onApplied(index, lastCommandIndex);
         reads.runUpTo(reads.lastNumber());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
+import io.rtmlocks.lock.Lease;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.telemetry.LogEvent;
@@ -15,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,12 +26,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A client that is cut off trusts a grant for the ttl of the lock. So the node writes the longest ttl to a small file before it applies
  * the command that sets it, and {@linkplain #touch touches} the file while it runs. The next process reads when the last one was alive, and
- * adds the ttl. A file that cannot be written is reported once; the next process then grants at once. Thread-safe.
+ * adds the ttl. A file that cannot be written is reported once; the next process then grants at once.
+ *
+ * <p>A lease or a kept lock may last far longer than a ttl, and pausing all grants for that long is the operator's decision. The node warns
+ * once when it grants one that the pause would not cover. Thread-safe.
  */
 public final class EarlierGrants {
 
     /** For a node without an earlier process. */
-    public static final EarlierGrants NONE = new EarlierGrants(null, 0, 0);
+    public static final EarlierGrants NONE = new EarlierGrants(null, 0, 0, 0);
 
     public static final long TOUCH_INTERVAL_MILLIS = 1_000;
 
@@ -41,6 +46,8 @@ public final class EarlierGrants {
 
     private final @Nullable Path file;
     private final long trustedMillisAtStart;
+    private final long waitSecondsMin;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** From a clock that does not jump with the time of day. */
     private final long startNanos = BootClock.SYSTEM.getAsLong();
@@ -48,7 +55,8 @@ public final class EarlierGrants {
     private volatile long longestTtlSeconds;
     private boolean isUnwritable;
 
-    private EarlierGrants(@Nullable Path file, long trustedMillisAtStart, long longestTtlSeconds) {
+    private EarlierGrants(@Nullable Path file, long trustedMillisAtStart, long longestTtlSeconds, long waitSecondsMin) {
+        this.waitSecondsMin = waitSecondsMin;
         this.file = file;
         this.trustedMillisAtStart = trustedMillisAtStart;
         this.longestTtlSeconds = longestTtlSeconds;
@@ -59,15 +67,18 @@ public final class EarlierGrants {
      *
      * @param file the same for each process of the node, and for no other node
      * @param ttlMaxSeconds the longest ttl that a lock may have
+     * @param waitSecondsMin how long grants count as trusted even if every ttl is shorter
      */
-    public static EarlierGrants read(Path file, long ttlMaxSeconds) {
+    public static EarlierGrants read(Path file, long ttlMaxSeconds, long waitSecondsMin) {
         try {
             FileTime lastAlive = Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS);
             long ttlSeconds = Math.min(ttlMaxSeconds, readTtl(file));
             long sinceMillis = Math.max(0, System.currentTimeMillis() - lastAlive.toMillis());
-            long leftMillis = TimeUnit.SECONDS.toMillis(ttlSeconds) + ALIVE_AFTER_TOUCH_MILLIS - sinceMillis;
+            long leftMillis = TimeUnit.SECONDS.toMillis(Math.max(ttlSeconds, waitSecondsMin))
+                    + ALIVE_AFTER_TOUCH_MILLIS
+                    - sinceMillis;
             if (ttlSeconds > 0 && leftMillis > 0) {
-                return new EarlierGrants(file, leftMillis, ttlSeconds);
+                return new EarlierGrants(file, leftMillis, ttlSeconds, waitSecondsMin);
             }
             Files.delete(file);
         } catch (NoSuchFileException e) {
@@ -75,7 +86,7 @@ public final class EarlierGrants {
         } catch (IOException e) {
             LogEvent.EARLIER_GRANTS_UNKNOWN.log(LOG, "why", e);
         }
-        return new EarlierGrants(file, 0, 0);
+        return new EarlierGrants(file, 0, 0, waitSecondsMin);
     }
 
     private static long readTtl(Path file) throws IOException {
@@ -100,9 +111,19 @@ public final class EarlierGrants {
     public void noteTtlOf(Request request, TableLimits limits) {
         if (request instanceof Request.SetLock set) {
             noteTtl(limits.effectiveTtlSeconds(set.ttlSeconds()));
-        } else if (request instanceof Request.AcquireLock acquire
-                && acquire.newLock().create()) {
-            noteTtl(limits.effectiveTtlSeconds(acquire.newLock().ttlSeconds()));
+        } else if (request instanceof Request.AcquireLock acquire) {
+            if (acquire.newLock().create()) {
+                noteTtl(limits.effectiveTtlSeconds(acquire.newLock().ttlSeconds()));
+            }
+            warnUnlessCovered(acquire.terms().secondsWithoutSession());
+        } else if (request instanceof Lease.Extend extend) {
+            warnUnlessCovered(extend.seconds());
+        }
+    }
+
+    private void warnUnlessCovered(long seconds) {
+        if (file != null && seconds > Math.max(longestTtlSeconds, waitSecondsMin) && !hasWarned.getAndSet(true)) {
+            LogEvent.LEASES_UNPROTECTED.log(LOG, "seconds", seconds);
         }
     }
 

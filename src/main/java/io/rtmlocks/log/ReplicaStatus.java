@@ -6,11 +6,12 @@ package io.rtmlocks.log;
  *
  * @param bootstrapId the bootstrap of the replicas
  * @param isVoter whether the replica votes
+ * @param isStopped whether it cannot load or apply its log. It keeps its files, and counts as the voter that it was
  * @param term the term in which it leads, 0 if it does not
  * @param group the committed group, as far as it has applied the log
  */
-public record ReplicaStatus(String bootstrapId, boolean isVoter, int term, ReplicaGroup group) {
+public record ReplicaStatus(String bootstrapId, boolean isVoter, boolean isStopped, int term, ReplicaGroup group) {
 
     /** A node without a replica. */
-    public static final ReplicaStatus NONE = new ReplicaStatus("", false, 0, ReplicaGroup.NONE);
+    public static final ReplicaStatus NONE = new ReplicaStatus("", false, false, 0, ReplicaGroup.NONE);
 }

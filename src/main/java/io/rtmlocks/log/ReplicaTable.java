@@ -34,11 +34,14 @@ import org.jspecify.annotations.Nullable;
  * any      | the log confirms a skip of an applied command   | rebuild without it; out of step if the undo log begins later
  * any      | a copy arrives                                  | go on from the copy
  * any      | out of memory, later release, a skip throws     | the replica stops, and the error is thrown
+ * any      | the log cannot go on                            | the replica stops
  * FOLLOWER | not settled for a second, or out of step        | ask the leader for a copy
  * FOLLOWER | the log leads                                   | ELECTED
  * ELECTED  | settled                                         | LEADER
  * ELECTED  | not settled                                     | ask the voters for a copy: the last leader may have applied it
  * ELECTED  | all refuse, or a majority does for two seconds  | confirm the own skips; if out of step, only when all refuse
+ * ELECTED  | the same, and an earlier process applied one    | the replica stops: that command may have been acknowledged
+ * any      | is asked for a copy, and lacks such a command   | no answer, which is no refusal
  * LEADER   | not settled                                     | confirm the own skips, and withhold the effects until then
  * LEADER   | a tick or the announcement of a session fails   | delay what would make its sender repeat it
  * any      | the log does not lead any more                  | FOLLOWER; withheld effects are dropped
@@ -51,6 +54,10 @@ public final class ReplicaTable {
 
     /** How often {@link #poll} must be called. */
     public static final long POLL_MILLIS = 250;
+
+    static final String EARLIER_COMMAND_FAILS =
+            "a stored command that succeeded before now fails, see command-failed in the log:"
+                    + " go back to the release that wrote the folder, or let 'data restore' leave the command out";
 
     private static final long CONFIRMATION_WAIT_MILLIS = 1_000;
     private static final long MISSING_VOTER_WAIT_MILLIS = 2_000;
@@ -88,7 +95,7 @@ public final class ReplicaTable {
         /** The replica does not lead. */
         void onNotLeader();
 
-        /** The replica cannot go on. The call that led to it throws afterwards. */
+        /** The replica cannot go on. */
         void onStopped(Throwable failure);
     }
 
@@ -181,10 +188,24 @@ public final class ReplicaTable {
         return table().skipped();
     }
 
-    private void stop(Throwable failure) {
-        fatalFailure = failure;
-        host.onStopped(failure);
-        onFollower();
+    /** Stops the replica, and its log, until the next {@link #install}. */
+    public void stop(Throwable failure) {
+        if (fatalFailure == null) {
+            fatalFailure = failure;
+            host.onStopped(failure);
+            host.log().halt(failure);
+            onFollower();
+        }
+    }
+
+    public boolean isStopped() {
+        return fatalFailure != null;
+    }
+
+    /** See {@link ShardLog.ShardStateMachine#lacksEarlierCommand}. */
+    public boolean lacksEarlierCommand() {
+        return !skipped().isSettled()
+                && skipped().confirmation().indexes().stream().anyMatch(host.log()::wasAppliedBeforeStart);
     }
 
     private void onFailure(Command command, Throwable failure) {
@@ -286,6 +307,9 @@ public final class ReplicaTable {
             continueFetch(nowMillis);
         }
         advance();
+        if (skipped().isSettled()) {
+            host.log().onSettled();
+        }
         undoable.compact();
     }
 
@@ -309,7 +333,11 @@ public final class ReplicaTable {
                                 && waitedMillis >= MISSING_VOTER_WAIT_MILLIS))) {
             fetch.close();
             fetch = TableFetch.WITHOUT_PEERS;
-            confirm();
+            if (lacksEarlierCommand()) {
+                stop(new IllegalStateException(EARLIER_COMMAND_FAILS));
+            } else {
+                confirm();
+            }
         } else {
             fetch.request();
         }

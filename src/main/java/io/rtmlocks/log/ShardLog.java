@@ -7,6 +7,7 @@ import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.SnapshotScan;
 import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.time.ShardClock;
+import io.rtmlocks.version.Release;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -67,7 +68,15 @@ public interface ShardLog {
         return false;
     }
 
-    /** Whether this replica votes. */
+    /** Whether this command, which has been replayed, may have succeeded in an earlier process. See {@link AppliedMark}. */
+    default boolean wasAppliedBeforeStart(long commandIndex) {
+        return false;
+    }
+
+    /** The table is settled, and has all commands that the log has passed on. Called several times a second. */
+    default void onSettled() {}
+
+    /** Whether this replica votes, or did when it stopped. */
     default boolean isVoter() {
         return true;
     }
@@ -87,8 +96,9 @@ public interface ShardLog {
      *
      * @param latest the latest group that this node knows. A replica that is not in it any more starts again without state
      * @param nextNodes the nodes that are to have a replica
+     * @param hasLeader whether a node has loaded the shard and leads it
      */
-    default void onPlan(ReplicaGroup latest, Set<String> nextNodes) {}
+    default void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {}
 
     /** The bootstrap of the shard's replicas, an empty string for a single replica. */
     default String bootstrapId() {
@@ -125,6 +135,9 @@ public interface ShardLog {
         return false;
     }
 
+    /** Stops the replica because its state machine cannot go on. The files stay as they are. */
+    default void halt(Throwable failure) {}
+
     /** Stops the replica. */
     default void stop() {}
 
@@ -135,7 +148,7 @@ public interface ShardLog {
      * @param replicasBehind the number of replicas that lack committed entries
      * @param lagEntriesMax the most entries that a replica lacks
      * @param restarts how often the replica on this node started again as a new endpoint, also because its node gave it away
-     * @param failures how often this process did so because the replica had failed, or could not follow its leader
+     * @param failures how often this process did so because the replica had stopped
      * @param droppedMessages the number of messages that were unreadable, or for another replica
      */
     record LogStatus(
@@ -183,6 +196,19 @@ public interface ShardLog {
 
         /** Grants no lock for this time. Called before {@link #onLeader}, while clients may trust grants that this state does not know. */
         default void holdGrants(long millis) {}
+
+        /** The release whose code applies the commands. */
+        default String release() {
+            return Release.VERSION;
+        }
+
+        /** Whether the state lacks a command that {@linkplain ShardLog#wasAppliedBeforeStart was applied}. The log must keep it. */
+        default boolean lacksEarlierCommand() {
+            return false;
+        }
+
+        /** The replica cannot go on, and keeps its files. It may start again, with {@link #install}. */
+        default void onLogFailed(Throwable failure) {}
 
         /** Replaces the state by this one, or by the initial state for null. */
         void install(@Nullable LoadedTable loaded);

@@ -7,6 +7,7 @@ import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.LogEntry;
 import io.rtmlocks.storage.ShardStorage;
+import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.SnapshotCodec;
@@ -21,7 +22,8 @@ public final class StoredTable {
     private StoredTable() {}
 
     /** @param limits those of a table that nobody has led yet */
-    public static Snapshot read(ShardContents contents, TableLimits limits) throws BadMessageException {
+    public static ReplayedTable read(ShardContents contents, TableLimits limits)
+            throws BadMessageException, StorageException {
         List<ShardLogEntry> entries = new ArrayList<>();
         for (LogEntry entry : contents.entries()) {
             entries.add(ShardLogEntry.read(new BinaryReader(entry.payload())));
@@ -35,7 +37,7 @@ public final class StoredTable {
      * @param snapshotPieces the state before them, none for an empty table
      * @param isOfSingleNode whether a node without a cluster wrote them
      */
-    public static Snapshot replay(
+    public static ReplayedTable replay(
             List<byte[]> snapshotPieces, List<ShardLogEntry> entries, TableLimits limits, boolean isOfSingleNode)
             throws BadMessageException {
         LockTable table = snapshotPieces.isEmpty()
@@ -54,7 +56,11 @@ public final class StoredTable {
                 undoable.apply(++index, entry.moment(), each.command());
             }
         }
-        return table.snapshot();
+        return new ReplayedTable(
+                table.snapshot(),
+                entries.isEmpty()
+                        ? Long.MAX_VALUE
+                        : entries.get(entries.size() - 1).moment().utcMillis());
     }
 
     private static Snapshot decode(List<byte[]> pieces) throws BadMessageException {

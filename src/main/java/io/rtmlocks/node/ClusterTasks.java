@@ -123,9 +123,10 @@ final class ClusterTasks {
     }
 
     private long grantsHeldMillis(ShardBootstrap bootstrap) {
-        long ttlMaxMillis = TimeUnit.SECONDS.toMillis(node.config().lockTable().ttlMaxSeconds());
+        long waitSeconds = Math.max(
+                node.config().lockTable().ttlMaxSeconds(), node.config().data().waitAfterLossSeconds());
         long nowUtcMillis = NodeClocks.SYSTEM.utcMillis().getAsLong();
-        return Math.max(0, bootstrap.recoveredUtcMillis() + ttlMaxMillis - nowUtcMillis);
+        return Math.max(0, bootstrap.recoveredUtcMillis() + TimeUnit.SECONDS.toMillis(waitSeconds) - nowUtcMillis);
     }
 
     /** For how long a shard still grants nothing. A cluster without disks waits for that time before it begins. */
@@ -148,7 +149,10 @@ final class ClusterTasks {
         map.bootstraps().forEach(this::holdGrants);
         node.shards().forEach(shard -> {
             shard.onMembershipChange(stateIds);
-            shard.onPlan(map.groupOf(shard.shard()), map.nextNodesOf(shard.shard()));
+            shard.onPlan(
+                    map.groupOf(shard.shard()),
+                    map.nextNodesOf(shard.shard()),
+                    map.leaders().containsKey(shard.shard()));
         });
     }
 

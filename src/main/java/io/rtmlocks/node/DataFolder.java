@@ -246,14 +246,15 @@ final class DataFolder extends VerticleBase {
             ReplicaStorage replica = each.getValue();
             if (replica.bootstrap().length > 0) {
                 storedBootstraps.put(
-                        each.getKey(), new StoredBootstrap(bootstrapOf(replica), replica.isVoter(), replica.group()));
+                        each.getKey(),
+                        new StoredBootstrap(decodeBootstrap(replica.bootstrap()), replica.isVoter(), replica.group()));
             }
         }
     }
 
-    private static ShardBootstrap bootstrapOf(ReplicaStorage replica) throws StorageException {
+    static ShardBootstrap decodeBootstrap(byte[] stored) throws StorageException {
         try {
-            return ShardBootstrap.decode(replica.bootstrap());
+            return ShardBootstrap.decode(stored);
         } catch (BadMessageException e) {
             throw NodeState.ofLaterRelease(e);
         }

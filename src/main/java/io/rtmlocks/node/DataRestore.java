@@ -8,6 +8,7 @@ import io.rtmlocks.config.ConfigException;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.log.ReplayedTable;
 import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.StoredReplica;
@@ -43,6 +44,7 @@ public final class DataRestore {
     private final LogOwner owner;
     private final boolean isClusterMember;
     private final List<Snapshot> tables = new ArrayList<>();
+    private int failedCommands;
 
     /**
      * Reads the backups.
@@ -65,7 +67,9 @@ public final class DataRestore {
         owner = first.folder().owner();
         isClusterMember = first.isClusterMember();
         for (int shard = 0; shard < first.shardCount(); shard++) {
-            tables.add(latestTable(nodes, shard).afterRestore());
+            ReplayedTable table = latestTable(nodes, shard);
+            failedCommands += table.failedCommands();
+            tables.add(table.afterRestoreAt(System.currentTimeMillis()));
         }
     }
 
@@ -85,7 +89,7 @@ public final class DataRestore {
     }
 
     /** The latest table of a shard in these backups. */
-    static Snapshot latestTable(List<StoredNode> nodes, int shard) throws StorageException {
+    static ReplayedTable latestTable(List<StoredNode> nodes, int shard) throws StorageException {
         List<ShardContents> copies = nodes.stream()
                 .map(node -> node.shards().get(shard))
                 .filter(Objects::nonNull)
@@ -108,7 +112,21 @@ public final class DataRestore {
                     "shard %d is missing or damaged in the backups: add a backup from another node".formatted(shard),
                     null);
         }
-        return new LockTable(TableLimits.STANDARD).snapshot();
+        return new ReplayedTable(new LockTable(TableLimits.STANDARD).snapshot(), Long.MAX_VALUE);
+    }
+
+    /** How many stored commands fail in this release, and are left out. */
+    public int failedCommands() {
+        return failedCommands;
+    }
+
+    /** How many locks stay taken, because they are leased or kept. */
+    public long takenLocks() {
+        return tables.stream()
+                .flatMap(table -> table.channels().stream())
+                .flatMap(channel -> channel.locks().stream())
+                .filter(lock -> !lock.owners().isEmpty())
+                .count();
     }
 
     /** Whether the backups are of a cluster. */

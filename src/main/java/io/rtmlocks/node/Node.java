@@ -23,6 +23,7 @@ import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.Metric;
 import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.version.Release;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -31,7 +32,6 @@ import io.vertx.core.internal.VertxInternal;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -201,8 +201,10 @@ public final class Node {
         }
         String user = System.getProperty("user.name", "").replaceAll("\\W", "_");
         String name = "rtm-locks-%s-%s-%d".formatted(user, config.node().name(), port);
-        EarlierGrants grants =
-                EarlierGrants.read(folder.resolve(name), config.lockTable().ttlMaxSeconds());
+        EarlierGrants grants = EarlierGrants.read(
+                folder.resolve(name),
+                config.lockTable().ttlMaxSeconds(),
+                config.data().waitAfterLossSeconds());
         if (grants.trustedMillis() > 0) {
             LogEvent.GRANTS_HELD.log(LOG, "forMs", grants.trustedMillis());
         }
@@ -306,7 +308,7 @@ public final class Node {
         @Override
         public Future<Status> status() {
             return counts().map(counts -> new Status(
-                    Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), ""),
+                    Release.VERSION,
                     parts.gateways().url(),
                     parts.config().management().url(managementPort()),
                     service.state(),

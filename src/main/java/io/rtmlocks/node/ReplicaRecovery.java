@@ -3,7 +3,9 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
+import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.raft.ReplicaStorage.DiscardReason;
 import io.rtmlocks.raft.StoredReplica;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.FolderBackup;
@@ -20,8 +22,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * the shard gets another bootstrap, and the disk | what happens
  * -----------------------------------------------+------------------------------------------------------------------
  * has nothing of it                              | nothing
- * has a state that others have replaced          | a backup of the folder is made in the folder
+ * has a state that others have replaced          | a backup of the folder is made in the folder; the state goes
  * has the copy from which the shard goes on      | the same, and the backup is restored, as by {@link DataRestore}
  * </pre>
  *
@@ -53,6 +58,7 @@ final class ReplicaRecovery {
     private final DurableLog log;
     private final ShardStorage nodeStorage;
     private final Map<Integer, ReplicaStorage> replicas;
+    private @Nullable Note unfinished;
 
     /** The shards that are being restored from a backup. */
     @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
@@ -71,9 +77,12 @@ final class ReplicaRecovery {
     /**
      * Prepares shards for a bootstrap.
      *
-     * @throws StorageException if the backup failed; nothing has changed then, and the call can be repeated
+     * @throws StorageException if the backup or its restore failed; nothing is lost then, and the call can be repeated
      */
     void prepare(ShardBootstrap next, BitSet shards) throws StorageException {
+        if (unfinished != null) {
+            restore(unfinished);
+        }
         byte[] bootstrap = next.encode();
         BitSet replaced = new BitSet();
         shards.stream()
@@ -86,12 +95,14 @@ final class ReplicaRecovery {
         nodeStorage.whenDurable(synced::countDown);
         await(synced);
         String backup = String.valueOf(System.currentTimeMillis());
-        FolderBackup.create(folder, backups().resolve(backup));
+        FolderBackup.create(folder, backups().resolve(backup), damagedShards());
         LogEvent.DATA_SET_ASIDE.log(LOG, "shards", replaced, "backup", backups().resolve(backup));
         if (next.isRecoveredBy(self)) {
             Note note = new Note(bootstrap, replaced.toByteArray(), backup);
             nodeStorage.saveState(NOTE_KEY, new BinaryWriter().value(note, NOTE).toBytes());
-            restore(note, next);
+            restore(note);
+        } else {
+            replaced.stream().forEach(shard -> replica(shard).discard(DiscardReason.SET_ASIDE));
         }
     }
 
@@ -100,29 +111,39 @@ final class ReplicaRecovery {
         byte[] stored = nodeState.getOrDefault(NOTE_KEY, NO_NOTE);
         if (stored.length > 0) {
             try {
-                Note note = NOTE.decode(new BinaryReader(stored));
-                restore(note, ShardBootstrap.decode(note.bootstrap));
+                restore(NOTE.decode(new BinaryReader(stored)));
             } catch (BadMessageException e) {
                 throw NodeState.ofLaterRelease(e);
             }
         }
     }
 
-    private void restore(Note note, ShardBootstrap bootstrap) throws StorageException {
+    private void restore(Note note) throws StorageException {
+        unfinished = note;
+        ShardBootstrap bootstrap = DataFolder.decodeBootstrap(note.bootstrap);
         List<StoredNode> backup = List.of(StoredNode.read(backups().resolve(note.backup)));
         int[] shards = BitSet.valueOf(note.shards).stream().toArray();
         CountDownLatch written = new CountDownLatch(shards.length);
         for (int shard : shards) {
+            Snapshot table = DataRestore.latestTable(backup, shard).afterRestoreAt(System.currentTimeMillis());
+            replica(shard).discard(DiscardReason.SET_ASIDE);
             StoredReplica.write(
                     replica(shard),
                     note.bootstrap,
                     self.name(),
                     bootstrap.initialMembersOf(shard),
-                    DataRestore.latestTable(backup, shard).afterRestore(),
+                    table,
                     written::countDown);
         }
         await(written);
         nodeStorage.saveState(NOTE_KEY, NO_NOTE);
+        unfinished = null;
+    }
+
+    private Set<Integer> damagedShards() {
+        return replicas.keySet().stream()
+                .filter(shard -> replica(shard).isDamaged())
+                .collect(Collectors.toSet());
     }
 
     private Path backups() {

@@ -114,6 +114,7 @@ final class ServiceMonitor {
         return new ServiceRules.Observation(
                 node.isDiskStalled(),
                 isLoading,
+                node.shards().stopped(),
                 node.gateways().lacksProviderKeys()
                         && node.config().auth().keysFile().isEmpty(),
                 shards,

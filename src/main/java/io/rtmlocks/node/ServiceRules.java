@@ -39,12 +39,14 @@ final class ServiceRules {
      * The node as it sees itself.
      *
      * @param isLoading whether a table lacks something that its log has committed
+     * @param stoppedShards those whose replica on this node has stopped
      * @param lacksKeys whether it has neither the keys of the identity provider nor a file in their place
      * @param grantsHeldMillis for how long a shard still grants nothing, because clients may trust locks that it has lost
      */
     record Observation(
             boolean isDiskStalled,
             boolean isLoading,
+            Set<Integer> stoppedShards,
             boolean lacksKeys,
             ShardHealth shards,
             long grantsHeldMillis,
@@ -103,6 +105,13 @@ final class ServiceRules {
         }
         if (node.isDiskStalled) {
             reasons.put(Condition.DISK_STALLED, "the disk with data.dir is not responding");
+        }
+        if (!node.stoppedShards.isEmpty()) {
+            reasons.put(
+                    Condition.REPLICA_STOPPED,
+                    "the replicas of shards " + new TreeSet<>(node.stoppedShards)
+                            + " have stopped, and their data is kept: see replica-failed in the log. Unless the other nodes replace"
+                            + " them within a minute, remove the cause or go back to the previous release, and restart this node");
         }
         if (node.lacksKeys) {
             reasons.put(Condition.NO_KEYS, "waiting for the keys of the identity provider at auth.keysUrl");

@@ -2,6 +2,7 @@
 package io.rtmlocks.raft;
 
 import io.microraft.impl.RaftNodeImpl;
+import io.rtmlocks.log.AppliedMark;
 import io.rtmlocks.log.LoadedTable;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * any        | a snapshot                          | waiting entries are dropped; another thread builds the table
  * loading    | an entry                            | it waits
  * loading    | the table is built                  | installed; the waiting entries are applied in slices
+ * any        | building or applying fails          | the replica stops
  * </pre>
  *
  * <p>Confined to the shard's context.
@@ -46,11 +48,8 @@ final class EntryApplier {
 
         void onApplied(ShardLogEntry entry);
 
-        /** The snapshot that the replica found on its disk is of no use. */
-        void onStoredSnapshotUnreadable();
-
-        /** The replica cannot go on. The call that led to it throws afterwards. */
-        void halt();
+        /** The replica cannot go on. */
+        void halt(Throwable failure);
     }
 
     /** @param entry null for a change of the group */
@@ -64,7 +63,7 @@ final class EntryApplier {
     private final Host host;
     private final Slices slices;
     private final LogCompaction compaction;
-    private final long storedSnapshotIndex;
+    private final AppliedMark mark;
     private final Queue<Committed> backlog = new ArrayDeque<>();
     private long lastCommandIndex;
 
@@ -81,6 +80,7 @@ final class EntryApplier {
             ScaledExecutor tasks,
             ShardStateMachine stateMachine,
             @Nullable RaftStateStore store,
+            AppliedMark mark,
             Host host) {
         this.node = node;
         this.settings = settings;
@@ -90,7 +90,7 @@ final class EntryApplier {
         this.host = host;
         this.slices = (delayMillis, task) -> executor.schedule(delayMillis, () -> runOrHalt(task));
         this.compaction = new LogCompaction(node, settings, stateMachine, store, slices);
-        this.storedSnapshotIndex = node.state().log().snapshotIndex();
+        this.mark = mark;
     }
 
     /** Whether the state machine lacks something that the log has committed. */
@@ -147,6 +147,7 @@ final class EntryApplier {
             entry.discardProposals();
         }
         compaction.onApplied(entry == null ? 0 : entry.bytes());
+        mark.onApplied(next.index, lastCommandIndex);
         if (backlog.isEmpty()) {
             compaction.startIfDue(next.index);
         }
@@ -161,21 +162,18 @@ final class EntryApplier {
         compaction.onSnapshotReplaced();
         loadingIndex = index;
         Callable<LoadedTable> load = () -> LoadedTable.of(parts);
-        executor.runBlocking(
+        runOrHalt(() -> executor.runBlocking(
                 load,
                 (table, failure) -> runOrHalt(() -> {
                     if (loadingIndex != index) {
                         return;
                     }
-                    if (failure == null) {
-                        install(table);
-                    } else if (index == storedSnapshotIndex && !(failure instanceof OutOfMemoryError)) {
-                        host.onStoredSnapshotUnreadable();
-                    } else {
+                    if (failure != null) {
                         throw new IllegalStateException(
                                 "the snapshot at entry " + index + " cannot be loaded", failure);
                     }
-                }));
+                    install(table);
+                })));
     }
 
     private void install(LoadedTable loaded) {
@@ -192,8 +190,7 @@ final class EntryApplier {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                host.halt();
-                throw e;
+                host.halt(e);
             }
         });
     }

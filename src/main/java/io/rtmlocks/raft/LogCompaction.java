@@ -72,7 +72,7 @@ final class LogCompaction {
 
     /** @param index of the last applied entry; MicroRaft must not have applied a later one, which might have changed the group */
     void startIfDue(long index) {
-        if (!snapshots.isRunning() && isDue()) {
+        if (!snapshots.isRunning() && isDue() && !stateMachine.lacksEarlierCommand()) {
             int term = node.state().log().getLogEntry(index).getTerm();
             RaftGroupMembersView members =
                     node.state().committedGroupMembers().populate(MODEL.createRaftGroupMembersViewBuilder());

@@ -14,6 +14,7 @@ import io.microraft.persistence.RestoredRaftState;
 import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.StoredSnapshot;
+import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
 import io.rtmlocks.wire.BinaryReader;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,16 +56,19 @@ final class RaftStateStore implements RaftStore {
         this.storage = storage;
     }
 
-    /** @return null if the contents are not the state of this endpoint */
-    static @Nullable RestoredRaftState read(ReplicaEndpoint self, ShardContents found) throws BadMessageException {
+    /** @return the endpoint that has written the contents; null if it has not stored its initial members */
+    static @Nullable ReplicaEndpoint endpointOf(ShardContents found) throws BadMessageException {
         byte[] endpoint = found.state().get(ENDPOINT_KEY);
-        byte[] members = found.state().get(MEMBERS_KEY);
+        return endpoint == null || !found.state().containsKey(MEMBERS_KEY)
+                ? null
+                : ENDPOINT.decode(new BinaryReader(endpoint)).endpoint;
+    }
+
+    /** @param self the {@link #endpointOf} the contents */
+    static RestoredRaftState read(ReplicaEndpoint self, ShardContents found)
+            throws BadMessageException, StorageException {
+        byte[] members = Objects.requireNonNull(found.state().get(MEMBERS_KEY));
         byte[] term = found.state().get(TERM_KEY);
-        if (endpoint == null
-                || members == null
-                || !ENDPOINT.decode(new BinaryReader(endpoint)).endpoint.equals(self)) {
-            return null;
-        }
         return stateOf(
                 self,
                 RaftModelCodec.membersView(new BinaryReader(members)),
@@ -101,7 +106,8 @@ final class RaftStateStore implements RaftStore {
         return new RestoredRaftState(endpoint, initialMembers, vote, snapshot, entries);
     }
 
-    private static @Nullable SnapshotEntry readSnapshot(ShardContents found) throws BadMessageException {
+    private static @Nullable SnapshotEntry readSnapshot(ShardContents found)
+            throws BadMessageException, StorageException {
         StoredSnapshot snapshot = found.snapshot();
         if (snapshot == null) {
             return null;

@@ -2,6 +2,7 @@
 package io.rtmlocks.raft;
 
 import io.microraft.persistence.RestoredRaftState;
+import io.rtmlocks.log.AppliedMark;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.ShardContents;
@@ -9,11 +10,13 @@ import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageException.DamagedShardException;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
+import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -24,6 +27,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The persistent state of a shard's replica on this node: which endpoint it is, and that endpoint's term, vote, log and
  * snapshot.
+ *
+ * <p>This is the only class that gives up a replica's state, and only for a {@link DiscardReason}. State that cannot be loaded stays on the
+ * disk. The writes of a running replica lose nothing that was committed: Raft truncates only entries that conflict with the leader's, and
+ * a snapshot replaces entries and the previous snapshot only once it is durable.
  *
  * <p>The restart count is stored apart from the rest, and before it. An endpoint that has lost votes or entries is
  * never used again. One object exists for each shard in a process; {@link #attach} moves it to the shard's context.
@@ -37,6 +44,14 @@ public final class ReplicaStorage {
 
     private static final int IDENTITY_KEY = 0;
     private static final BinaryCodec<Identity> IDENTITY = BinaryCodec.of(Identity.class);
+
+    /** Why the state of a replica is not needed any more. */
+    public enum DiscardReason {
+        /** The group has committed its removal, so a majority of the other replicas has everything. */
+        REMOVED,
+        /** A backup of it is durable. */
+        SET_ASIDE
+    }
 
     /** The endpoint that the replica is, and the latest group that it knew. The last release stored no group. */
     @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
@@ -55,12 +70,16 @@ public final class ReplicaStorage {
     private int restarts;
     private boolean isVoter;
     private ReplicaGroup group = ReplicaGroup.NONE;
+
+    /** What the disk had when the process started, until a replica has restored it. */
     private @Nullable ShardContents contents;
 
     /** The state with which a new group begins, until the replica starts. */
     private @Nullable RestoredRaftState firstState;
 
-    private boolean isEndpointDurable = true;
+    private boolean isRestored;
+    private int lastEndpoint;
+    private volatile int lastDurableEndpoint;
     private long writes;
     private long durableWrites;
 
@@ -83,12 +102,7 @@ public final class ReplicaStorage {
         try {
             contents = log.restore();
         } catch (DamagedShardException e) {
-            isVoter = false;
-            LogEvent.REPLICA_DAMAGED
-                    .on(LOG)
-                    .addKeyValue("shard", shard)
-                    .setCause(e)
-                    .log();
+            LogEvent.REPLICA_DAMAGED.log(LOG, "shard", shard, "what", e.damage());
         }
     }
 
@@ -132,17 +146,15 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Starts to serve the replica. The state of another bootstrap is deleted. A replica that is damaged, or that this
-     * process has served before, starts as a new endpoint.
+     * Starts to serve the replica.
      *
      * @param newExecutor runs tasks on the shard's context
+     * @throws IllegalStateException if the disk {@linkplain #hasStateOfOther has the state of another bootstrap}
      */
     void attach(Executor newExecutor, byte[] currentBootstrap) {
         executor = newExecutor;
         if (!Arrays.equals(bootstrap, currentBootstrap)) {
             beginBootstrap(currentBootstrap);
-        } else if (contents == null && firstState == null) {
-            restart();
         }
     }
 
@@ -155,7 +167,7 @@ public final class ReplicaStorage {
         whenEndpointDurable(whenDurable);
     }
 
-    /** Replaces what is stored by the first state of a replica of a new group. It counts when {@link #whenDurable} says so. */
+    /** Stores the first state of a replica of a new group, in a log without entries. It counts when {@link #whenDurable} says so. */
     void begin(byte[] newBootstrap, RestoredRaftState state) {
         executor = Runnable::run;
         beginBootstrap(newBootstrap);
@@ -163,35 +175,53 @@ public final class ReplicaStorage {
         new RaftStateStore(this).save(state);
     }
 
+    /** The former endpoint ends first, so that no crash leaves its vote under the new bootstrap. */
     private void beginBootstrap(byte[] newBootstrap) {
+        if (!log.isEmpty()) {
+            throw new IllegalStateException("shard " + shard + " has a state that has not been set aside");
+        }
+        endEndpoint();
         bootstrap = newBootstrap.clone();
         group = ReplicaGroup.NONE;
-        begin(0);
+        restarts = 0;
+        writeIdentity();
+        awaitEndpoint();
     }
 
-    /** Whether the disk has entries that a replica of another bootstrap wrote. */
+    /** Whether the disk has entries, or something damaged, that a replica of another bootstrap wrote. */
     public boolean hasStateOfOther(byte[] currentBootstrap) {
-        return bootstrap.length > 0 && !Arrays.equals(bootstrap, currentBootstrap) && !log.isEmpty();
+        return !Arrays.equals(bootstrap, currentBootstrap) && !log.isEmpty();
+    }
+
+    public boolean isDamaged() {
+        return log.isDamaged();
     }
 
     /** Deletes the replica's state, so that it starts as a new endpoint. */
-    void restart() {
-        begin(restarts + 1);
+    public void discard(DiscardReason reason) {
+        LogEvent.REPLICA_DISCARDED.log(LOG, "shard", shard, "why", Label.lowerCaseName(reason));
+        endEndpoint();
+        awaitEndpoint();
     }
 
-    /**
-     * Writes the identity before it clears the log. After a crash in between, the endpoint in the log differs from the
-     * identity, and is not used.
-     */
-    private void begin(int newRestarts) {
-        restarts = newRestarts;
+    /** Writes the identity before it clears the log. After a crash in between, {@link #restore} finds an endpoint that has ended. */
+    private void endEndpoint() {
+        restarts++;
         isVoter = false;
+        writeIdentity();
+        clear();
+    }
+
+    private void clear() {
         contents = null;
         firstState = null;
-        writeIdentity();
+        isRestored = false;
         log.clear();
-        isEndpointDurable = false;
-        log.whenDurable(() -> isEndpointDurable |= newRestarts == restarts);
+    }
+
+    private void awaitEndpoint() {
+        int number = ++lastEndpoint;
+        log.whenDurable(() -> lastDurableEndpoint = number);
     }
 
     /**
@@ -199,7 +229,7 @@ public final class ReplicaStorage {
      * this node would be another endpoint, and they would wait for this one.
      */
     void whenEndpointDurable(Runnable action) {
-        if (isEndpointDurable) {
+        if (lastDurableEndpoint == lastEndpoint) {
             action.run();
         } else {
             log.whenDurable(action);
@@ -220,31 +250,46 @@ public final class ReplicaStorage {
     }
 
     /**
-     * The state that the endpoint had when the process started.
+     * The state that the endpoint had when the process started. If this fails, it can be called again until {@link #onRestored}.
      *
      * @return null if the disk holds none; then the endpoint has never voted or acknowledged anything
+     * @throws RuntimeException if the state is damaged, or cannot be read or decoded
      */
     @Nullable
     RestoredRaftState restore(ReplicaEndpoint self) {
-        RestoredRaftState first = firstState;
-        firstState = null;
-        if (first != null) {
-            return first;
+        if (isRestored || log.isDamaged()) {
+            throw new IllegalStateException("shard " + shard + (isRestored ? " was restored already" : " is damaged"));
         }
         ShardContents found = contents;
-        contents = null;
         if (found == null || found.isEmpty()) {
-            return null;
+            return firstState;
         }
         try {
-            RestoredRaftState restored = RaftStateStore.read(self, found);
-            if (restored == null) {
-                log.clear();
+            ReplicaEndpoint stored = RaftStateStore.endpointOf(found);
+            if (self.equals(stored)) {
+                return RaftStateStore.read(self, found);
             }
-            return restored;
+            if (!log.isEmpty() && (stored == null || !self.isLaterThan(stored))) {
+                throw new IllegalStateException(
+                        "shard %d holds the log of %s, not of %s".formatted(shard, stored, self));
+            }
+            // The last process ended in the middle of a discard, or before its endpoint was complete.
+            clear();
+            return null;
         } catch (BadMessageException e) {
             throw new IllegalStateException("shard " + shard + " contains data that cannot be read", e);
+        } catch (StorageException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    /** A replica has taken over the result of {@link #restore}, and writes from now on. */
+    AppliedMark onRestored(String release) {
+        AppliedMark mark = AppliedMark.open(log, contents, release);
+        contents = null;
+        firstState = null;
+        isRestored = true;
+        return mark;
     }
 
     /** Writes to the replica's log. */

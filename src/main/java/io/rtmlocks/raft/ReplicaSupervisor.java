@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.rtmlocks.bus.NodePulses;
-import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.log.TableFetch;
+import io.rtmlocks.raft.ReplicaStorage.DiscardReason;
+import io.rtmlocks.storage.ShardStorage.LogUnavailableException;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.ShardClock;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,19 +18,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the replica of a shard on this node. When the replica is removed from its group, it starts again as a new
- * endpoint without state, and the leader sends it everything.
+ * Runs the replica of a shard on this node, and decides when its files may go: only after the group has committed its removal.
  *
- * <p>The incarnation of an endpoint consists of the node's incarnation and the number of restarts; every message
- * carries it. Confined to the shard's context.
+ * <pre>
+ * state   | input                                          | next state | the files
+ * --------+------------------------------------------------+------------+------------------------------------------
+ * (start) | the stored state is restored, or there is none | RUNNING    |
+ * (start) | it is damaged, or cannot be read or decoded    | STOPPED    | stay; the start is retried with backoff
+ * RUNNING | it cannot load its table, apply or store       | STOPPED    | stay
+ * RUNNING | the group has removed it                       | RUNNING    | go; a new endpoint gets everything again
+ * STOPPED | the group has removed it, and has a leader     | RUNNING    | the same
+ * </pre>
+ *
+ * <p>A stopped replica sends and answers nothing. Its node reports it, and a leader that works without it removes it from the group. A
+ * fault that stops a majority therefore leaves all files as they are. Confined to the shard's context.
  */
-final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts.Transport {
+final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSupervisor.class);
 
     /** So many plans in a row must show a later group without this node, see {@link #onPlan}. */
     private static final int REMOVED_SIGHTINGS_MIN = 6;
 
+    /** A replica that stops again after each replacement waits twice as long for the next one, so many times. */
+    private static final int REPLACEMENT_DOUBLINGS_MAX = 3;
+
+    private static final long RETRY_MILLIS_MIN = 50;
+    private static final long RETRY_MILLIS_MAX = 30_000;
     private static final int PLANS_PER_REMINDER = 10;
 
     private final ReplicatedLogFactory factory;
@@ -40,19 +53,23 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
     private final ShardStateMachine stateMachine;
     private final @Nullable ReplicaStorage storage;
     private final TableTransfer tableTransfer;
+    private final ReplicaTransport transport;
 
-    /** The latest known endpoint of each node. */
-    private final Map<String, ReplicaEndpoint> endpointsByNode = new HashMap<>();
+    /** Null while the replica is stopped. */
+    private @Nullable ReplicatedLog log;
 
-    private ReplicaEndpoint self;
-    private ReplicatedLog log;
+    private boolean wasVoter;
+    private boolean isClosed;
+
+    /** Whether the replica has taken the place of a stopped one, and is still expected to become a voter. */
+    private boolean isRepairing;
+
     private int restarts;
     private int failures;
     private long droppedMessages;
     private int removedSightings;
     private long unneededPlans;
 
-    @SuppressWarnings("NullAway.Init") // the log is made at the start, it calls back
     ReplicaSupervisor(
             ReplicatedLogFactory factory,
             int shard,
@@ -61,72 +78,125 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
             ShardStateMachine stateMachine) {
         this.factory = factory;
         this.shard = shard;
-        this.ports = new RaftPorts(
-                executor,
-                this,
-                clock,
-                factory.clocks()::monotonicMillis,
-                factory.clocks().random(),
-                factory.roundsByThread().computeIfAbsent(Thread.currentThread(), thread -> new ReplicationRounds()));
-        this.stateMachine = stateMachine;
-        this.tableTransfer =
-                new TableTransfer(ports, stateMachine::scan, factory.settings().snapshotChunkBytes());
         this.storage = factory.storages().apply(shard);
         if (storage != null) {
             storage.attach(executor::execute, factory.bootstrap());
             restarts = storage.restarts();
         }
-        ReplicaEndpoint first = new ReplicaEndpoint(factory.node(), factory.incarnation());
-        this.self = restarts == 0 ? first : first.afterRestarts(restarts);
+        this.transport = new ReplicaTransport(factory, shard, storage, restarts);
+        this.ports = new RaftPorts(
+                executor,
+                transport,
+                clock,
+                factory.clocks()::monotonicMillis,
+                factory.clocks().random(),
+                factory.roundsByThread().computeIfAbsent(Thread.currentThread(), thread -> new ReplicationRounds()));
+        this.stateMachine = stateMachine;
+        this.tableTransfer = new TableTransfer(
+                ports,
+                stateMachine::scan,
+                () -> !stateMachine.lacksEarlierCommand(),
+                factory.settings().snapshotChunkBytes());
     }
 
     @Override
     public void start() {
-        List<ReplicaEndpoint> initialMembers =
-                ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
-        log = new ReplicatedLog(shard, self, initialMembers, factory.settings(), ports, storage, stateMachine, this);
+        start(RETRY_MILLIS_MIN);
+    }
+
+    private void start(long retryMillis) {
+        ReplicaEndpoint self = transport.self();
+        try {
+            List<ReplicaEndpoint> initialMembers =
+                    ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
+            log = new ReplicatedLog(
+                    shard, self, initialMembers, factory.settings(), ports, storage, stateMachine, this);
+        } catch (RuntimeException | Error e) {
+            wasVoter = storage != null && storage.isVoter();
+            stateMachine.onLogFailed(e);
+            ports.executor().schedule(retryMillis, () -> {
+                if (!isClosed && self.equals(transport.self())) {
+                    start(Math.min(RETRY_MILLIS_MAX, 2 * retryMillis));
+                }
+            });
+            return;
+        }
+        stateMachine.install(null);
+        passEndpointsOn();
         log.start();
     }
 
     @Override
     public void stop() {
-        log.stop();
+        isClosed = true;
+        stopLog();
     }
 
-    private void restartFailed() {
-        failures++;
-        LogEvent.REPLICA_RESTARTED.log(LOG, "shard", shard);
-        restart();
+    private void stopLog() {
+        if (log != null) {
+            log.stop();
+        }
+    }
+
+    @Override
+    public void halt(Throwable failure) {
+        if (log != null) {
+            log.halt(failure);
+        }
+    }
+
+    @Override
+    public void onFailed(Throwable failure) {
+        wasVoter = isVoter();
+        log = null;
+        removedSightings = 0;
+        stateMachine.onLogFailed(failure);
+    }
+
+    @Override
+    public void onRemoved() {
+        ports.executor().execute(this::restart);
     }
 
     private void restart() {
-        log.stop();
-        restarts++;
-        unneededPlans = 0;
-        if (storage != null) {
-            storage.restart();
+        if (isClosed) {
+            return;
         }
-        self = self.afterRestarts(restarts);
-        endpointsByNode.put(self.node(), self);
+        if (log == null) {
+            failures++;
+            isRepairing = true;
+            LogEvent.REPLICA_RESTARTED.log(LOG, "shard", shard);
+        }
+        stopLog();
         stateMachine.onFollower();
-        stateMachine.install(null);
+        try {
+            if (storage != null) {
+                storage.discard(DiscardReason.REMOVED);
+            }
+        } catch (LogUnavailableException e) {
+            onFailed(e);
+            return;
+        }
+        log = null;
+        restarts = storage == null ? restarts + 1 : storage.restarts();
+        unneededPlans = 0;
+        transport.onRestart(restarts);
         start();
-        log.membership().updateEndpoints(endpointsByNode);
     }
 
     @Override
     public AppendResult append(String gateway, Command command) {
-        return log.append(gateway, command);
+        return log == null ? AppendResult.NOT_LEADER : log.append(gateway, command);
     }
 
     @Override
     public AppendResult read(String gateway, Command command) {
-        return log.read(gateway, command);
+        return log == null ? AppendResult.NOT_LEADER : log.read(gateway, command);
     }
 
     @Override
     public int room() {
-        return log.room();
+        return log == null ? 0 : log.room();
     }
 
     @Override
@@ -136,17 +206,29 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
 
     @Override
     public boolean isLeader() {
-        return log.isLeader();
+        return log != null && log.isLeader();
     }
 
     @Override
     public boolean isCatchingUp() {
-        return log.isCatchingUp();
+        return log == null || log.isCatchingUp() || isRepairing;
+    }
+
+    @Override
+    public boolean wasAppliedBeforeStart(long commandIndex) {
+        return log != null && log.mark().covers(commandIndex);
+    }
+
+    @Override
+    public void onSettled() {
+        if (log != null && storage != null && storage.takesCommands()) {
+            log.mark().advance();
+        }
     }
 
     @Override
     public boolean isVoter() {
-        return log.membership().isVoter();
+        return log == null ? wasVoter : log.membership().isVoter();
     }
 
     @Override
@@ -156,44 +238,15 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
 
     @Override
     public LogStatus status() {
-        List<Long> lags = log.followerLags();
+        List<Long> lags = log == null ? List.of() : log.followerLags();
         long lagEntriesMax = lags.stream().reduce(0L, Math::max);
-        return new LogStatus(log.pendingCommands(), lags.size(), lagEntriesMax, restarts, failures, droppedMessages);
+        int pendingCommands = log == null ? 0 : log.pendingCommands();
+        return new LogStatus(pendingCommands, lags.size(), lagEntriesMax, restarts, failures, droppedMessages);
     }
 
     @Override
     public TableFetch fetchTable(long indexMin, long unsettledIndex) {
-        return tableTransfer.fetch(indexMin, unsettledIndex, () -> log.peers());
-    }
-
-    /** Sends a message of the current endpoint, once this endpoint is durable. */
-    @Override
-    public void send(ReplicaEndpoint target, byte[] content) {
-        String address = factory.addressLookup().apply(target.node(), target.nodeIncarnation());
-        if (address == null) {
-            return;
-        }
-        ReplicaMessage message =
-                new ReplicaMessage(shard, new ReplicaEnvelope(bootstrapId(), self, target, content).encode());
-        if (storage == null) {
-            factory.bus().send(address, message);
-        } else {
-            storage.whenEndpointDurable(() -> factory.bus().send(address, message));
-        }
-    }
-
-    @Override
-    public int version() {
-        return factory.bus().liveNodes().commonVersion();
-    }
-
-    @Override
-    public long silentMillis(ReplicaEndpoint peer) {
-        String address = factory.addressLookup().apply(peer.node(), peer.nodeIncarnation());
-        boolean isReplaced = endpointsByNode.getOrDefault(peer.node(), peer).isLaterThan(peer);
-        return address == null || isReplaced
-                ? NodePulses.NEVER_HEARD
-                : factory.bus().pulses().silentMillis(address);
+        return tableTransfer.fetch(indexMin, unsettledIndex, () -> log == null ? List.of() : log.peers());
     }
 
     @Override
@@ -203,61 +256,65 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
             droppedMessages++;
             return;
         }
-        updateEndpoint(envelope.sender());
-        if (!envelope.receiver().equals(self)) {
+        if (transport.onMessageFrom(envelope.sender())) {
+            passEndpointsOn();
+        }
+        if (log == null || !envelope.receiver().equals(transport.self()) || envelope.isEndpointAnnouncement()) {
             return;
         }
+        byte[] content = envelope.content();
         if (envelope.isRestartRequest()) {
-            restartFailed();
-        } else if (!envelope.isEndpointAnnouncement() && !deliver(envelope.sender(), envelope.content())) {
+            onRestartRequest();
+        } else if (!(TableTransfer.isMessage(content)
+                ? tableTransfer.onMessage(envelope.sender(), content)
+                : log.onMessage(content))) {
             droppedMessages++;
         }
     }
 
-    /** @return false if the content cannot be read */
-    private boolean deliver(ReplicaEndpoint sender, byte[] content) {
-        return TableTransfer.isMessage(content) ? tableTransfer.onMessage(sender, content) : log.onMessage(content);
+    /** The request is no committed removal, so only a replica without files follows it. */
+    private void onRestartRequest() {
+        halt(new IllegalStateException("a leader of an earlier release cannot bring this replica up to date"));
+        if (storage == null) {
+            restart();
+        }
     }
 
-    /** Replaces the known endpoint of a node if the sender is a later one of the same node incarnation. */
-    private void updateEndpoint(ReplicaEndpoint sender) {
-        ReplicaEndpoint previous = endpointsByNode.get(sender.node());
-        if (previous != null && sender.isLaterThan(previous)) {
-            endpointsByNode.put(sender.node(), sender);
-            log.membership().updateEndpoints(endpointsByNode);
+    private void passEndpointsOn() {
+        if (log != null) {
+            log.membership().updateEndpoints(transport.endpointsByNode());
         }
     }
 
     @Override
     public void onMembershipChange(Map<String, String> incarnations) {
-        endpointsByNode.keySet().removeIf(node -> !incarnations.containsKey(node));
-        incarnations.forEach((node, incarnation) -> {
-            ReplicaEndpoint known = endpointsByNode.get(node);
-            if (known == null || !known.nodeIncarnation().equals(incarnation)) {
-                endpointsByNode.put(node, new ReplicaEndpoint(node, incarnation));
-            }
-        });
-        endpointsByNode.put(self.node(), self);
-        log.membership().updateEndpoints(endpointsByNode);
+        transport.onMembershipChange(incarnations);
+        passEndpointsOn();
     }
 
     /**
      * A removed member does not receive the entry that removes it. It restarts when several plans have shown a later group without
-     * its node; until then it might be a member again that has not applied its own return.
+     * its node; until then it might be a member again that has not applied its own return. A stopped replica does not know its own group,
+     * so it goes by one that a leader knows.
      */
     @Override
-    public void onPlan(ReplicaGroup latest, Set<String> nextNodes) {
-        log.membership().plan(latest, nextNodes);
+    public void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {
         if (storage != null) {
             storage.saveGroup(latest);
         }
-        boolean isBehind = latest.index() > log.membership().group().index();
-        if (restarts > 0 && (isBehind || !isVoter())) {
-            announceEndpoint(latest.nodes(), nextNodes);
+        boolean isBehind = latest.index() > group().index();
+        if (log != null) {
+            log.membership().plan(latest, nextNodes);
+            if (restarts > 0 && (isBehind || !isVoter())) {
+                announceEndpoint(latest.nodes(), nextNodes);
+            }
+            isRepairing &= !isVoter() && unneededPlans < PLANS_PER_REMINDER;
         }
-        boolean isRemoved = isBehind && isMember() && !latest.nodes().contains(self.node());
+        boolean isRemoved = (log == null ? hasLeader : isBehind && isMember())
+                && !latest.nodes().contains(factory.node());
         removedSightings = isRemoved ? removedSightings + 1 : 0;
-        if (removedSightings >= REMOVED_SIGHTINGS_MIN) {
+        int doublings = log == null ? Math.min(failures, REPLACEMENT_DOUBLINGS_MAX) : 0;
+        if (removedSightings >= REMOVED_SIGHTINGS_MIN << doublings) {
             removedSightings = 0;
             restart();
         }
@@ -265,40 +322,37 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host, RaftPorts
 
     @Override
     public boolean isMember() {
-        return log.membership().members().contains(self);
+        return log != null && log.membership().members().contains(transport.self());
     }
 
     @Override
     public ReplicaGroup group() {
-        return log.membership().group();
+        return log == null ? ReplicaGroup.NONE : log.membership().group();
     }
 
-    /**
-     * Announces this endpoint to all nodes, which otherwise expect the first endpoint of this node. The replica may not know the leader
-     * that has to add it. One that the shard does not need reminds only the nodes of the group, and seldom.
-     */
+    /** The replica may not know the leader that has to add it. One that the shard does not need reminds only the group, and seldom. */
     private void announceEndpoint(Set<String> groupNodes, Set<String> nextNodes) {
-        boolean isNeeded = groupNodes.contains(self.node()) || nextNodes.contains(self.node());
+        boolean isNeeded = groupNodes.contains(factory.node()) || nextNodes.contains(factory.node());
         if (isNeeded || unneededPlans++ % PLANS_PER_REMINDER == 0) {
-            endpointsByNode.values().stream()
-                    .filter(each -> !each.equals(self) && (isNeeded || groupNodes.contains(each.node())))
-                    .forEach(each -> send(each, ReplicaEnvelope.ENDPOINT_ANNOUNCEMENT));
+            transport.announceTo(node -> isNeeded || groupNodes.contains(node));
         }
     }
 
     @Override
     public boolean transferLeadershipTo(List<String> nodes) {
-        List<ReplicaEndpoint> voters = log.membership().voters();
+        ReplicatedLog running = log;
+        if (running == null) {
+            return false;
+        }
+        List<ReplicaEndpoint> voters = running.membership().voters();
         Optional<ReplicaEndpoint> target = nodes.stream()
-                .map(endpointsByNode::get)
-                .filter(each -> each != null && !each.equals(self) && voters.contains(each) && log.isResponding(each))
+                .map(transport.endpointsByNode()::get)
+                .filter(each -> each != null
+                        && !each.equals(transport.self())
+                        && voters.contains(each)
+                        && running.isResponding(each))
                 .findFirst();
-        target.ifPresent(log::transferLeadership);
+        target.ifPresent(running::transferLeadership);
         return target.isPresent();
-    }
-
-    @Override
-    public void onRemoved() {
-        ports.executor().execute(this::restart);
     }
 }

@@ -3,7 +3,6 @@ package io.rtmlocks.raft;
 
 import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
-import io.microraft.exception.RaftStoreException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.statemachine.InternalCommitAware;
@@ -13,6 +12,7 @@ import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.statemachine.StateMachine;
 import io.rtmlocks.lock.Command;
+import io.rtmlocks.log.AppliedMark;
 import io.rtmlocks.log.PendingReads;
 import io.rtmlocks.log.ShardLog.AppendResult;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
- * any      | the storage refuses a write         | (ended)    | as for a later term; the files stay as they are
+ * any      | it cannot start, store or apply     | (ended)    | as for a later term, then onFailed
  * </pre>
  */
 public final class ReplicatedLog {
@@ -52,11 +52,14 @@ public final class ReplicatedLog {
         LEADER
     }
 
-    /** Restarts the replica when it cannot go on as the same endpoint. Called on the shard's context. */
+    /** Is told when the endpoint has ended. Called on the shard's context. */
     public interface Host {
 
-        /** The group has removed this endpoint. The host restarts the replica as a new endpoint. */
+        /** The group has committed the removal of this endpoint. */
         void onRemoved();
+
+        /** The endpoint cannot go on. Its files may be among the last copies of acknowledged entries. */
+        void onFailed(Throwable failure);
     }
 
     private final ReplicaEndpoint self;
@@ -73,6 +76,7 @@ public final class ReplicatedLog {
     private final SpareFollower spare;
     private final PeerLiveness liveness;
     private final QuorumCheck quorumCheck;
+    private final AppliedMark mark;
     private final EntryApplier applier;
     private final PendingReads reads = new PendingReads();
     private final ReadBarrier readBarrier;
@@ -127,7 +131,8 @@ public final class ReplicatedLog {
         this.readBarrier = new ReadBarrier(node, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(node);
         this.membership = new GroupMembership(node, settings.learnerLagEntriesMax());
-        this.applier = new EntryApplier(node, settings, ports.executor(), executor, stateMachine, store, entries);
+        this.mark = storage == null ? AppliedMark.none() : storage.onRestored(stateMachine.release());
+        this.applier = new EntryApplier(node, settings, ports.executor(), executor, stateMachine, store, mark, entries);
     }
 
     /** Marks the leader's own entries as replicated once they are durable. The leader may have sent them before. */
@@ -171,13 +176,8 @@ public final class ReplicatedLog {
         return storage == null || storage.takesCommands();
     }
 
-    /** An endpoint that cannot start from its stored state is replaced by a new one, unless the storage itself has failed. */
     void start() {
-        var unused = node.start().whenComplete((result, failure) -> {
-            if (failure != null && !(failure instanceof RaftStoreException)) {
-                onRemoved();
-            }
-        });
+        var unused = node.start();
     }
 
     /** Stops at once. To the other replicas it looks like a crash. */
@@ -249,7 +249,7 @@ public final class ReplicatedLog {
 
     private void onReport(RaftNodeReport report) {
         if (report.getReason() == RaftNodeReportReason.FATAL_FAILURE) {
-            halt();
+            halt(new IllegalStateException("Raft has terminated, for the reason that io.microraft has logged"));
             return;
         }
         if (report.getStatus() == RaftNodeStatus.TERMINATED) {
@@ -275,10 +275,12 @@ public final class ReplicatedLog {
         host.onRemoved();
     }
 
-    /** Ends the endpoint without deleting its state, which may be one of the last copies of acknowledged entries. */
-    private void halt() {
-        stop();
-        stepDown();
+    void halt(Throwable failure) {
+        if (!executor.isStopped()) {
+            stop();
+            stepDown();
+            host.onFailed(failure);
+        }
     }
 
     private void stepDown() {
@@ -311,6 +313,10 @@ public final class ReplicatedLog {
                     .toList();
         }
         return node.getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader ? List.of(leader) : List.of();
+    }
+
+    AppliedMark mark() {
+        return mark;
     }
 
     GroupMembership membership() {
@@ -373,13 +379,8 @@ public final class ReplicatedLog {
         }
 
         @Override
-        public void onStoredSnapshotUnreadable() {
-            onRemoved();
-        }
-
-        @Override
-        public void halt() {
-            ReplicatedLog.this.halt();
+        public void halt(Throwable failure) {
+            ReplicatedLog.this.halt(failure);
         }
 
         @Override

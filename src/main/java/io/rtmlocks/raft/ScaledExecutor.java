@@ -80,6 +80,10 @@ final class ScaledExecutor implements RaftNodeExecutor {
         isStopped = true;
     }
 
+    boolean isStopped() {
+        return isStopped;
+    }
+
     /** Tasks that belong together share one turn of the event loop. */
     @Override
     public void execute(Runnable task) {

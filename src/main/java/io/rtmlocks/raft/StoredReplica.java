@@ -3,10 +3,12 @@ package io.rtmlocks.raft;
 
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.log.ReplayedTable;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.LogEntry;
+import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.wire.BadMessageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,8 @@ public final class StoredReplica {
      *
      * @param limits those of a table that nobody has led yet
      */
-    public static Snapshot read(ShardContents contents, TableLimits limits) throws BadMessageException {
+    public static ReplayedTable read(ShardContents contents, TableLimits limits)
+            throws BadMessageException, StorageException {
         List<ShardLogEntry> entries = new ArrayList<>();
         for (LogEntry entry : contents.entries()) {
             if (RaftModelCodec.operation(entry.payload()) instanceof ShardLogEntry commands) {
@@ -36,8 +39,8 @@ public final class StoredReplica {
     }
 
     /**
-     * Replaces what the storage has by the first state of a replica of a new group, which can start then. All replicas of the group must
-     * begin with the same table.
+     * Stores the first state of a replica of a new group, which can start then. The storage must have no entries, and all replicas of the
+     * group must begin with the same table.
      *
      * @param bootstrap encoded bootstrap of the shard
      * @param node name of the node with this replica

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,12 +69,15 @@ final class TableTransfer {
 
     private final RaftPorts ports;
     private final Supplier<SnapshotScan> table;
+    private final BooleanSupplier mayRefuse;
     private final SnapshotTask snapshots;
     private @Nullable Offer offer;
     private long partsSent;
     private @Nullable Fetch fetch;
 
-    TableTransfer(RaftPorts ports, Supplier<SnapshotScan> table, int partBytes) {
+    /** @param mayRefuse false while this replica must not help to skip a command, which refusals do */
+    TableTransfer(RaftPorts ports, Supplier<SnapshotScan> table, BooleanSupplier mayRefuse, int partBytes) {
+        this.mayRefuse = mayRefuse;
         this.ports = ports;
         this.table = table;
         this.snapshots = new SnapshotTask(ports.executor()::schedule, partBytes);
@@ -124,7 +128,9 @@ final class TableTransfer {
                 snapshots.start(scan, written -> sendPart(new Offer(progress, written.parts()), receiver, request));
             } else {
                 scan.close();
-                send(receiver, new Part(progress, 0, 0, new byte[0]));
+                if (mayRefuse.getAsBoolean()) {
+                    send(receiver, new Part(progress, 0, 0, new byte[0]));
+                }
             }
         }
     }

@@ -13,12 +13,14 @@ import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The shards that have a replica on this node. Can be called on any context. */
@@ -103,6 +105,14 @@ public final class HostedShards {
             call.accept(verticle);
             return true;
         });
+    }
+
+    /** The shards whose replica on this node has stopped. */
+    public Set<Integer> stopped() {
+        return verticles.values().stream()
+                .filter(each -> each.replica().isStopped())
+                .map(ShardVerticle::shard)
+                .collect(Collectors.toSet());
     }
 
     /** The replicas on this node, by shard. */

@@ -43,17 +43,16 @@ final class ReplicaFailures {
         }
     }
 
-    /** The replica cannot go on. */
+    /** The replica cannot go on. Memory and threads may be there for the next process, which its supervisor starts. */
     void onStopped(Throwable failure) {
         try {
-            meters.onCommandFailed();
             LogEvent.REPLICA_FAILED
                     .on(LOG)
                     .addKeyValue("shard", shard)
                     .setCause(failure)
                     .log();
         } finally {
-            if (failure instanceof OutOfMemoryError) {
+            if (failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError) {
                 Runtime.getRuntime().halt(OUT_OF_MEMORY_STATUS);
             }
         }

@@ -107,7 +107,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     private void refresh() {
         clock.millis();
-        replica = new ReplicaStatus(log.bootstrapId(), log.isVoter(), leadingTerm(), log.group());
+        replica = new ReplicaStatus(
+                log.bootstrapId(), log.isVoter(), replicaTable.isStopped(), leadingTerm(), log.group());
         replicaTable.poll();
         usage.report(table(), log.isMember());
     }
@@ -207,6 +208,16 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     @Override
     public long forgottenReplies() {
         return table().forgottenReplies();
+    }
+
+    @Override
+    public boolean lacksEarlierCommand() {
+        return replicaTable.lacksEarlierCommand();
+    }
+
+    @Override
+    public void onLogFailed(Throwable failure) {
+        replicaTable.stop(failure);
     }
 
     @Override
@@ -327,8 +338,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     }
 
     /** See {@link ShardLog#onPlan}. */
-    public void onPlan(ReplicaGroup latest, Set<String> nextNodes) {
-        log.onPlan(latest, nextNodes);
+    public void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {
+        log.onPlan(latest, nextNodes, hasLeader);
     }
 
     /**

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -41,6 +42,11 @@ public final class FolderBackup {
      * @throws StorageException if the folder holds no log, or one of them cannot be used, or if the log is damaged
      */
     public static FolderCheck create(Path folder, Path target) throws StorageException {
+        return create(folder, target, Set.of());
+    }
+
+    /** As {@link #create(Path, Path)}, for a folder in which these shards are known to be damaged. They are copied as they are. */
+    public static FolderCheck create(Path folder, Path target, Set<Integer> damagedShards) throws StorageException {
         FolderDisk source = FolderDisk.readOnly(folder);
         Path absolute = target.toAbsolutePath();
         if (Files.exists(absolute)) {
@@ -48,7 +54,7 @@ public final class FolderBackup {
         }
         Path unfinished = absolute.resolveSibling(absolute.getFileName() + LogFile.UNFINISHED);
         try {
-            FolderCheck check = new FolderBackup(folder, source, unfinished).copyUntilWhole();
+            FolderCheck check = new FolderBackup(folder, source, unfinished).copyUntilWhole(damagedShards);
             FolderDisk.renameFolder(unfinished, absolute);
             return check;
         } catch (StorageException e) {
@@ -58,12 +64,12 @@ public final class FolderBackup {
         }
     }
 
-    private FolderCheck copyUntilWhole() throws IOException {
+    private FolderCheck copyUntilWhole(Set<Integer> damagedShards) throws IOException {
         for (int attempt = 1; ; attempt++) {
             deleteUnfinished();
             if (copyAll()) {
                 FolderCheck check = FolderCheck.of(unfinished);
-                if (check.isWhole()) {
+                if (check.isWholeExcept(damagedShards)) {
                     return check;
                 }
             }

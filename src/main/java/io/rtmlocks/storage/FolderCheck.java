@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,14 @@ public record FolderCheck(
         return hidden == null && shards.values().stream().allMatch(shard -> shard.damage() == null);
     }
 
+    /** Whether all shards open except for these. */
+    public boolean isWholeExcept(Set<Integer> damaged) {
+        return damaged.isEmpty()
+                ? isWhole()
+                : shards.entrySet().stream()
+                        .allMatch(each -> each.getValue().damage() == null || damaged.contains(each.getKey()));
+    }
+
     /**
      * Reads all files and changes none.
      *
@@ -67,6 +76,9 @@ public record FolderCheck(
             }
             LogOwner owner = owner(disk);
             LogReader found = new LogReader(disk, owner);
+            if (!found.failedReads.isEmpty()) {
+                throw found.failedReads.get(0);
+            }
             return new FolderCheck(owner, List.copyOf(found.reports), found.contents, found.hidden);
         } catch (IOException e) {
             throw StorageException.of(disk, e);

@@ -36,6 +36,7 @@ final class LogOpening {
         found.reports.stream()
                 .filter(report -> report.finding() != Finding.GOOD)
                 .forEach(report -> listener.warned(disk + "/" + report));
+        found.failedReads.forEach(e -> listener.warned(disk + ": reading a snapshot failed and will be retried: " + e));
         deleteUnneeded();
     }
 

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * a damaged file header, valid records or zeros behind   | a damaged header | a warning: each record names the owner too
  * a file that is not complete ({@code .new})             | unfinished write | ignored, and deleted on opening
  * a missing or damaged snapshot that a shard needs       | damage           | the shard does not open
+ * a snapshot whose read fails                            | unknown          | it is checked when it is read again
  *
  * after damage, a shard whose next record                | is
  * -------------------------------------------------------+-------------------------------------------------------------
@@ -54,6 +55,9 @@ final class LogReader {
     final Map<Integer, ShardReplay> shards = new TreeMap<>();
     final Map<Integer, ShardContents> contents = new TreeMap<>();
     final List<FileReport> reports = new ArrayList<>();
+
+    /** Why some snapshots could not be checked. */
+    final List<IOException> failedReads = new ArrayList<>();
 
     /** Damage that may hide a shard which has no other record; null if there is none. */
     @Nullable
@@ -79,7 +83,7 @@ final class LogReader {
         this.disk = disk;
         this.owner = owner;
         readSegments();
-        shards.forEach((shard, replay) -> contents.put(shard, ShardContents.of(disk, owner, replay)));
+        shards.forEach((shard, replay) -> contents.put(shard, ShardContents.of(disk, owner, replay, failedReads::add)));
     }
 
     private void readSegments() throws IOException {

@@ -7,7 +7,6 @@ import io.rtmlocks.storage.LogRecord.Kind;
 import io.rtmlocks.storage.ShardState.SnapshotMark;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,20 +42,28 @@ public record ShardContents(
         return new ShardContents(null, List.of(), Map.of(), damage);
     }
 
-    /** Reads the shard's snapshot, to check it. */
-    static ShardContents of(Disk disk, LogOwner owner, ShardReplay replay) {
+    /**
+     * Reads the shard's snapshot, to check it. Only a missing file and wrong bytes are damage: a read that fails says nothing about the
+     * file, and {@link #snapshotPieces} checks it again.
+     */
+    static ShardContents of(Disk disk, LogOwner owner, ShardReplay replay, Consumer<IOException> onFailedRead) {
         String damage = replay.damage();
         ShardState state = replay.state;
+        boolean hasSnapshot = damage == null && state.snapshot().file() != 0;
+        StoredSnapshot snapshot = hasSnapshot ? new StoredSnapshot(disk, owner, state.snapshot()) : null;
         try {
-            boolean hasSnapshot = damage == null && state.snapshot().file() != 0;
-            StoredSnapshot snapshot = hasSnapshot ? new StoredSnapshot(disk, owner, state.snapshot()) : null;
-            return new ShardContents(snapshot, replay.entries(), Map.copyOf(state.values), damage);
+            if (snapshot != null) {
+                snapshot.read(piece -> {});
+            }
         } catch (StorageException e) {
             return nothing(String.valueOf(e.getMessage()));
+        } catch (NoSuchFileException e) {
+            return nothing("%s/%s: the file is missing"
+                    .formatted(disk, state.snapshot().fileName()));
         } catch (IOException e) {
-            String reason = e instanceof NoSuchFileException ? "the file is missing" : "cannot be read: " + e;
-            return nothing("%s/%s: %s".formatted(disk, state.snapshot().fileName(), reason));
+            onFailedRead.accept(e);
         }
+        return new ShardContents(snapshot, replay.entries(), Map.copyOf(state.values), damage);
     }
 
     /** Index of the last entry in the snapshot, 0 if there is no snapshot. */
@@ -78,21 +85,21 @@ public record ShardContents(
      * The pieces of the snapshot as they were given to {@link ShardStorage#saveSnapshot}; none if there is no snapshot. Reads the disk, so
      * call it before the shard's next snapshot is complete.
      *
-     * @throws UncheckedIOException if the file cannot be read any more
+     * @throws StorageException if the file cannot be read; a later call may succeed
      */
-    public List<byte[]> snapshotPieces() {
+    public List<byte[]> snapshotPieces() throws StorageException {
         List<byte[]> pieces = new ArrayList<>();
-        try {
-            if (snapshot != null) {
+        if (snapshot != null) {
+            try {
                 snapshot.read(pieces::add);
+            } catch (IOException e) {
+                throw StorageException.of(snapshot.disk, e);
             }
-            return pieces;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return pieces;
     }
 
-    /** A complete snapshot on the disk, whose checksums were right when the log was opened. */
+    /** A complete snapshot on the disk. Each read verifies its checksums. */
     public static final class StoredSnapshot {
         private static final Set<Kind> KINDS = Set.of(Kind.SNAPSHOT_PIECE, Kind.SNAPSHOT_END);
 
@@ -100,12 +107,10 @@ public record ShardContents(
         private final LogOwner owner;
         private final SnapshotMark mark;
 
-        /** Reads the whole file, to check it. */
-        StoredSnapshot(Disk disk, LogOwner owner, SnapshotMark mark) throws IOException {
+        StoredSnapshot(Disk disk, LogOwner owner, SnapshotMark mark) {
             this.disk = disk;
             this.owner = owner;
             this.mark = mark;
-            read(piece -> {});
         }
 
         /** Term of the last entry in the snapshot. */

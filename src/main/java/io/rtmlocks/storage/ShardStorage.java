@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * ShardStorage log = durableLog.shard(7, eventLoop);
- * ShardContents contents = log.restore();   // a damaged shard throws: log.clear(), then rebuild it from the others
+ * ShardContents contents = log.restore();   // a damaged shard throws, and stays as it is until log.clear()
  * log.append(new LogEntry(term, index, bytes));
  * log.whenDurable(() -> acknowledge(index));
  * }</pre>
@@ -177,6 +177,11 @@ public final class ShardStorage {
         write(Kind.CLEAR, 0, 0, LogRecord.NO_PAYLOAD);
         snapshotIndex = 0;
         lastIndex = 0;
+    }
+
+    /** Whether {@link #restore} throws. */
+    public boolean isDamaged() {
+        return damage != null;
     }
 
     /** Whether the shard has neither entries nor a snapshot. */

@@ -28,8 +28,12 @@ public enum LogEvent {
     DATA_IN_MEMORY(Level.INFO, "data.dir is not set: locks and storage are kept in memory only"),
     GRANTS_HELD(
             Level.WARN,
-            "clients may still hold locks from before the restart: no locks are granted until those expire,"
-                    + " unless another node has the state"),
+            "clients may still hold locks from before the restart: no locks are granted until their ttl and"
+                    + " data.waitAfterLossSeconds have passed, unless another node has the state. Longer leases and kept locks are lost"),
+    LEASES_UNPROTECTED(
+            Level.WARN,
+            "a lease or kept lock would outlast the wait after a restart, and could get a second owner:"
+                    + " set data.dir, or data.waitAfterLossSeconds"),
     EARLIER_GRANTS_UNKNOWN(
             Level.WARN, "cannot record how long current grants stay valid: after a restart a lock may have two owners"),
     DATA_ON_DISK(Level.INFO, "locks and storage are persisted to disk"),
@@ -73,7 +77,8 @@ public enum LogEvent {
             "these shards have lost a majority of their replicas: they are starting over without their locks"),
     SHARDS_RECOVERED(
             Level.WARN,
-            "these shards lost a majority of their disks: they recovered from one node's copy, and grant no locks for lock.ttlMaxSeconds"),
+            "these shards lost a majority of their disks: they recovered from one node's copy, and grant no locks for lock.ttlMaxSeconds"
+                    + " or data.waitAfterLossSeconds. A longer lease or kept lock that the copy lacks could get a second owner"),
     REPORT_UNREADABLE(Level.DEBUG, "cannot decode a report from another node"),
     MESSAGE_UNREADABLE(Level.DEBUG, "cannot decode a message from another node"),
     MESSAGE_LOST(Level.DEBUG, "a message to another node was lost because the connection ended"),
@@ -86,9 +91,14 @@ public enum LogEvent {
     REPLICAS_MISSING(
             Level.WARN,
             "shards are under-replicated because nodes are missing: start those nodes, or replacements with the same node.name"),
-    REPLICA_FAILED(Level.ERROR, "a replica cannot apply its log and has stopped; its data is kept"),
-    REPLICA_DAMAGED(Level.ERROR, "a replica on disk is damaged: it is copying the state from the leader"),
-    REPLICA_RESTARTED(Level.WARN, "a replica has failed: it is restarting and copying the state from the leader"),
+    REPLICA_FAILED(Level.ERROR, "a replica cannot load or apply its log and has stopped; its data is kept"),
+    REPLICA_DAMAGED(
+            Level.ERROR, "a replica on disk is damaged: it stays as it is until the other replicas have taken over"),
+    REPLICA_RESTARTED(
+            Level.WARN,
+            "the shard works without a replica that had stopped: a new one is copying the state from the leader"),
+    REPLICA_DISCARDED(
+            Level.INFO, "deleted the data of a replica, which its shard has removed or which has been set aside"),
 
     SECRET_AMBIGUOUS(Level.WARN, "other programs may read a secret differently: save it as plain text in UTF-8"),
     KEYS_CHANGED(Level.INFO, "auth.keysFile or auth.ticketKeysFile has changed: the new keys are in use"),

@@ -128,7 +128,7 @@ public enum Metric {
     REPLICA_RESTARTS(
             Kind.COUNTER,
             "rtm_replica_restarts_total",
-            "Times a replica on this node failed, and restarted without its state"),
+            "Times a replica on this node had stopped, and was replaced by a copy from the leader"),
 
     STATE_BYTES(Kind.GAUGE, "rtm_state_bytes", "Estimated heap of the replicated state on this node"),
     STATE_BUDGET(

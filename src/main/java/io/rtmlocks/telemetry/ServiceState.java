@@ -40,6 +40,7 @@ public record ServiceState(List<Problem> problems) implements Described {
         UNRESPONSIVE(Status.NOT_READY),
         DUPLICATE_NAME(Status.NOT_READY),
         DISK_STALLED(Status.NOT_READY),
+        REPLICA_STOPPED(Status.NOT_READY),
         NO_QUORUM(Status.NOT_READY),
         WAITING_FOR_NODES(Status.NOT_READY),
         CATCHING_UP(Status.NOT_READY),

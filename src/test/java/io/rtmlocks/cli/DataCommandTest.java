@@ -108,6 +108,21 @@ class DataCommandTest {
     }
 
     @Test
+    void restore_namesTheRiskOfTwoOwners() {
+        writeFolder();
+
+        assertThat(run(
+                        "data",
+                        "restore",
+                        folder().toString(),
+                        "--to",
+                        temporary.resolve("new").toString()))
+                .isEqualTo(ExitStatus.OK);
+        assertThat(out.toString())
+                .contains("stay taken until their time ends: 0", "the longest ttl, lease or keepSeconds");
+    }
+
+    @Test
     void folderInUse_isRefusedAsTemporary() {
         try (RunningNode node = startNode()) {
             assertThat(check(folder())).isEqualTo(ExitStatus.RESOURCE_IN_USE);

@@ -12,6 +12,7 @@ import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,11 @@ class ClusterStateTest {
     /** The last run of a node with each folder. */
     private final Map<String, ClusterState> lastRuns = new HashMap<>();
 
+    /** The nodes whose replicas have all stopped. */
+    private final Set<String> stoppedNodes = new HashSet<>();
+
+    private String leader = "";
+    private boolean isHosting = true;
     private long nowMillis;
     private int createdBootstraps;
     private boolean mayBegin = true;
@@ -119,9 +125,15 @@ class ClusterStateTest {
     /** The replicas of an initial member vote from the start. Here, restarted replicas never vote again. */
     private Map<Integer, ReplicaStatus> replicas(ClusterState node) {
         Map<Integer, ReplicaStatus> replicas = new HashMap<>();
+        if (!isHosting) {
+            return replicas;
+        }
         node.map().bootstraps().forEach((shard, bootstrap) -> {
             ReplicaGroup group = new ReplicaGroup(0, bootstrap.nodesOf(shard), List.of());
-            replicas.put(shard, new ReplicaStatus(bootstrap.id(), isVoter(node, shard, bootstrap), 0, group));
+            boolean isStopped = stoppedNodes.contains(member(node).name());
+            int term = member(node).name().equals(leader) ? 1 : 0;
+            replicas.put(
+                    shard, new ReplicaStatus(bootstrap.id(), isVoter(node, shard, bootstrap), isStopped, term, group));
         });
         return replicas;
     }
@@ -339,6 +351,58 @@ class ClusterStateTest {
         settle();
 
         assertThat(bootstrapIds()).isEqualTo(recovered);
+    }
+
+    @Test
+    void onlyCopyHasStopped_shardNeitherBeginsEmptyNorGoesOnFromIt() {
+        startAllOnDisks();
+        stoppedNodes.add("a");
+        List.of("b", "c").forEach(name -> startOnDisk(name, "new-disk-" + name));
+        settle();
+        assertThat(bootstrapIds()).containsExactly("bootstrap1@500");
+
+        stoppedNodes.clear();
+        settle();
+        assertThat(bootstrapIds()).hasSize(1).allMatch(id -> id.startsWith("bootstrap1@500+"));
+    }
+
+    @Test
+    void stoppedReplicaIsNoVoter_itsCopyCountsAllTheSame() {
+        startAllOnDisks();
+        stoppedNodes.add("a");
+        IntStream.range(0, SHARDS).forEach(shard -> restartReplica("a", shard));
+        List.of("b", "c").forEach(name -> startOnDisk(name, "new-disk-" + name));
+        settle();
+
+        assertThat(bootstrapIds()).containsExactly("bootstrap1@500");
+    }
+
+    @Test
+    void replicasNeverStart_theirCopiesCountForGood() {
+        startAllOnDisks();
+        isHosting = false;
+        NAMES.forEach(name -> startOnDisk(name, "disk-" + name));
+        settle();
+        nowMillis += BootstrapProtocol.RESTORE_MILLIS_MAX;
+        settle();
+
+        assertThat(bootstrapIds()).containsExactly("bootstrap1@500");
+    }
+
+    @Test
+    void replicaHasStopped_isPlannedAwayOnlyWhileTheShardHasALeader() {
+        startAllOnDisks();
+        stoppedNodes.add("a");
+        settle();
+        assertThat(node("b").map().nextNodes().values()).containsOnly(Set.of("a", "b", "c"));
+
+        leader = "b";
+        settle();
+        assertThat(node("b").map().nextNodes().values()).containsOnly(Set.of("b", "c"));
+
+        stoppedNodes.add("c");
+        settle();
+        assertThat(node("b").map().nextNodes().values()).containsOnly(Set.of("a", "b", "c"));
     }
 
     @Test

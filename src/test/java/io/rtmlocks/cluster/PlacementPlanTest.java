@@ -27,6 +27,7 @@ class PlacementPlanTest {
 
     private final Map<String, ClusterNode> nodes = new TreeMap<>();
     private final Map<Integer, ReplicaGroup> groups = new TreeMap<>();
+    private final Map<Integer, Set<String>> stopped = new TreeMap<>();
     private int additions;
 
     private void join(String name, String zone) {
@@ -50,7 +51,7 @@ class PlacementPlanTest {
     }
 
     private Map<Integer, Set<String>> nextNodes() {
-        return new PlacementPlan(nodes.values(), groups).nextNodes();
+        return new PlacementPlan(nodes.values(), groups, stopped).nextNodes();
     }
 
     /** Makes one change to one shard, as its leader does: adds a learner, lets it vote, removes a replica that is not planned. */

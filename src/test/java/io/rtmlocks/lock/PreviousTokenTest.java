@@ -25,7 +25,7 @@ class PreviousTokenTest {
         acquireAndRelease("removed");
         request(new Request.RemoveLock(CHANNEL, "removed", false));
 
-        table = table.snapshot().afterRestore().toTable();
+        table = table.snapshot().afterRestore(0).toTable();
 
         assertUnknownOnce(lockName);
     }

@@ -78,7 +78,7 @@ final class ScriptPlayer {
             case "find" -> apply(new Command.FindSessions(1, List.of(line.word().split(","))));
             case "tick" -> apply(new Command.Tick());
             case "restore" -> restore();
-            case "backup" -> table = table.snapshot().afterRestore().toTable();
+            case "backup" -> restoreBackup();
             case "journal" ->
                 lines.addAll(journal.play(line, table, utcOffsetMillis + monotonicMillis, this::apply, coverage));
             case "queue" -> queue(line);
@@ -86,6 +86,13 @@ final class ScriptPlayer {
             default -> apply(sessions.command(verb, line));
         }
         line.expectEnd();
+    }
+
+    /** The backup has the last command, and time may have passed since. */
+    private void restoreBackup() {
+        Snapshot backup = table.snapshot();
+        table = backup.afterRestore(monotonicMillis - backup.header().lastMonotonicMillis())
+                .toTable();
     }
 
     private void showExactTokens(String mode) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.Tags;
+import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningCluster;
@@ -95,6 +96,37 @@ class BackupTest {
             Numbers.next(bob, "c").assertAbove(lost);
             Numbers.next(bob, "new").assertAbove(lostInNewChannel);
         }
+    }
+
+    @Test
+    void leaseAndKeptLock_stayTakenAfterARestore() throws StorageException {
+        JsonObject lease;
+        try (RunningNode node = startNode("data")) {
+            JsonObject request = JsonObject.of("lockName", "seat", "create", true, "seconds", 900, "for", "alice");
+            lease = api(node).post("channels/c/leases", request).expect(201).json();
+            node.login("carol").callLock("acquireLock", "form", "create", true, "keepSeconds", 900);
+            FolderBackup.create(path("data"), path("backup"));
+        }
+
+        DataRestore restore = new DataRestore(List.of(path("backup")));
+        restore.writeSingleNode(path("restored"));
+
+        assertThat(restore.takenLocks()).isEqualTo(2);
+        try (RunningNode node = startNode("restored")) {
+            TestClient bob = node.login("bob");
+            bob.callRefused(-14007, bob.lockRequest("acquireLock", "seat"));
+            bob.callRefused(-14007, bob.lockRequest("acquireLock", "form"));
+            node.login("carol").callLock("acquireLock", "form");
+            JsonObject restored = api(node)
+                    .get("channels/c/leases/" + lease.getString("id"))
+                    .expect(200)
+                    .json();
+            assertThat(restored.getJsonArray("locks")).isEqualTo(lease.getJsonArray("locks"));
+        }
+    }
+
+    private static ApiClient api(RunningNode node) {
+        return new ApiClient(node.node().httpPort(), null);
     }
 
     @Test

@@ -60,7 +60,7 @@ class ReplicaRecoveryTest {
     }
 
     private static Snapshot tableIn(Path data) throws StorageException {
-        return DataRestore.latestTable(List.of(StoredNode.read(data)), 0);
+        return DataRestore.latestTable(List.of(StoredNode.read(data)), 0).snapshot();
     }
 
     private DataFolder open(Path data, Disk disk) throws StorageException {
@@ -103,7 +103,7 @@ class ReplicaRecoveryTest {
         data.recovery().prepare(next, allShards());
         data.close();
 
-        assertThat(tableIn(folder)).isEqualTo(stored.afterRestore());
+        assertThat(tableIn(folder)).isEqualTo(stored.afterRestore(0));
         assertThat(tableIn(onlyBackup())).isEqualTo(stored);
         DataFolder again = open(folder, new SmallDisk(folder));
         again.close();
@@ -118,6 +118,33 @@ class ReplicaRecoveryTest {
         data.close();
 
         assertThat(tableIn(onlyBackup())).isEqualTo(stored);
+    }
+
+    @Test
+    void damagedState_isSetAsideAsItIs() throws Exception {
+        Path snapshot = folder.resolve("snapshot-0000000001");
+        byte[] damaged = Files.readAllBytes(snapshot);
+        damaged[damaged.length - 1]++;
+        Files.write(snapshot, damaged);
+        DataFolder data = open(folder, new SmallDisk(folder));
+
+        data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards());
+        data.close();
+
+        assertThat(onlyBackup().resolve(snapshot.getFileName())).hasBinaryContent(damaged);
+        assertThat(StoredNode.read(folder).folder().isWhole()).isTrue();
+    }
+
+    @Test
+    void stateThatIsNotSetAside_isNotReplaced() throws Exception {
+        DataFolder data = open(folder, new SmallDisk(folder));
+        byte[] next = recovered(bootstrapOf(data), new Member("n1", "other")).encode();
+
+        assertThatThrownBy(() -> data.replicas().get(0).writeBootstrap(next, () -> {}))
+                .hasMessageContaining("has not been set aside");
+        data.close();
+
+        assertThat(tableIn(folder)).isEqualTo(stored);
     }
 
     private Path onlyBackup() throws IOException {
@@ -146,6 +173,6 @@ class ReplicaRecoveryTest {
         again.close();
 
         assertThat(bootstrapOf(again)).isEqualTo(next);
-        assertThat(tableIn(folder)).isEqualTo(stored.afterRestore());
+        assertThat(tableIn(folder)).isEqualTo(stored.afterRestore(0));
     }
 }

@@ -30,7 +30,7 @@ class ServiceRulesTest {
     private static final ShardHealth FULL = new ShardHealth(0, 0, 1);
     private static final Observation HEALTHY = member(true, true, true, Set.of());
     private static final Observation WITHOUT_QUORUM = member(false, true, true, Set.of());
-    private static final Observation LOADING = new Observation(false, true, false, GOOD, 0, HEALTHY.peers());
+    private static final Observation LOADING = new Observation(false, true, Set.of(), false, GOOD, 0, HEALTHY.peers());
 
     private final ServiceRules rules = new ServiceRules(0);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -40,11 +40,11 @@ class ServiceRulesTest {
 
     private static Observation member(boolean hasQuorum, boolean hasBegun, boolean isVoting, Set<String> missing) {
         Peers peers = new Peers(hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "");
-        return new Observation(false, false, false, GOOD, 0, peers);
+        return new Observation(false, false, Set.of(), false, GOOD, 0, peers);
     }
 
     private static Observation alone(boolean isDiskStalled, ShardHealth shards, long grantsHeldMillis) {
-        return new Observation(isDiskStalled, false, false, shards, grantsHeldMillis, Peers.NONE);
+        return new Observation(isDiskStalled, false, Set.of(), false, shards, grantsHeldMillis, Peers.NONE);
     }
 
     @BeforeEach
@@ -73,7 +73,11 @@ class ServiceRulesTest {
         expect(member(true, true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
         expect(alone(false, new ShardHealth(3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
         expect(alone(true, FULL, 1), Status.NOT_READY, "the disk with data.dir is not responding");
-        expect(new Observation(false, false, true, GOOD, 0, Peers.NONE), Status.NOT_READY, "auth.keysUrl");
+        expect(new Observation(false, false, Set.of(), true, GOOD, 0, Peers.NONE), Status.NOT_READY, "auth.keysUrl");
+        expect(
+                new Observation(false, true, Set.of(3, 1), false, GOOD, 0, WITHOUT_QUORUM.peers()),
+                Status.NOT_READY,
+                "the replicas of shards [1, 3] have stopped, and their data is kept");
         assertThat(evaluateFor(HEALTHY, INTERVAL_MILLIS)).isEqualTo(ServiceState.READY);
     }
 

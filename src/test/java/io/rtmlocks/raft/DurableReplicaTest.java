@@ -124,6 +124,7 @@ class DurableReplicaTest {
         assertThat(replica.log().isLeader()).isFalse();
         assertThat(replica.log().pendingCommands()).isZero();
         assertThat(replica.removals()).isZero();
+        assertThat(replica.failures()).isOne();
     }
 
     @Test
@@ -136,5 +137,6 @@ class DurableReplicaTest {
 
         assertThat(replica.sent()).isEmpty();
         assertThat(replica.removals()).isZero();
+        assertThat(replica.failures()).isOne();
     }
 }

@@ -270,6 +270,7 @@ class LargeTableTest {
             private ReplicaTable.Host tableHost() {
                 ShardLog status = new Stub()
                         .answer("isCatchingUp", none -> isCatchingUp())
+                        .run("onSettled", none -> {})
                         .as(ShardLog.class);
                 Slices slices = scheduler::after;
                 return new Stub()
@@ -292,9 +293,11 @@ class LargeTableTest {
                                 given -> table.apply(
                                         (Long) given[0], (Moment) given[1], (String) given[2], (Command) given[3]))
                         .answer("limits", none -> TableLimits.STANDARD)
+                        .answer("release", none -> "")
                         .answer("version", none -> table().version())
                         .answer("scan", none -> table.scan())
                         .answer("forgottenReplies", none -> table().forgottenReplies())
+                        .answer("lacksEarlierCommand", none -> table.lacksEarlierCommand())
                         .run("install", given -> {
                             installs++;
                             table.install((LoadedTable) given[0]);

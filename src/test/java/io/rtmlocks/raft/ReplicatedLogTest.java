@@ -163,6 +163,11 @@ class ReplicatedLogTest {
 
         @Override
         public void onRemoved() {}
+
+        @Override
+        public void onFailed(Throwable failure) {
+            scheduler.fail(failure);
+        }
     }
 
     private ReplicaNode startAndElect() {

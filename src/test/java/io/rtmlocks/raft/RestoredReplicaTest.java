@@ -80,6 +80,7 @@ class RestoredReplicaTest {
         ShardLog.ShardStateMachine stateMachine = new Stub()
                 .run("install", given -> {})
                 .answer("limits", given -> TableLimits.STANDARD)
+                .answer("release", given -> "")
                 .answer("version", given -> FormatVersion.CURRENT)
                 .answer("forgottenReplies", given -> 0L)
                 .as(ShardLog.ShardStateMachine.class);

@@ -30,6 +30,7 @@ final class ScriptedReplica {
     private int appliedCommands;
     private int installedSnapshots;
     private int removals;
+    private int failures;
 
     /** @param storage null to keep everything in memory */
     ScriptedReplica(@Nullable ReplicaStorage storage) {
@@ -44,8 +45,10 @@ final class ScriptedReplica {
                 .run("onFollower", given -> {})
                 .run("onCommandsDropped", given -> {})
                 .answer("limits", given -> TableLimits.STANDARD)
+                .answer("release", given -> "")
                 .answer("version", given -> FormatVersion.CURRENT)
                 .answer("forgottenReplies", given -> 0L)
+                .answer("lacksEarlierCommand", given -> false)
                 .answer("scan", given -> new LockTable(TableLimits.STANDARD).scan())
                 .as(ShardLog.ShardStateMachine.class);
         log = new ReplicatedLog(
@@ -56,7 +59,10 @@ final class ScriptedReplica {
                 VirtualPorts.of(scheduler, 1, (target, message) -> sent.add(decode(message))),
                 storage,
                 stateMachine,
-                () -> removals++);
+                new Stub()
+                        .run("onRemoved", given -> removals++)
+                        .run("onFailed", given -> failures++)
+                        .as(ReplicatedLog.Host.class));
         log.start();
         runFor(1);
     }
@@ -121,5 +127,10 @@ final class ScriptedReplica {
     /** How often the replica has asked to be replaced by a new endpoint, which deletes its state. */
     int removals() {
         return removals;
+    }
+
+    /** How often the replica has reported that it cannot go on. */
+    int failures() {
+        return failures;
     }
 }

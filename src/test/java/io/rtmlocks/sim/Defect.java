@@ -60,6 +60,11 @@ interface Defect {
         return nodes;
     }
 
+    /** Whether a replica that has stopped gives up its state at once. */
+    default boolean discardsWhatItCannotLoad() {
+        return false;
+    }
+
     /** Which run of its node a process claims to be. */
     default int startNumber(int number) {
         return number;

@@ -169,6 +169,24 @@ class FailingCommandReplicasTest {
         assertOutcome(false);
     }
 
+    /** Without disks the nodes are upgraded one by one, and copy the table. With disks, all start again at once. */
+    @Test
+    void upgradeToAReleaseThatThrows_neverSkipsWhatWasAcknowledged() {
+        acquireThrowingOn(node -> false);
+        simulation.runFor(1_000);
+        List<String> restarted = hasDisks ? Simulation.NODES : List.of(leader);
+        failures.plant(
+                (process, index, command) -> process.fault() == LoadFault.REPLAY && command.equals(ALICE_ACQUIRES));
+        restarted.forEach(node -> simulation.setFault(node, LoadFault.REPLAY));
+        simulation.runFor(30_000);
+
+        assertThat(simulation.nodes())
+                .filteredOn(each -> each.replica().isServing())
+                .hasSize(hasDisks ? 0 : 1);
+        restarted.forEach(node -> simulation.setFault(node, LoadFault.NONE));
+        assertOutcome(false);
+    }
+
     @Test
     void restartWithAReleaseThatDoesNotThrow_staysSkipped() {
         acquireThrowingOn(node -> true);

@@ -30,7 +30,6 @@ final class GroupFaults {
     private final int intervalMillisMax;
     private String lastKilled = "";
     private long lastDeathMillis;
-    private long lastReplicaRestartMillis = -1;
     private boolean isChangingNodes;
     private boolean isStopped;
 
@@ -86,9 +85,7 @@ final class GroupFaults {
     private void kill(String name) {
         boolean isKnown = simulation.nodes().stream()
                 .anyMatch(each -> each.process().name().equals(name));
-        if (isKnown
-                && (simulation.hasDisks()
-                        || (isNextDeathDue(name) && !isReplicaRestarting() && simulation.canLose(name)))) {
+        if (isKnown && (simulation.hasDisks() || (isNextDeathDue(name) && simulation.canLose(name)))) {
             lastKilled = name;
             lastDeathMillis = shard.scheduler().nowMillis();
             simulation.kill(name);
@@ -169,17 +166,11 @@ final class GroupFaults {
         shard.scheduler().after(random.nextInt(PAUSE_MILLIS_MAX), process::resume);
     }
 
-    /** A replica that was told to begin anew looks healthy until its next task, and its copy is lost all the same. */
-    private boolean isReplicaRestarting() {
-        return lastReplicaRestartMillis == shard.scheduler().nowMillis();
-    }
-
     private void restartReplica(GroupNode node) {
         node.process().run(() -> {
-            if (simulation.isHealthy() && !isReplicaRestarting()) {
-                lastReplicaRestartMillis = shard.scheduler().nowMillis();
+            if (simulation.isHealthy()) {
                 shard.count("replicas restarted");
-                node.restartReplica();
+                simulation.restartReplica(node);
             }
         });
     }

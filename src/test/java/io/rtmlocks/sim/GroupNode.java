@@ -76,11 +76,16 @@ final class GroupNode {
         process().every(SimulatedMembership.CHECK_MILLIS, () -> {
             membership.update(Map.of(
                     ReplicaNode.SHARD,
-                    new ReplicaStatus(log().bootstrapId(), log().isVoter(), log().isLeader() ? 1 : 0, group())));
+                    new ReplicaStatus(
+                            log().bootstrapId(),
+                            log().isVoter(),
+                            replica.isStopped(),
+                            replica.isServing() ? 1 : 0,
+                            group())));
             log().onMembershipChange(membership.stateIds());
             ClusterMap map = membership.cluster().map();
             Set<String> planned = simulation.defect().plan(map.nextNodesOf(ReplicaNode.SHARD));
-            log().onPlan(map.groupOf(ReplicaNode.SHARD), planned);
+            log().onPlan(map.groupOf(ReplicaNode.SHARD), planned, map.leaders().containsKey(ReplicaNode.SHARD));
         });
     }
 

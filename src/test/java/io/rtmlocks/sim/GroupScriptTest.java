@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Script;
 import io.rtmlocks.log.ReplicaGroup;
@@ -9,12 +11,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every scenario in {@code src/test/resources/group-scripts} has the effects that it lists: who leads a shard, and which replicas vote and
- * learn, whenever that changes. {@code -Drtm.scripts.rewrite=true} writes the current effects into the files, to be reviewed as a diff.
+ * Every scenario in {@code src/test/resources/group-scripts} has the effects that it lists: who leads a shard, and which replicas vote,
+ * learn and have stopped, whenever that changes. {@code -Drtm.scripts.rewrite=true} writes the current effects into the files, to be
+ * reviewed as a diff.
  *
  * <pre>
  * command          | effect
@@ -26,6 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * isolate NODE     | the node is cut off for 10 seconds
  * remove NODE      | an operator has the replica of the node given away
  * restart NODE     | the replica of the node begins anew, without its state
+ * fault F NODE ... | the nodes restart with a {@link LoadFault}, or with NONE
+ * damage NODE      | the node restarts with a damaged snapshot
  * append N         | the leader is asked to append N entries
  * wait N           | N seconds pass
  * </pre>
@@ -53,6 +59,7 @@ class GroupScriptTest {
         private GroupSimulation simulation = new GroupSimulation(1, false);
         private final List<String> effects = new ArrayList<>();
         private String lastLeader = "";
+        private String lastStopped = "";
         private ReplicaGroup lastGroup = ReplicaGroup.NONE;
 
         List<String> play(List<String> commands) {
@@ -71,6 +78,12 @@ class GroupScriptTest {
                 case "isolate" -> simulation.isolate(arguments.get(0), ISOLATION_MILLIS);
                 case "remove" -> simulation.nodes().forEach(each -> each.remove(arguments.get(0)));
                 case "restart" -> simulation.node(arguments.get(0)).restartReplica();
+                case "fault" ->
+                    arguments.stream()
+                            .skip(1)
+                            .forEach(node -> simulation.setFault(node, LoadFault.valueOf(arguments.get(0))));
+                case "damage" ->
+                    assertThat(simulation.damageSnapshot(arguments.get(0))).isTrue();
                 case "append" -> append(Integer.parseInt(arguments.get(0)));
                 case "wait" -> waitFor(Integer.parseInt(arguments.get(0)) * MILLIS_PER_SECOND);
                 default -> throw new IllegalArgumentException("unknown command: " + words);
@@ -91,6 +104,14 @@ class GroupScriptTest {
                 if (!leader.equals(lastLeader)) {
                     effects.add(leader.isEmpty() ? "nobody leads" : leader + " leads");
                     lastLeader = leader;
+                }
+                String stopped = simulation.nodes().stream()
+                        .filter(each -> each.replica().isStopped())
+                        .map(each -> " " + each.process().name())
+                        .collect(Collectors.joining());
+                if (!stopped.equals(lastStopped)) {
+                    effects.add(stopped.isEmpty() ? "none is stopped" : "stopped" + stopped);
+                    lastStopped = stopped;
                 }
                 ReplicaGroup group = simulation.group().latest(lastGroup);
                 if (group.index() > lastGroup.index()) {

@@ -14,9 +14,12 @@ import io.rtmlocks.raft.Vote;
 import io.rtmlocks.storage.SimulatedDisk;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -32,6 +35,7 @@ final class GroupSimulation {
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
     private static final int REPLICAS_MAX = 3;
     private static final int COMMAND_INTERVAL_MILLIS_MAX = 200;
+    private static final int RESTART_MILLIS = 2_000;
     private static final long FAULTS_MILLIS = 90_000;
     private static final long RECOVERY_MILLIS_MAX = 60_000;
 
@@ -41,6 +45,10 @@ final class GroupSimulation {
     private final SimulatedShard shard;
     private final Map<String, GroupNode> nodes = new TreeMap<>();
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
+    private final Map<String, LoadFault> faults = new HashMap<>();
+    private final Set<String> damagedNodes = new HashSet<>();
+    private boolean hasCommonFaults;
+    private long lastReplicaRestartMillis = -1;
     private Defect defect = Defect.NONE;
     private long lastRequestId;
     private @Nullable Command lastCommand;
@@ -55,6 +63,14 @@ final class GroupSimulation {
         this.failures = failures;
         this.random = new SplittableRandom(seed);
         this.shard = new SimulatedShard(random, (node, command) -> isLastCommandApplied |= command.equals(lastCommand));
+        shard.onReplicaStopped(this::onStopped);
+    }
+
+    /** A simulation with disks, and with {@link CommonFaults} beside the others. */
+    static GroupSimulation withCommonFaults(long seed) {
+        GroupSimulation simulation = new GroupSimulation(seed, true, PlantedFailures.none(seed));
+        simulation.hasCommonFaults = true;
+        return simulation;
     }
 
     /** Plants a defect, before {@link #run}. */
@@ -73,10 +89,17 @@ final class GroupSimulation {
         shard.every(
                 COMMAND_INTERVAL_MILLIS_MAX,
                 () -> failures.nextCommands(this::nextCommand).forEach(this::append));
-        GroupFaults faults = new GroupFaults(this, shard, random.split());
-        faults.start();
+        GroupFaults groupFaults = new GroupFaults(this, shard, random.split());
+        groupFaults.start();
+        CommonFaults commonFaults = hasCommonFaults ? new CommonFaults(this, shard, random.split()) : null;
+        if (commonFaults != null) {
+            commonFaults.start();
+        }
         runFor(FAULTS_MILLIS);
-        faults.stopAndHeal();
+        groupFaults.stopAndHeal();
+        if (commonFaults != null) {
+            commonFaults.stopAndHeal();
+        }
         failures.stop();
         int appliedBefore = shard.history().size();
         long deadlineMillis = shard.scheduler().nowMillis() + RECOVERY_MILLIS_MAX;
@@ -101,7 +124,7 @@ final class GroupSimulation {
     boolean hasAgreed() {
         Snapshot expected = failures.expectedTable();
         return nodes.values().stream()
-                .filter(each -> each.log().isVoter())
+                .filter(each -> isVoting(each.process().name()))
                 .allMatch(each -> each.replica().snapshot().equals(expected));
     }
 
@@ -112,6 +135,7 @@ final class GroupSimulation {
     boolean isHealthy() {
         ReplicaGroup group = group();
         return isLastCommandApplied
+                && !isReplicaRestarting()
                 && !isPairPlanned()
                 && nodes.values().stream().noneMatch(each -> each.process().isDead())
                 && group.learners().isEmpty()
@@ -126,7 +150,80 @@ final class GroupSimulation {
 
     private boolean isVoting(String name) {
         GroupNode node = nodes.get(name);
-        return node != null && !node.process().isDead() && node.log().isVoter();
+        return node != null
+                && !node.process().isDead()
+                && node.log().isVoter()
+                && !node.replica().isStopped();
+    }
+
+    /** Lets the replica of a node begin anew, as if its group had removed it. */
+    void restartReplica(GroupNode node) {
+        lastReplicaRestartMillis = shard.scheduler().nowMillis();
+        node.restartReplica();
+    }
+
+    /** A replica that was told to begin anew looks healthy until its next task, and its copy is lost all the same. */
+    private boolean isReplicaRestarting() {
+        return lastReplicaRestartMillis == shard.scheduler().nowMillis();
+    }
+
+    /** Restarts a node, if it runs, with a fault or without. Only the end of failing reads needs no restart. */
+    void setFault(String name, LoadFault fault) {
+        faults.put(name, fault);
+        GroupNode node = nodes.get(name);
+        if (node == null || node.process().isDead()) {
+            return;
+        }
+        if (node.process().fault() == LoadFault.READ && fault == LoadFault.NONE) {
+            node.process().setFault(fault);
+        } else {
+            kill(name);
+            start(name);
+        }
+    }
+
+    /**
+     * Restarts a node with a wrong byte in each snapshot.
+     *
+     * @return whether it has one
+     */
+    boolean damageSnapshot(String name) {
+        kill(name);
+        SimulatedDisk disk = Objects.requireNonNull(disks.get(name));
+        List<String> snapshots =
+                disk.list().stream().filter(GroupSimulation::isSnapshot).toList();
+        for (String snapshot : snapshots) {
+            byte[] bytes = disk.bytes(snapshot).clone();
+            bytes[bytes.length - 1]++;
+            disk.setBytes(snapshot, bytes);
+        }
+        damagedNodes.add(name);
+        start(name);
+        return !snapshots.isEmpty();
+    }
+
+    private static boolean isSnapshot(String file) {
+        return file.matches("snapshot-\\d+");
+    }
+
+    private void onStopped(ReplicaNode replica, Throwable failure) {
+        SimulatedProcess process = replica.process();
+        shard.count("stopped replicas");
+        if (process.fault() == LoadFault.NONE && !damagedNodes.contains(process.name())) {
+            shard.scheduler().fail(failure);
+        } else if (failure.getCause() instanceof OutOfMemoryError) {
+            kill(process.name());
+            shard.scheduler().after(RESTART_MILLIS, () -> restart(process.name()));
+        } else if (defect.discardsWhatItCannotLoad()) {
+            process.after(0, () -> node(process.name()).restartReplica());
+        }
+    }
+
+    /** Starts a node again unless it has been retired. */
+    void restart(String name) {
+        if (nodes.containsKey(name)) {
+            start(name);
+        }
     }
 
     /**
@@ -137,6 +234,7 @@ final class GroupSimulation {
         List<String> voters = group().voters();
         List<String> others = voters.stream().filter(each -> !each.equals(name)).toList();
         return isLastCommandApplied
+                && !isReplicaRestarting()
                 && !isPairPlanned()
                 && nodes.values().stream()
                         .noneMatch(each -> each.process().isDead()
@@ -177,7 +275,9 @@ final class GroupSimulation {
                         .map(each -> each.process().processId()
                                 + (each.process().isDead()
                                         ? " dead"
-                                        : each.log().isVoter() ? " votes" : "")
+                                        : each.replica().isStopped()
+                                                ? " stopped"
+                                                : each.log().isVoter() ? " votes" : "")
                                 + (each.log().isLeader() ? " and leads" : ""))
                         .toList();
     }
@@ -206,6 +306,7 @@ final class GroupSimulation {
             return;
         }
         SimulatedProcess process = shard.newProcess(name);
+        process.setFault(faults.getOrDefault(name, LoadFault.NONE));
         GroupNode node = new GroupNode(
                 this,
                 shard,
@@ -219,6 +320,7 @@ final class GroupSimulation {
 
     private ReplicaStorage openStorage(SimulatedProcess process) {
         SimulatedDisk disk = disks.computeIfAbsent(process.name(), none -> new SimulatedDisk());
+        disk.failReads(file -> process.fault() == LoadFault.READ && isSnapshot(file));
         Runnable kill = () -> kill(process.name());
         return new SimulatedDataFolder(process, disk, new Random(random.nextLong()), kill, kill)
                 .openReplica(ReplicaNode.SHARD);

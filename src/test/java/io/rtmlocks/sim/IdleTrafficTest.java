@@ -123,7 +123,7 @@ class IdleTrafficTest {
         ReplicaGroup latest = new ReplicaGroup(9, names.subList(1, 4), List.of());
         node.process.every(500, () -> {
             shard.onMembershipChange(incarnations);
-            shard.onPlan(latest, latest.nodes());
+            shard.onPlan(latest, latest.nodes(), true);
         });
         return node.idleBytes();
     }

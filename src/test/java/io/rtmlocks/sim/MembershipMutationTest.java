@@ -47,6 +47,20 @@ class MembershipMutationTest {
         });
     }
 
+    @Test
+    void replicaDiscardsWhatItCannotLoad_isDetected() {
+        DefectSearch.assertViolates("ShardsKeepTheirState", seed -> {
+            GroupSimulation simulation = GroupSimulation.withCommonFaults(seed);
+            simulation.plant(new Defect() {
+                @Override
+                public boolean discardsWhatItCannotLoad() {
+                    return true;
+                }
+            });
+            simulation.run();
+        });
+    }
+
     private static void assertDetected(Supplier<Defect> defect) {
         DefectSearch.assertViolates("ReplicasAgree", seed -> {
             GroupSimulation simulation = new GroupSimulation(seed, false);

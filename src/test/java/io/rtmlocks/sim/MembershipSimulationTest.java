@@ -28,19 +28,22 @@ class MembershipSimulationTest {
     private enum Subject {
         REPLICAS_IN_MEMORY,
         REPLICAS_WITH_DISKS,
+        REPLICAS_WITH_COMMON_FAULTS,
         NODES_IN_MEMORY,
         NODES_WITH_DISKS;
 
         /** Only the replicas of a shard, without gateways and clients. */
         private boolean isReplicas() {
-            return this == REPLICAS_IN_MEMORY || this == REPLICAS_WITH_DISKS;
+            return this != NODES_IN_MEMORY && this != NODES_WITH_DISKS;
         }
 
         /** @return how often what happened */
         Map<String, Long> simulate(long seed) {
             boolean hasDisks = this == REPLICAS_WITH_DISKS || this == NODES_WITH_DISKS;
             if (isReplicas()) {
-                GroupSimulation simulation = new GroupSimulation(seed, hasDisks);
+                GroupSimulation simulation = this == REPLICAS_WITH_COMMON_FAULTS
+                        ? GroupSimulation.withCommonFaults(seed)
+                        : new GroupSimulation(seed, hasDisks);
                 simulation.run();
                 return simulation.counts();
             }

@@ -66,14 +66,20 @@ final class PlantedFailures {
      * which the commands that the log has confirmed do not throw.
      */
     static PlantedFailures random(long seed) {
-        PlantedFailures failures = new PlantedFailures();
-        failures.random = new SplittableRandom(seed);
+        PlantedFailures failures = none(seed);
         String oddNode = "n" + failures.random.nextInt(3);
         failures.plant((process, index, command) -> {
             boolean isFixed = process.startNumber() % 2 == 0 && failures.confirmed.contains(index);
             int draw = new SplittableRandom(seed + index).nextInt(FAILURE_ONE_IN);
             return !isFixed && (draw == 0 || (draw == 1 && process.name().equals(oddNode)));
         });
+        return failures;
+    }
+
+    /** Commands of every kind, as for {@link #random}, of which none throws by itself. */
+    static PlantedFailures none(long seed) {
+        PlantedFailures failures = new PlantedFailures();
+        failures.random = new SplittableRandom(seed);
         return failures;
     }
 

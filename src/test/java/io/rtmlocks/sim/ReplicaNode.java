@@ -39,6 +39,8 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host
         void onApplied(ReplicaNode node, long index, Moment moment, Command command);
 
         void count(String what);
+
+        void onStopped(ReplicaNode node, Throwable failure);
     }
 
     /** @param logFactory opens the log, given this node as its state machine */
@@ -111,7 +113,26 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host
 
     @Override
     public void onStopped(Throwable failure) {
-        observer.count(PlantedFailures.UNPLANNED);
+        observer.onStopped(this, failure);
+    }
+
+    @Override
+    public void onLogFailed(Throwable failure) {
+        table.stop(failure);
+    }
+
+    @Override
+    public String release() {
+        return process().fault() == LoadFault.REPLAY ? "faulty" : "good";
+    }
+
+    @Override
+    public boolean lacksEarlierCommand() {
+        return table.lacksEarlierCommand();
+    }
+
+    boolean isStopped() {
+        return table.isStopped();
     }
 
     /** Appends the command if this replica leads. */

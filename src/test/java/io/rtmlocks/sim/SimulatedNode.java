@@ -205,7 +205,10 @@ final class SimulatedNode {
             ClusterMap map = cluster().map();
             forEachShard(shard -> {
                 shard.onMembershipChange(stateIds);
-                shard.onPlan(map.groupOf(shard.shard()), map.nextNodesOf(shard.shard()));
+                shard.onPlan(
+                        map.groupOf(shard.shard()),
+                        map.nextNodesOf(shard.shard()),
+                        map.leaders().containsKey(shard.shard()));
             });
         });
         process.every(LEADER_BALANCE_MILLIS, this::balanceLeaders);

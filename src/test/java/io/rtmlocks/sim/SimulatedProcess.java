@@ -22,6 +22,7 @@ final class SimulatedProcess {
     private boolean isPaused;
     private boolean isBusy;
     private boolean isDead;
+    private LoadFault fault = LoadFault.NONE;
 
     SimulatedProcess(
             VirtualScheduler scheduler,
@@ -52,6 +53,14 @@ final class SimulatedProcess {
 
     boolean isDead() {
         return isDead;
+    }
+
+    LoadFault fault() {
+        return fault;
+    }
+
+    void setFault(LoadFault newFault) {
+        fault = newFault;
     }
 
     long monotonicMillis() {

@@ -30,6 +30,7 @@ final class SimulatedShard implements ReplicaNode.Observer {
     private final OneVotePerTerm oneVotePerTerm = new OneVotePerTerm();
     private final Map<String, Integer> starts = new HashMap<>();
     private final Map<String, Long> counts = new TreeMap<>();
+    private BiConsumer<ReplicaNode, Throwable> onStopped = (node, failure) -> scheduler.fail(failure);
 
     /** @param onFirstApplied called when a replica is the first to apply a command */
     SimulatedShard(SplittableRandom random, BiConsumer<ReplicaNode, Command> onFirstApplied) {
@@ -89,6 +90,16 @@ final class SimulatedShard implements ReplicaNode.Observer {
         if (isFirst) {
             onFirstApplied.accept(node, command);
         }
+    }
+
+    /** Sets what happens when a replica stops. By default that ends the run. */
+    void onReplicaStopped(BiConsumer<ReplicaNode, Throwable> handler) {
+        onStopped = handler;
+    }
+
+    @Override
+    public void onStopped(ReplicaNode node, Throwable failure) {
+        onStopped.accept(node, failure);
     }
 
     /** Ends the run if an invariant does not hold. */

@@ -186,8 +186,9 @@ final class SimulatedVertx {
                     process.after(WORK_MILLIS, () -> started.complete((Callable<?>) given[0]));
                     return started.future().compose(work -> {
                         try {
+                            process.fault().beforeTableIsBuilt();
                             return Future.succeededFuture(work.call());
-                        } catch (Exception e) {
+                        } catch (Exception | Error e) {
                             return Future.failedFuture(e);
                         }
                     });

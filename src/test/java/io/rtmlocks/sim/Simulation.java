@@ -603,6 +603,17 @@ final class Simulation {
             }
 
             @Override
+            public boolean lacksEarlierCommand() {
+                return stateMachine.lacksEarlierCommand();
+            }
+
+            @Override
+            public void onLogFailed(Throwable failure) {
+                scheduler.fail(failure);
+                stateMachine.onLogFailed(failure);
+            }
+
+            @Override
             public void install(@Nullable LoadedTable loaded) {
                 stateMachine.install(loaded);
             }

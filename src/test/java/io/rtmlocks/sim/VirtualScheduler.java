@@ -30,7 +30,7 @@ public final class VirtualScheduler {
     }
 
     /** Ends the run after the current task. */
-    void fail(Throwable failure) {
+    public void fail(Throwable failure) {
         firstFailure = firstFailure == null ? failure : firstFailure;
     }
 

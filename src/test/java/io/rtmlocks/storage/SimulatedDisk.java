@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class SimulatedDisk implements Disk {
     private long capacityBytes = Long.MAX_VALUE;
     private long callsLeft = Long.MAX_VALUE;
     private @Nullable Random syncFailure;
+    private Predicate<String> isReadFailing = name -> false;
 
     private record NameChange(String name, Content content) {}
 
@@ -102,6 +104,11 @@ public final class SimulatedDisk implements Disk {
     /** All syncs of this process fail from now on. */
     public void failSyncs(Random dice) {
         syncFailure = dice;
+    }
+
+    /** A read of this process fails if the predicate says so for the name of its file. */
+    public void failReads(Predicate<String> isFailing) {
+        isReadFailing = isFailing;
     }
 
     /** The disk after the process was killed: everything it wrote is there, but not durable. */
@@ -168,7 +175,7 @@ public final class SimulatedDisk implements Disk {
     public File create(String name) {
         call();
         change(new NameChange(name, new Content()));
-        return new OpenFile(names.get(name));
+        return new OpenFile(name);
     }
 
     @Override
@@ -177,7 +184,7 @@ public final class SimulatedDisk implements Disk {
         if (!names.containsKey(name)) {
             throw new NoSuchFileException(name);
         }
-        return new OpenFile(names.get(name));
+        return new OpenFile(name);
     }
 
     @Override
@@ -239,10 +246,12 @@ public final class SimulatedDisk implements Disk {
     }
 
     private final class OpenFile implements File {
+        private final String name;
         private final Content content;
 
-        OpenFile(Content content) {
-            this.content = content;
+        OpenFile(String name) {
+            this.name = name;
+            this.content = content(name);
         }
 
         @Override
@@ -251,7 +260,10 @@ public final class SimulatedDisk implements Disk {
         }
 
         @Override
-        public void read(ByteBuffer into, long position) {
+        public void read(ByteBuffer into, long position) throws IOException {
+            if (isReadFailing.test(name)) {
+                throw new IOException("input/output error");
+            }
             int count = (int) Math.min(into.remaining(), content.bytes.length - position);
             if (count > 0) {
                 into.put(content.bytes, (int) position, count);

@@ -71,7 +71,11 @@ final class TestLog {
     }
 
     static List<String> pieces(ShardContents contents) {
-        return contents.snapshotPieces().stream().map(TestLog::text).toList();
+        try {
+            return contents.snapshotPieces().stream().map(TestLog::text).toList();
+        } catch (StorageException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** The header of a file, as a release with format 2 writes it. */

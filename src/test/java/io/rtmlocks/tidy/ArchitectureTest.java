@@ -18,6 +18,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.rtmlocks.Main;
+import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.time.BootClock;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +54,7 @@ class ArchitectureTest {
             entry("config", List.of("auth", "lock", "telemetry", "text", "tls", "webhook", "wire")),
             entry("budget", List.of("auth", "config", "lock", "telemetry")),
             entry("bus", List.of("auth", "lock", "telemetry", "wire", "version")),
-            entry("log", List.of("lock", "storage", "telemetry", "time", "wire")),
+            entry("log", List.of("lock", "storage", "telemetry", "time", "version", "wire")),
             entry("shard", List.of("auth", "bus", "lock", "log", "telemetry", "time", "webhook")),
             entry(
                     "admin",
@@ -174,6 +176,17 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage(ROOT_PACKAGE + "..").and(not(resideInAnyPackage(allowed))))
                 .because("ALLOWED_DEPENDENCIES does not list it: move the type, or pass the value as an argument")
+                .check(MAIN);
+    }
+
+    @Test
+    void storedState_isGivenUpInOnePlace() {
+        noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName(ReplicaStorage.class.getName())
+                .should()
+                .callMethod(ShardStorage.class, "clear")
+                .because("ReplicaStorage.DiscardReason lists the only reasons for which a shard's data may go")
                 .check(MAIN);
     }
 

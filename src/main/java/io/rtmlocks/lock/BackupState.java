@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.lock.Snapshot.ChannelState;
+import io.rtmlocks.lock.Snapshot.DeadlineState;
+import io.rtmlocks.lock.Snapshot.Header;
+import io.rtmlocks.lock.Snapshot.KeepState;
+import io.rtmlocks.lock.Snapshot.LockRef;
+import io.rtmlocks.lock.Snapshot.LockState;
+import io.rtmlocks.lock.Snapshot.OwnerState;
+import io.rtmlocks.lock.Snapshot.SessionState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Turns the table of a backup into the one with which the service goes on. Nothing is known about what has happened since the backup.
+ *
+ * <pre>
+ * in the backup                             | afterwards
+ * ------------------------------------------+--------------------------------------------------------------
+ * a lease that has time left                | the same lease, until the same time
+ * a grant that outlives its session         | kept until the same time, as if its session had logged out
+ * any other grant, waiters, sessions        | gone
+ * a temporary lock without such an owner    | gone
+ * event numbers and revisions               | ahead of all that clients may have seen
+ * which grants a lock has had               | not known; fencing tokens follow the clock
+ * </pre>
+ */
+final class BackupState {
+
+    /** More than a channel can count between a backup and its restore, and little of the 2^53 that a client can read. */
+    private static final long NUMBERS_SINCE_BACKUP_MAX = 1L << 40;
+
+    /** Marks the session of a kept lock, which its client must not resume: it has lost its other locks and its cached replies. */
+    private static final String ENDED_SESSION = "~";
+
+    private final Snapshot backup;
+    private final long nowMillis;
+    private final Map<String, List<LockRef>> locksBySession = new HashMap<>();
+    private long lastDeadlineSerial;
+
+    /** @param elapsedMillis since the last command of the backup */
+    BackupState(Snapshot backup, long elapsedMillis) {
+        this.backup = backup;
+        this.nowMillis = backup.header().lastMonotonicMillis() + elapsedMillis;
+        this.lastDeadlineSerial = backup.header().lastDeadlineSerial();
+    }
+
+    Snapshot restore() {
+        List<ChannelState> channels =
+                backup.channels().stream().map(this::restore).toList();
+        List<SessionState> sessions = new ArrayList<>();
+        for (SessionState session : backup.sessions()) {
+            List<LockRef> locks = locksBySession.get(session.id());
+            if (locks != null) {
+                sessions.add(restore(session, locks));
+            }
+        }
+        Header header = backup.header();
+        Header next = new Header(
+                header.lastIndex(),
+                nowMillis,
+                lastDeadlineSerial,
+                header.highestEvictedSeq() + NUMBERS_SINCE_BACKUP_MAX,
+                header.highestEvictedToken(),
+                header.limits(),
+                header.version(),
+                null,
+                header.blocks(),
+                null,
+                header.journal() == null ? null : header.journal().afterRestore());
+        return new Snapshot(next, channels, List.copyOf(sessions), backup.journal());
+    }
+
+    private ChannelState restore(ChannelState channel) {
+        Map<String, Metadata.Item> items = new LinkedHashMap<>();
+        channel.items().forEach((name, item) -> items.put(name, item.skipRevisions(NUMBERS_SINCE_BACKUP_MAX)));
+        return new ChannelState(
+                channel.key(),
+                channel.seq() + NUMBERS_SINCE_BACKUP_MAX,
+                channel.lastToken(),
+                channel.majorRevision() + NUMBERS_SINCE_BACKUP_MAX,
+                items,
+                channel.locks().stream()
+                        .map(lock -> restore(lock, new LockRef(channel.key(), lock.name())))
+                        .filter(lock -> !lock.isTemporary() || !lock.owners().isEmpty())
+                        .toList(),
+                0);
+    }
+
+    private LockState restore(LockState lock, LockRef ref) {
+        List<OwnerState> owners = new ArrayList<>();
+        for (OwnerState owner : lock.owners()) {
+            if (lasts(owner)) {
+                locksBySession
+                        .computeIfAbsent(owner.sessionId(), id -> new ArrayList<>())
+                        .add(ref);
+                owners.add(restore(owner));
+            }
+        }
+        return new LockState(
+                lock.name(),
+                lock.ttlSeconds(),
+                lock.limits(),
+                lock.isTemporary(),
+                null,
+                List.copyOf(owners),
+                List.of(),
+                0,
+                null,
+                lock.creator());
+    }
+
+    private boolean lasts(OwnerState owner) {
+        DeadlineState end = owner.terms().lease() != null
+                ? owner.holdEnd()
+                : owner.keep() == null ? null : owner.keep().end();
+        return end != null && end.dueMillis() > nowMillis;
+    }
+
+    private static OwnerState restore(OwnerState owner) {
+        KeepState keep = owner.keep();
+        return new OwnerState(
+                keep == null ? owner.sessionId() : ENDED_SESSION + owner.sessionId(),
+                owner.fencingToken(),
+                owner.sinceUtcMillis(),
+                owner.ttlSeconds(),
+                owner.leftChannel(),
+                null,
+                owner.terms().withoutWaiters(),
+                owner.holdEnd(),
+                owner.isEnding(),
+                keep == null ? null : new KeepState(keep.isForUser(), true, keep.end()),
+                owner.acquireId(),
+                owner.previousToken(),
+                owner.holdStart(),
+                owner.acquireReply());
+    }
+
+    /** The session of a lease keeps its reply, for a retry of the request. */
+    private SessionState restore(SessionState session, List<LockRef> locks) {
+        boolean isOfLease = session.callRetentionMillis() > 0;
+        return new SessionState(
+                isOfLease ? session.id() : ENDED_SESSION + session.id(),
+                session.userId(),
+                session.epoch(),
+                session.gateway(),
+                false,
+                new DeadlineState(nowMillis + backup.header().limits().sessionRetentionMillis(), ++lastDeadlineSerial),
+                isOfLease ? session.cachedReplies() : List.of(),
+                List.copyOf(locks),
+                List.of(),
+                List.of(),
+                isOfLease ? session.pendingLosses() : List.of(),
+                List.of(),
+                0,
+                null,
+                session.callRetentionMillis());
+    }
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.Moment;
+import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.sim.Stub;
+import io.rtmlocks.storage.DurableLog;
+import io.rtmlocks.storage.ShardContents;
+import io.rtmlocks.storage.ShardStorage;
+import io.rtmlocks.storage.SimulatedDisk;
+import io.rtmlocks.storage.SimulatedThreads;
+import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.storage.StorageListener;
+import io.rtmlocks.storage.StorageSettings;
+import io.rtmlocks.storage.StorageSettings.LogOwner;
+import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.time.Slices;
+import io.rtmlocks.version.FormatVersion;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A single node starts again, and a stored command, Alice's login, throws now. */
+class DurableShardLogTest {
+
+    private static final StorageSettings SETTINGS = new StorageSettings(8 * 1024, 4 * 1024, 64 * 1024, 8 * 1024, 500);
+    private static final Command LOGIN = new Command.SessionOnline("s", 1, "alice", "g");
+
+    private final SimulatedThreads threads = new SimulatedThreads(1);
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private SimulatedDisk disk = new SimulatedDisk();
+    private DurableShardLog log;
+    private ReplicaTable table;
+    private String faultyRelease = "1";
+
+    @BeforeEach
+    void logIn() throws StorageException {
+        start(false);
+        log.append("", new Command.VersionRaised(FormatVersion.CURRENT));
+        runAll();
+        table.poll();
+        log.append("g", LOGIN);
+        runAll();
+    }
+
+    private DurableLog open() throws StorageException {
+        disk = disk.afterKill();
+        return DurableLog.open(disk, threads, new LogOwner("test", "a"), SETTINGS, new StorageListener() {});
+    }
+
+    private void start(boolean isLoginThrowing) throws StorageException {
+        Slices slices = (delayMillis, task) -> tasks.add(task);
+        ReplicaTable.Host host = new Stub()
+                .answer("log", none -> log)
+                .answer("slices", none -> slices)
+                .run("onApplied", given -> {})
+                .run("onCommandFailed", given -> {})
+                .run("onSettledLeader", given -> {})
+                .run("onNotLeader", none -> {})
+                .as(ReplicaTable.Host.class);
+        UndoableTable.Applier applier = (LockTable target, long index, Moment moment, Command command) -> {
+            if (isLoginThrowing && command.equals(LOGIN)) {
+                throw new IllegalStateException("planted");
+            }
+            return target.apply(index, moment, command);
+        };
+        table = new ReplicaTable(TableLimits.STANDARD, applier, () -> 0, host);
+        ShardLog.ShardStateMachine stateMachine = new Stub()
+                .run("apply", given -> table.apply((Long) given[0], (Moment) given[1], "g", (Command) given[3]))
+                .answer(
+                        "limits",
+                        none -> TableLimits.STANDARD.forVersion(table.table().version()))
+                .answer("version", none -> table.table().version())
+                .answer("release", none -> isLoginThrowing ? faultyRelease : "1")
+                .answer("scan", none -> table.scan())
+                .answer("lacksEarlierCommand", none -> table.lacksEarlierCommand())
+                .run("onLeader", given -> table.onLeader((Integer) given[0]))
+                .as(ShardLog.ShardStateMachine.class);
+        NodeClocks clocks = new NodeClocks(() -> 1, () -> 0, new Random(1));
+        log = new DurableShardLog(0, open(), tasks::add, slices, clocks.clock(6_000), stateMachine, 1 << 20);
+        log.start();
+        runAll();
+    }
+
+    private void runAll() {
+        do {
+            while (!tasks.isEmpty()) {
+                tasks.remove().run();
+            }
+        } while (threads.runOne());
+    }
+
+    private List<String> users() {
+        return table.table().snapshot().sessions().stream()
+                .map(Snapshot.SessionState::userId)
+                .toList();
+    }
+
+    private void assertRefusedUntilTheRollback() throws StorageException {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> start(true)).hasMessageContaining("go back to the release that wrote the folder");
+            runAll();
+        }
+
+        start(false);
+        assertThat(users()).containsExactly("alice");
+    }
+
+    @Test
+    void commandHadSucceeded_nodeDoesNotStartWithoutIt() throws StorageException {
+        table.poll();
+        runAll();
+
+        assertRefusedUntilTheRollback();
+    }
+
+    @Test
+    void crashAndThenAnotherRelease_allOfTheLogCountsAsApplied() throws StorageException {
+        faultyRelease = "2";
+
+        assertRefusedUntilTheRollback();
+    }
+
+    @Test
+    void logHasNoMark_allOfItCountsAsApplied() throws StorageException {
+        ShardContents contents = open().shard(0, Runnable::run).restore();
+        runAll();
+        disk = new SimulatedDisk();
+        ShardStorage withoutMark = open().shard(0, Runnable::run);
+        contents.entries().forEach(withoutMark::append);
+        runAll();
+
+        assertRefusedUntilTheRollback();
+    }
+
+    /** Otherwise a command that always throws could keep a node from starting. */
+    @Test
+    void sameReleaseCrashedRightAfterTheCommand_itIsSkipped() throws StorageException {
+        start(true);
+
+        assertThat(table.table().skipped().isSettled()).isTrue();
+        assertThat(users()).isEmpty();
+    }
+}
