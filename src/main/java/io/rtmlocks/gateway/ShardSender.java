@@ -123,7 +123,7 @@ final class ShardSender {
 
     /** Tells the shard of a call that its attempt is over. */
     void announceDeparture(ChannelKey channel, Caller attempt, Command command) {
-        streamOf(channel).addDeparture(attempt.sessionId(), attempt.epoch(), command);
+        streamOf(channel).addDeparture(attempt.sessionId(), attempt.epoch(), version -> command);
         add(shardOf(channel), command, null);
     }
 
@@ -183,17 +183,25 @@ final class ShardSender {
         announceLogout(session, null);
     }
 
-    /** @param eviction null unless an operator ends the session */
+    /**
+     * Shards begin to use a new version one by one, so a sign-out can meet a shard that cannot evict yet. A logout would release the locks
+     * there without a {@code LOCK_LOST}. The session goes offline instead, and the shard evicts it when it gets the user's block.
+     *
+     * @param eviction null unless an operator ends the session
+     */
     void announceLogout(ClientSession session, @Nullable Revocation eviction) {
-        announceDeparture(session, new Command.SessionLogout(session.id(), session.epoch(), eviction)::forVersion);
+        Command.SessionLogout logout = new Command.SessionLogout(session.id(), session.epoch(), eviction);
+        Command offline = new Command.SessionOffline(session.id(), session.epoch());
+        boolean isSignOut = eviction != null && blocks.of(session.userId()) != null;
+        announceDeparture(
+                session, version -> isSignOut && version < UserBlock.SINCE ? offline : logout.forVersion(version));
     }
 
     /** @param commandFor gives the command for a shard of a version */
     private void announceDeparture(ClientSession session, IntFunction<Command> commandFor) {
         for (int shard : session.shards().registered()) {
-            Command command = commandFor.apply(stream(shard).version());
-            stream(shard).addDeparture(session.id(), session.epoch(), command);
-            add(shard, command, null);
+            stream(shard).addDeparture(session.id(), session.epoch(), commandFor);
+            add(shard, commandFor.apply(stream(shard).version()), null);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -185,10 +186,14 @@ final class ShardStream {
         rights.add(change);
     }
 
-    /** Repeats the command in each new stream until the shard confirms it. */
-    void addDeparture(String sessionId, long epoch, Command command) {
+    /**
+     * Repeats a command in each new stream until the shard confirms it.
+     *
+     * @param commandFor gives the command for the version that the shard has then; before its first leader, that is not known
+     */
+    void addDeparture(String sessionId, long epoch, IntFunction<Command> commandFor) {
         unconfirmedDepartures.merge(
-                sessionId, new Departure(epoch, command), (known, added) -> known.epoch > epoch ? known : added);
+                sessionId, new Departure(epoch, commandFor), (known, added) -> known.epoch > epoch ? known : added);
     }
 
     void onDepartureConfirmed(String sessionId, long epoch) {
@@ -316,7 +321,7 @@ final class ShardStream {
         probeNumber = UNKNOWN;
         acknowledgedSentMillis = UNKNOWN;
         startBatch();
-        unconfirmedDepartures.values().forEach(departure -> add(departure.command, null));
+        unconfirmedDepartures.values().forEach(departure -> add(departure.commandFor.apply(version), null));
         resync.run();
         sendProbe();
         flush();
@@ -381,5 +386,5 @@ final class ShardStream {
         sendProbe();
     }
 
-    private record Departure(long epoch, Command command) {}
+    private record Departure(long epoch, IntFunction<Command> commandFor) {}
 }

@@ -17,6 +17,7 @@ import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.UserBlock;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.time.NodeClocks;
@@ -26,6 +27,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -40,7 +42,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
     static final int RESUMES_MAX = 2;
     static final int SHARD = new ShardMap(SHARDS).shardOf(CHANNEL);
 
-    private static final Config CONFIG = Config.of(Map.ofEntries(
+    private static final Map<String, String> SETTINGS = Map.ofEntries(
             Map.entry("node.name", "n"),
             Map.entry("http.port", "0"),
             Map.entry("cluster.shards", "" + SHARDS),
@@ -53,7 +55,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
             Map.entry("limits.acquirePerSecond", "0"),
             Map.entry("limits.opsPerSecond", "0"),
             Map.entry("limits.subscriptionsPerSession", "10"),
-            Map.entry("limits.inFlightPerSession", "10")));
+            Map.entry("limits.inFlightPerSession", "10"));
     private static final String LEADER = "node.that-is-not-there";
 
     private final Vertx vertx = Vertx.vertx();
@@ -69,9 +71,16 @@ final class GatewayWithFakeShards implements AutoCloseable {
      * @param replyTimeoutMs see {@link GatewaySettings}
      */
     GatewayWithFakeShards(int deliveryTimeoutMs, int replyTimeoutMs) {
+        this(deliveryTimeoutMs, replyTimeoutMs, Map.of());
+    }
+
+    /** @param changedSettings replace the usual ones */
+    GatewayWithFakeShards(int deliveryTimeoutMs, int replyTimeoutMs, Map<String, String> changedSettings) {
+        Map<String, String> settings = new HashMap<>(SETTINGS);
+        settings.putAll(changedSettings);
         gateway = new GatewayVerticle(
                 new GatewaySettings(
-                        CONFIG,
+                        Config.of(settings),
                         1_000,
                         List.of("secret"),
                         deliveryTimeoutMs,
@@ -171,6 +180,17 @@ final class GatewayWithFakeShards implements AutoCloseable {
     SessionTakeover.Confirmed takeOver(String sessionId) {
         bus.send(bus.address(), new SessionTakeover(sessionId, Integer.MAX_VALUE, LEADER, 0, 1));
         return RunningNode.await(confirmation.future());
+    }
+
+    /** Another shard reports that a user has been signed out. */
+    void deliverBlock(UserBlock block) {
+        bus.send(bus.address(), new BlockList((SHARD + 1) % SHARDS, List.of(block), false));
+        awaitProcessed();
+    }
+
+    /** An operator ends all sessions. */
+    void disconnectAll() {
+        RunningNode.await(gateway.users().disconnect((userId, sessionId) -> true));
     }
 
     void rejectCommands(CommandBatch.Refused refused) {

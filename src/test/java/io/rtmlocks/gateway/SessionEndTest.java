@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Revocation;
+import io.rtmlocks.lock.UserBlock;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a shard is told when a session ends without its client's doing. A plain logout would end its grants without a {@code LOCK_LOST}. */
+class SessionEndTest {
+
+    private static final int TIMEOUT_MS = 5_000;
+    private static final Revocation REVOCATION = new Revocation("operator", "abuse");
+    private static final UserBlock BLOCK =
+            new UserBlock("alice", 1, Long.MAX_VALUE, new UserBlock.RefusedTokens(1, 1, 0), REVOCATION);
+
+    private final GatewayWithFakeShards gateway = new GatewayWithFakeShards(
+            TIMEOUT_MS,
+            TIMEOUT_MS,
+            Map.of(
+                    "session.rememberedMs", "1s",
+                    "lock.ttlMinSeconds", "1",
+                    "lock.ttlDefaultSeconds", "1",
+                    "lock.ttlMaxSeconds", "1"));
+
+    @AfterEach
+    void stop() {
+        gateway.close();
+    }
+
+    private static void acquire(TestClient client) {
+        client.send("acquireLock", "channel", "c", "lockName", "l", "retry", true);
+        client.awaitReplies();
+    }
+
+    private List<Command> awaitDepartures(int count) {
+        return Awaitility.await()
+                .until(
+                        () -> gateway.receivedCommands().stream()
+                                .filter(each ->
+                                        each instanceof Command.SessionOffline || each instanceof Command.SessionLogout)
+                                .toList(),
+                        departures -> departures.size() >= count);
+    }
+
+    private static void assertEvicts(Command command, Revocation revocation) {
+        assertThat(command)
+                .isInstanceOfSatisfying(
+                        Command.SessionLogout.class,
+                        logout -> assertThat(logout.eviction()).isEqualTo(revocation));
+    }
+
+    @Test
+    void signOut_evictsTheSession() {
+        acquire(gateway.login("alice"));
+
+        gateway.deliverBlock(BLOCK);
+
+        assertEvicts(awaitDepartures(1).get(0), REVOCATION);
+    }
+
+    @Test
+    void signOut_shardCannotEvictYet_sessionIsOfflineUntilItCan() {
+        TestClient alice = gateway.login("alice");
+        gateway.announceLeader(2, UserBlock.SINCE - 1);
+        acquire(alice);
+
+        gateway.deliverBlock(BLOCK);
+        assertThat(awaitDepartures(1)).singleElement().isInstanceOf(Command.SessionOffline.class);
+
+        gateway.announceLeader(3, UserBlock.SINCE);
+        assertEvicts(awaitDepartures(2).get(1), REVOCATION);
+    }
+
+    @Test
+    void disconnect_beforeTheFirstLeaderIsKnown_evictsTheSession() {
+        TestClient alice = gateway.connect();
+        alice.login("alice");
+        acquire(alice);
+
+        gateway.disconnectAll();
+        gateway.announceLeader(1);
+
+        assertEvicts(awaitDepartures(1).get(0), new Revocation("", ""));
+    }
+
+    /** No block follows that would free the locks. */
+    @Test
+    void disconnect_shardOfAnEarlierRelease_logsTheSessionOut() {
+        TestClient alice = gateway.login("alice");
+        gateway.announceLeader(2, UserBlock.SINCE - 1);
+        acquire(alice);
+
+        gateway.disconnectAll();
+
+        assertThat(awaitDepartures(1)).singleElement().isInstanceOf(Command.SessionLogout.class);
+    }
+}
