@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  * any       | another node resumes it              | forgotten  | offline, after that node has had time
  * OFFLINE   | a frame on its connection            | ONLINE     | online, next epoch
  * OFFLINE   | a connection resumes it              | ONLINE     | online, next epoch
- * OFFLINE   | rememberedMs without a connection    | forgotten  | logout
+ * OFFLINE   | rememberedMs without a connection    | forgotten  | offline
  * </pre>
  */
 final class Presence {
 
-    /** A ttl may be as long as {@code rememberedMs}: the lock then expires before the logout would release it. */
+    /** Keeps a timer of the gateway and a deadline of a shard that are equally long in a fixed order. */
     private static final long TTL_MARGIN_MILLIS = 1_000;
 
     private static final long TTL_ALONE = 0;
@@ -296,10 +296,14 @@ final class Presence {
         sessions.remove(session);
     }
 
+    /**
+     * The session may still have locks in a shard that has been down meanwhile. They have to expire there: a logout would end them without
+     * a {@code LOCK_LOST}, and a client that resumes the session would trust the repeated reply to its acquire.
+     */
     private void scheduleRemoval(ClientSession session) {
         long delayMillis = settings.config().session().rememberedMs() + TTL_MARGIN_MILLIS;
         session.scheduleLogout(timers.after(delayMillis, () -> {
-            shardSender.announceLogout(session);
+            shardSender.announceOffline(session, TTL_ALONE);
             sessions.remove(session);
         }));
     }

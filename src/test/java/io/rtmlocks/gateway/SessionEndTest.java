@@ -101,4 +101,15 @@ class SessionEndTest {
 
         assertThat(awaitDepartures(1)).singleElement().isInstanceOf(Command.SessionLogout.class);
     }
+
+    @Test
+    void sessionIsForgotten_whileItsShardIsDown_itsLocksAreLeftToExpire() {
+        TestClient alice = gateway.login("alice");
+        acquire(alice);
+
+        alice.disconnect();
+
+        assertThat(awaitDepartures(2)).hasOnlyElementsOfType(Command.SessionOffline.class);
+        assertThat(gateway.counts().sessions()).isZero();
+    }
 }
