@@ -409,14 +409,13 @@ final class Client implements SimulatedConnection.ClientHandler {
         if (isReloaded) {
             held.forEach(grant -> heldLocks.onUnsubscribe(grant.lock().channel(), NO_SUBSCRIPTION_MILLIS));
             simulation.count("pages reloaded");
+            requests.onPageReloaded();
         }
-        // A partial reply may lack waits that go on. A page takes those over at a later login, and this client keeps
-        // them until then.
-        if (isReloaded && !reply.containsKey("partial")) {
-            requests.retainPending(Frames.objectsOf(reply, "waiting").stream()
-                    .map(each -> each.getLong("requestId"))
-                    .collect(Collectors.toSet()));
-        }
+        requests.inheritWaits(
+                Frames.objectsOf(reply, "waiting").stream()
+                        .map(each -> each.getLong("requestId"))
+                        .collect(Collectors.toSet()),
+                reply.containsKey("partial"));
         heldLocks.onResumed(held, loginMillis, reply.containsKey("partial"));
         for (JsonObject entry : Frames.objectsOf(reply, "held")) {
             simulation.notifyInvariants(invariant -> invariant.onGranted(this, Frames.grantOf(entry), entry));

@@ -40,6 +40,9 @@ final class ClientRequests {
     private final boolean isCompact;
     private final Map<Long, PendingRequest> pendingRequests = new LinkedHashMap<>();
 
+    /** The unanswered requests of earlier pages, which are never resent unless a login reply lists them as waiting. */
+    private final Map<Long, PendingRequest> earlierRequests = new LinkedHashMap<>();
+
     /** The subscriptions that it wants to have, as requests. */
     private final Map<ChannelKey, JsonObject> wantedSubscriptions = new LinkedHashMap<>();
 
@@ -107,14 +110,28 @@ final class ClientRequests {
 
     void reset() {
         pendingRequests.clear();
+        earlierRequests.clear();
         resetCount++;
     }
 
-    /** A reloaded page knows only the requests that the login reply lists. */
-    void retainPending(Set<Long> ids) {
-        pendingRequests.keySet().retainAll(ids);
+    /** A reloaded page knows only the requests that a login reply lists. */
+    void onPageReloaded() {
+        earlierRequests.putAll(pendingRequests);
+        pendingRequests.clear();
         Simulation.CHANNELS.forEach(channel -> wantedSubscriptions.put(channel, subscriptionToAll(channel)));
         resetCount++;
+    }
+
+    /**
+     * Continues the waits of earlier pages that a login reply lists.
+     *
+     * @param isPartial whether a later reply may list more
+     */
+    void inheritWaits(Set<Long> ids, boolean isPartial) {
+        earlierRequests.values().stream()
+                .filter(each -> ids.contains(each.id()))
+                .forEach(each -> pendingRequests.put(each.id(), each));
+        earlierRequests.keySet().removeIf(id -> !isPartial || ids.contains(id));
     }
 
     /** An entry of a login's {@code waiting} has the mode of its request. */
@@ -195,7 +212,10 @@ final class ClientRequests {
         boolean isOutcome = code == 0 || EXPECTED_REJECTIONS.contains(code);
         client.observations().onReply(id, text);
         PendingRequest pendingRequest = pendingRequests.get(id);
-        if (pendingRequest == null) {
+        if (code == 0 && earlierRequests.remove(id) != null) {
+            // The grant may have ended when its page left. The next login lists it if it has not.
+            client.drop();
+        } else if (pendingRequest == null) {
             if (isOutcome) {
                 client.observations().checkSameOutcome(id, text);
             }

@@ -2,6 +2,7 @@
 package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.rtmlocks.FirstSeed;
 import io.rtmlocks.TestSize;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -73,5 +75,17 @@ class MembershipSimulationTest {
         if (chosenSeed == null && TestSize.IS_FULL) {
             assertThat(counts).containsKeys("joins", "nodes removed", "deaths");
         }
+    }
+
+    /** Any change to the simulation gives a seed another run, so each of these situations also has a test of its own. */
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "NODES_WITH_DISKS, -8848678542121308282, a sign-out meets a shard that is not upgraded after a power cut",
+        "NODES_IN_MEMORY, -6077282710921983442, a sign-out comes between the upgrades of two shards",
+        "NODES_WITH_DISKS, -5043148296152828194, a page reloads while the shard of its unanswered acquire is down",
+        "NODES_IN_MEMORY, -2339565526758694942, a page reloads while the shard of its acquire and release is down"
+    })
+    void rareSituation_allInvariantsHold(Subject subject, long seed, String situation) {
+        assertThatCode(() -> subject.simulate(seed)).as(situation).doesNotThrowAnyException();
     }
 }
