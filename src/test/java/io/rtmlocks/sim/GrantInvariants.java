@@ -11,6 +11,7 @@ import io.rtmlocks.sim.CommittedHistory.RequestKey;
 import io.rtmlocks.sim.GrantLedger.Entry;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import io.rtmlocks.sim.HeldLocks.LockRef;
+import io.rtmlocks.wire.NameRules;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -259,11 +260,29 @@ final class GrantInvariants {
                     LockEvent event = published.event();
                     check(event, Operation.ACQUIRE_LOCK);
                     boolean isFromOtherUser = !event.publisher().equals(event.previousOwner());
-                    if (event.cause() == LockEvent.Cause.REVOKED && !isRevocation && isFromOtherUser) {
+                    boolean isTakeOver = event.cause() == LockEvent.Cause.REVOKED
+                            && !isRevocation
+                            && !isRevokedByOperator(event, effects);
+                    if (isTakeOver && isFromOtherUser) {
                         check(event, Operation.REVOKE_LOCK);
                     }
                 }
             }
+        }
+
+        /** A take-over revokes in the name of its caller, which is never that of the operator. */
+        private static boolean isRevokedByOperator(LockEvent acquired, List<Effect> effects) {
+            String revoker = "";
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.LockEventPublished published
+                        && published.event().type() == LockEvent.Type.RELEASED
+                        && published.event().channel().equals(acquired.channel())
+                        && published.event().lockName().equals(acquired.lockName())
+                        && published.event().seq() < acquired.seq()) {
+                    revoker = published.event().publisher();
+                }
+            }
+            return revoker.equals(NameRules.OPERATOR);
         }
 
         private void check(LockEvent acquired, Operation operation) {
