@@ -15,12 +15,12 @@ class ChildProcess extends ProcessFamily {
     private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
 
     private final Process process;
-    private final Runnable dismissWatchdog;
+    private final Watchdog watchdog;
 
-    ChildProcess(Process process, List<byte[]> environmentMarks, Runnable dismissWatchdog) {
+    ChildProcess(Process process, List<byte[]> environmentMarks, Watchdog watchdog) {
         super(process.pid(), environmentMarks);
         this.process = process;
-        this.dismissWatchdog = dismissWatchdog;
+        this.watchdog = watchdog;
     }
 
     /**
@@ -28,11 +28,16 @@ class ChildProcess extends ProcessFamily {
      *
      * @param command as {@link NativeText} decodes it
      * @param extraVariables variables to add; together their values are unique to this command
+     * @param watchdog one that is ready
      * @param grace the time between SIGTERM and SIGKILL if this process dies
      * @throws IOException if the command does not exist or is not executable
      */
     static ChildProcess start(
-            List<String> command, Map<String, String> extraVariables, InheritedDescriptors descriptors, Duration grace)
+            List<String> command,
+            Map<String, String> extraVariables,
+            InheritedDescriptors descriptors,
+            Watchdog watchdog,
+            Duration grace)
             throws IOException {
         ProcessBuilder builder =
                 NativeCommand.builder(command, extraVariables, descriptors).inheritIO();
@@ -41,15 +46,10 @@ class ChildProcess extends ProcessFamily {
         List<byte[]> marks = extraVariables.entrySet().stream()
                 .map(each -> NativeText.encode(each.getKey() + '=' + each.getValue()))
                 .toList();
-        Watchdog watchdog = Watchdog.start(marks, grace);
-        try {
-            Process process = builder.start();
-            watchdog.watch(process.pid());
-            return new ChildProcess(process, marks, watchdog::dismiss);
-        } catch (IOException e) {
-            watchdog.dismiss();
-            throw e;
-        }
+        watchdog.expect(marks, grace);
+        Process process = builder.start();
+        watchdog.watch(process.pid());
+        return new ChildProcess(process, marks, watchdog);
     }
 
     CompletableFuture<?> onExit() {
@@ -61,9 +61,8 @@ class ChildProcess extends ProcessFamily {
         return process.waitFor();
     }
 
-    /** From now on, the end of this process does not affect the processes of the command. */
-    void dismissWatchdog() {
-        dismissWatchdog.run();
+    Watchdog watchdog() {
+        return watchdog;
     }
 
     /** Sends a signal to all processes of the command. */

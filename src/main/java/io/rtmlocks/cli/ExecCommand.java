@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
             "",
             "The exit status is that of the command, 128 plus the number of the signal that ended it, or one of:",
             "   69  the service is unreachable or refused the request (use --create if the lock does not exist)",
+            "   71  the watchdog process could not be started, so the command was not started or was terminated",
             "   75  another client owns the lock",
             "   76  the lock was lost, and the command was terminated",
             "   77  the login was refused, or the user is not allowed to acquire the lock",
@@ -217,15 +218,22 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         LockedCommand locked =
                 new LockedCommand(lock, new LockedCommand.Options(grace, minHold(), leaveRunning), err()::println);
         int status;
+        Watchdog watchdog = new Watchdog(WatchdogProcess.program(), err()::println);
+        watchdog.start();
         LocksClient client = builder.open();
         AutoCloseable signals = ProcessSignals.listen(signal -> onSignal(signal, client));
         try {
+            // Before the acquire, which may take the lock from its owner, or keep it from other machines for the
+            // minimum hold.
+            watchdog.awaitReady();
             Grant grant = acquisition.acquire(client, names, acquireOptions(), !noWait);
+            awaitReplacement(watchdog, grant);
             begin(locked);
             GrantWatch watch = new GrantWatch(grant, grace.toMillis(), acquisition::linkFailure);
-            status = locked.run(start(commandLine, grant, descriptors), watch);
+            status = locked.run(start(commandLine, grant, descriptors, watchdog), watch);
             descriptors.skipWrittenBytes();
         } catch (FailedException e) {
+            watchdog.dismiss();
             awaitEndBySignal();
             status = e.exitStatus() == ExitStatus.LOCK_BUSY ? busyStatus : e.exitStatus();
             if (status != ExitStatus.OK) {
@@ -239,7 +247,16 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         return status;
     }
 
-    private ChildProcess start(List<String> commandLine, Grant grant, InheritedDescriptors descriptors)
+    /** The watchdog may have died during the wait for the lock. */
+    private void awaitReplacement(Watchdog watchdog, Grant grant) throws FailedException, InterruptedException {
+        watchdog.awaitReady();
+        if (grant.validFor().isZero()) {
+            throw new FailedException(ExitStatus.LOCK_LOST, "Lost " + lock + " before the command could start.");
+        }
+    }
+
+    private ChildProcess start(
+            List<String> commandLine, Grant grant, InheritedDescriptors descriptors, Watchdog watchdog)
             throws FailedException {
         Map<String, String> variables = Map.of(
                 ExecVariable.RTM_FENCING_TOKEN.name(), String.valueOf(grant.token()),
@@ -248,7 +265,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         try {
             Duration halfTtl = grant.ttl().dividedBy(2);
             return ChildProcess.start(
-                    commandLine, variables, descriptors, grace.compareTo(halfTtl) < 0 ? grace : halfTtl);
+                    commandLine, variables, descriptors, watchdog, grace.compareTo(halfTtl) < 0 ? grace : halfTtl);
         } catch (IOException e) {
             String message = String.valueOf(e.getMessage());
             boolean isDenied = PERMISSION_DENIED.matcher(message).find();

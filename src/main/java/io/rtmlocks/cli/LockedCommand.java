@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * RUNNING   | SIGTERM                       | ENDING    | all processes of the command are terminated
  * RUNNING   | the command ends              | ENDING    | processes that it has left are terminated
  * RUNNING   | the lock is lost              | ENDING    | all processes of the command are terminated
+ * RUNNING   | the watchdog has failed       | ENDING    | all processes of the command are terminated
  * ENDING    | a process cannot be ended     | SURVIVED  | the user learns of it; the lock is kept until it has ended
  * SURVIVED  | Ctrl-C                        | SURVIVED  | the process has got it too, and decides
  * ENDING    | the minimum hold is not over, | HOLDING   | this process keeps the lock until then
@@ -74,23 +75,30 @@ final class LockedCommand {
     int run(ChildProcess child, GrantWatch grant) throws InterruptedException {
         long heldSinceNanos = System.nanoTime();
         started.complete(child);
-        CompletableFuture.anyOf(child.onExit(), grant.lost(), terminated).join();
+        CompletableFuture<String> unwatched = child.watchdog().failure();
+        CompletableFuture.anyOf(child.onExit(), grant.lost(), terminated, unwatched)
+                .join();
         phase = Phase.ENDING;
         if (grant.lost().isDone()) {
             return endAfterLoss(child, grant.lost().join());
+        }
+        boolean lacksWatchdog = unwatched.isDone() && !child.onExit().isDone();
+        if (lacksWatchdog) {
+            messages.accept("The watchdog could not be replaced (" + unwatched.join() + "). Terminating the command.");
+            terminated.complete(null);
         }
         if (terminated.isDone()) {
             child.terminate(options.grace);
         } else if (!options.leavesRunning) {
             terminateBackgroundProcesses(child);
         }
-        child.dismissWatchdog();
+        child.watchdog().dismiss();
         boolean mayBeLeft = options.leavesRunning && !terminated.isDone();
         if (!mayBeLeft && !awaitSurvivors(child, grant)) {
             return ExitStatus.LOCK_LOST;
         }
         awaitMinHold(grant, options.minHold.toNanos() - (System.nanoTime() - heldSinceNanos));
-        return child.exitStatus();
+        return lacksWatchdog ? ExitStatus.NO_WATCHDOG : child.exitStatus();
     }
 
     /** Ends this process as the command has ended, if that was by Ctrl-C. */
@@ -147,7 +155,7 @@ final class LockedCommand {
         long leftMillis = loss.remainingMillis();
         Set<ProcessHandle> survivors = child.terminate(
                 leftMillis == 0 ? options.grace : Duration.ofMillis(Math.min(leftMillis, options.grace.toMillis())));
-        child.dismissWatchdog();
+        child.watchdog().dismiss();
         if (!survivors.isEmpty()) {
             messages.accept("Could not terminate " + namesOf(survivors) + " (still running without the lock).");
         }

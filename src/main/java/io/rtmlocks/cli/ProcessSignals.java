@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Catches the signals that other processes send to this one, and sends signals to other processes. */
 final class ProcessSignals {
@@ -76,7 +75,8 @@ final class ProcessSignals {
         /** Ends this process at once. After Ctrl-C, a shell script that waits for it ends as well, as it would without Java. */
         void endProcess() {
             if (isFromKeyboard) {
-                AutoCloseable unused = setHandler(kind, null);
+                AutoCloseable unused =
+                        setHandler(kind, type -> type.getField("SIG_DFL").get(null));
                 send(kind, List.of(ProcessHandle.current().pid()));
             }
             Runtime.getRuntime().halt(exitStatus());
@@ -90,10 +90,12 @@ final class ProcessSignals {
     /** Gives the signals to a listener, each on a thread of its own, until the result is closed. */
     static AutoCloseable listen(Consumer<Received> listener) {
         List<AutoCloseable> handlers = Stream.of(Kind.values())
-                .map(kind -> setHandler(kind, () -> {
-                    boolean hasKey = kind == Kind.INT || kind == Kind.TSTP;
-                    listener.accept(new Received(kind, hasKey && isInForeground()));
-                }))
+                .map(kind -> setHandler(
+                        kind,
+                        type -> proxy(type, () -> {
+                            boolean hasKey = kind == Kind.INT || kind == Kind.TSTP;
+                            listener.accept(new Received(kind, hasKey && isInForeground()));
+                        })))
                 .toList();
         return () -> {
             for (AutoCloseable handler : handlers) {
@@ -102,21 +104,32 @@ final class ProcessSignals {
         };
     }
 
+    /** Ignores all these signals from now on. */
+    static void ignoreAll() {
+        for (Kind kind : Kind.values()) {
+            AutoCloseable unused =
+                    setHandler(kind, type -> type.getField("SIG_IGN").get(null));
+        }
+    }
+
+    /** Makes an instance of {@code sun.misc.SignalHandler}. */
+    private interface HandlerFactory {
+        Object create(Class<?> type) throws ReflectiveOperationException;
+    }
+
     /**
      * Sets the handler of a signal. Only {@code sun.misc.Signal} can; its warning of the compiler cannot be suppressed, hence reflection.
      * A signal that is ignored, as under {@code nohup}, stays ignored, so that a child process inherits that.
      *
-     * @param action null to leave the signal to the system
      * @return restores the former handler
      */
-    private static AutoCloseable setHandler(Kind kind, @Nullable Runnable action) {
+    private static AutoCloseable setHandler(Kind kind, HandlerFactory handler) {
         try {
             Class<?> signalType = Class.forName("sun.misc.Signal");
             Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
             Method handle = signalType.getMethod("handle", signalType, handlerType);
             Object signal = signalType.getConstructor(String.class).newInstance(kind.name());
-            Object handler = action == null ? handlerType.getField("SIG_DFL").get(null) : proxy(handlerType, action);
-            Object former = handle.invoke(null, signal, handler);
+            Object former = handle.invoke(null, signal, handler.create(handlerType));
             if (handlerType.getField("SIG_IGN").get(null).equals(former)) {
                 handle.invoke(null, signal, former);
             }

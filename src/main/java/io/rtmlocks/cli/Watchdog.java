@@ -1,93 +1,182 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import io.rtmlocks.cli.ConsoleCommand.FailedException;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Terminates a command if {@code exec} dies, as by SIGKILL or a crash, because the lock then ends with its ttl.
+ * Keeps a {@link WatchdogProcess} running beside {@code exec}, and tells it what to watch. Thread-safe.
  *
- * <p>The watchdog is a shell that reads from a pipe. If the pipe ends before {@code exec} has dismissed it, it runs {@link #main}.
+ * <pre>
+ * state    | what happens                      | next      | effect
+ * ---------+-----------------------------------+-----------+-----------------------------------------------
+ * starting | the process reports that it runs  | ready     | a command may start
+ * starting | it ends, or stays silent too long | failed    | no command may start, and one that runs must end
+ * ready    | the process ends                  | starting  | a new process gets all orders so far
+ * any      | {@link #dismiss}                  | dismissed | the process is killed
+ * </pre>
  */
 final class Watchdog {
-    /** Ignores the signals that reach a whole process group. The first line is the command's process id, the second the dismissal. */
-    private static final String SCRIPT = "trap '' HUP INT QUIT TERM USR1 USR2 ALRM TSTP TTIN TTOU;"
-            + " read -r id; read -r dismissed || exec \"$@\" \"${id:--1}\"";
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Null on a system without a shell. */
-    private final @Nullable Process shell;
+    private final ProcessBuilder program;
+    private final Consumer<String> messages;
+    private final CompletableFuture<String> failure = new CompletableFuture<>();
+    private final List<String> orders = new ArrayList<>();
+    private @Nullable Process process;
+    private boolean isReady;
+    private boolean isDismissed;
 
-    private Watchdog(@Nullable Process shell) {
-        this.shell = shell;
+    /**
+     * @param program see {@link WatchdogProcess#program}
+     * @param messages to the user
+     */
+    Watchdog(ProcessBuilder program, Consumer<String> messages) {
+        this.program = program;
+        this.messages = messages;
+    }
+
+    /** Starts the process in the background. */
+    void start() {
+        Thread supervisor = new Thread(this::supervise, "watchdog");
+        supervisor.setDaemon(true);
+        supervisor.start();
+    }
+
+    private void supervise() {
+        try {
+            for (Process current = launch(); current != null; current = launch()) {
+                awaitReport(current);
+                setReady(true);
+                current.onExit().join();
+                setReady(false);
+            }
+        } catch (IOException e) {
+            fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** @return null once the watchdog is dismissed */
+    private synchronized @Nullable Process launch() throws IOException {
+        if (isDismissed) {
+            return null;
+        }
+        Process former = process;
+        process = program.start();
+        orders.forEach(this::write);
+        if (former != null) {
+            messages.accept("The watchdog has ended with status " + former.exitValue() + ". Starting another one.");
+        }
+        return process;
+    }
+
+    /** Java prints its warnings, and why it cannot start, on standard output. */
+    private static void awaitReport(Process starting) throws IOException {
+        CompletableFuture<Void> timeout = CompletableFuture.runAsync(
+                starting.toHandle()::destroyForcibly,
+                CompletableFuture.delayedExecutor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS, Runnable::run));
+        try (BufferedReader output = starting.inputReader()) {
+            StringJoiner printed = new StringJoiner(" ", ": ", "").setEmptyValue("");
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                if (line.equals(WatchdogProcess.READY)) {
+                    return;
+                }
+                printed.add(line);
+            }
+            int status = starting.onExit().join().exitValue();
+            throw new IOException(
+                    timeout.isDone()
+                            ? "Java did not start within " + START_TIMEOUT.toSeconds() + " s"
+                            : "Java exited with status " + status + printed);
+        } finally {
+            timeout.cancel(false);
+        }
+    }
+
+    private synchronized void setReady(boolean isReady) {
+        this.isReady = isReady;
+        notifyAll();
+    }
+
+    private synchronized void fail(String reason) {
+        if (!isDismissed) {
+            failure.complete(reason);
+            notifyAll();
+        }
+    }
+
+    /** Blocks until the process runs. */
+    synchronized void awaitReady() throws FailedException, InterruptedException {
+        while (!isReady) {
+            if (failure.isDone()) {
+                throw new FailedException(
+                        ExitStatus.NO_WATCHDOG,
+                        "The command was not started, because its watchdog could not start (" + failure.join()
+                                + "). Check that this user can start another Java process.");
+            }
+            wait();
+        }
+    }
+
+    /** Completes with the reason if a process could not be started. There is no watchdog from then on. */
+    CompletableFuture<String> failure() {
+        return failure;
     }
 
     /**
+     * Announces a command before it is started, so that it is also found if this process dies before {@link #watch}.
+     *
      * @param environmentMarks see {@link ProcessFamily}
      * @param grace the time between SIGTERM and SIGKILL
      */
-    static Watchdog start(List<byte[]> environmentMarks, Duration grace) {
-        ProcessBuilder builder = new ProcessBuilder(
-                "sh",
-                "-c",
-                SCRIPT,
-                "rtm-locks-watchdog",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Watchdog.class.getName(),
-                environmentMarks.stream().map(HexFormat.of()::formatHex).collect(Collectors.joining(",")),
-                grace.toString());
-        try {
-            return new Watchdog(builder.redirectOutput(Redirect.DISCARD)
-                    .redirectError(Redirect.INHERIT)
-                    .start());
-        } catch (IOException e) {
-            return new Watchdog(null);
-        }
+    void expect(List<byte[]> environmentMarks, Duration grace) {
+        send(WatchdogProcess.announcement(environmentMarks, grace));
     }
 
     void watch(long processId) {
-        send(processId + "\n");
+        send(Long.toString(processId));
     }
 
-    /** Ends the watchdog, whether or not it watches a process. */
-    void dismiss() {
-        send("\n\n");
-        if (shell != null) {
-            shell.onExit().completeOnTimeout(shell, 1, TimeUnit.SECONDS).join();
-        }
+    private synchronized void send(String order) {
+        orders.add(order);
+        write(order);
     }
 
-    private void send(String lines) {
-        if (shell == null) {
+    private void write(String order) {
+        if (process == null) {
             return;
         }
         try {
-            shell.getOutputStream().write(lines.getBytes(StandardCharsets.US_ASCII));
-            shell.getOutputStream().flush();
+            process.getOutputStream().write(order.getBytes(StandardCharsets.US_ASCII));
+            process.getOutputStream().write('\n');
+            process.getOutputStream().flush();
         } catch (IOException e) {
-            // The watchdog has ended.
+            // The process has ended, and the next one gets the order.
         }
     }
 
-    /** @param args the environment marks, the grace period and the process id, which is -1 if {@code exec} died before it could tell */
-    public static void main(String[] args) throws InterruptedException {
-        List<byte[]> marks =
-                Stream.of(args[0].split(",")).map(HexFormat.of()::parseHex).toList();
-        ProcessFamily command = new ProcessFamily(Long.parseLong(args[2]), marks);
-        if (!command.running().isEmpty()) {
-            System.err.println("rtm-locks exec has died. Terminating its command before the lock expires.");
-            command.terminate(Duration.parse(args[1]));
+    /** Ends the watchdog. From now on, the end of this process does not affect the command. */
+    void dismiss() {
+        Process last;
+        synchronized (this) {
+            isDismissed = true;
+            last = process;
+        }
+        if (last != null) {
+            last.destroyForcibly()
+                    .onExit()
+                    .completeOnTimeout(last, 1, TimeUnit.SECONDS)
+                    .join();
         }
     }
 }

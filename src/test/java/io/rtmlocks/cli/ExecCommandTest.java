@@ -373,6 +373,22 @@ class ExecCommandTest {
         node.login("bob").awaitLock("l", view -> view.getString("owner").isEmpty());
     }
 
+    @Test
+    void watchdogThatCannotStart_leavesTheLockToOthers_andRunsNothing() {
+        String classPath = System.setProperty("java.class.path", directory.toString());
+        try {
+            assertThat(exec("--create", "--no-wait", "c/l", "--", "sh", "-c", echoTo("out", "ran")))
+                    .isEqualTo(ExitStatus.NO_WATCHDOG);
+        } finally {
+            System.setProperty("java.class.path", classPath);
+        }
+
+        assertThat(err.toString()).contains("The command was not started, because its watchdog could not start");
+        assertThat(directory.resolve("out")).doesNotExist();
+        assertThat(exec("--create", "--no-wait", "--user", "bob", "c/l", "--", "true"))
+                .isZero();
+    }
+
     /** Java starts such a program itself, without {@code env}, and each version of Java words the failure differently. */
     @Test
     void unstartableCommandWithEqualsSignInName_hasTheSameStatuses() throws IOException {

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -34,6 +36,7 @@ class ExecProcessTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits();
     private final List<Process> processes = new ArrayList<>();
+    private final Map<String, String> environment = new HashMap<>();
 
     @TempDir
     private Path directory;
@@ -190,13 +193,39 @@ class ExecProcessTest {
 
         process.destroyForcibly();
 
+        awaitEnd(family);
+        assertThat(output()).contains("exec has died");
+        assertThat(node.login("bob").lockView("l").getString("owner")).isEqualTo("alice");
+    }
+
+    /** In the watchdog, each of these variables would keep Java from starting. */
+    @Test
+    void javaOptionsInTheEnvironment_reachTheCommand_butNotTheWatchdog() throws Exception {
+        environment.put("JAVA_TOOL_OPTIONS", "-Xms128m -Xlog:gc");
+        environment.put(
+                "JDK_JAVA_OPTIONS",
+                "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:" + FreePorts.one());
+        environment.put("_JAVA_OPTIONS", "-XX:+UseParallelGC");
+        Process process = run("env | grep JAVA_; sleep 600 & echo ready; wait", "--ttl", "300s");
+        List<ProcessHandle> family = familyOf(process);
+
+        process.destroyForcibly();
+
+        try {
+            awaitEnd(family);
+        } finally {
+            family.forEach(ProcessHandle::destroyForcibly);
+        }
+        assertThat(output())
+                .contains(environment.entrySet().stream().map(Object::toString).toList());
+    }
+
+    private static void awaitEnd(List<ProcessHandle> family) {
         Awaitility.await()
                 .until(() -> family.stream()
                         .allMatch(each -> ProcessStatus.of(each.pid())
                                 .map(ProcessStatus::hasEnded)
                                 .orElse(true)));
-        assertThat(output()).contains("exec has died");
-        assertThat(node.login("bob").lockView("l").getString("owner")).isEqualTo("alice");
     }
 
     /** The shell of the command and its only child. */
@@ -258,6 +287,7 @@ class ExecProcessTest {
     private Process start(ProcessBuilder builder) throws IOException {
         builder.command(Stream.concat(Stream.of("env", "--default-signal"), builder.command().stream())
                 .toList());
+        builder.environment().putAll(environment);
         Process process = builder.redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile())
                 .start();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 class LockedCommandTest {
     /** Signals do not reach the processes of other users. */
     private static final class ForeignProcess extends ChildProcess {
-        ForeignProcess(Process process) {
-            super(process, List.of("NO=SUCH VARIABLE".getBytes()), () -> {});
+        ForeignProcess(Process process, Watchdog watchdog) {
+            super(process, List.of("NO=SUCH VARIABLE".getBytes()), watchdog);
         }
 
         @Override
@@ -38,6 +38,7 @@ class LockedCommandTest {
     private final Queue<String> messages = new ConcurrentLinkedQueue<>();
     private final LockedCommand command = new LockedCommand(
             "c/l", new LockedCommand.Options(Duration.ofMillis(100), Duration.ZERO, false), messages::add);
+    private final Watchdog watchdog = new Watchdog(new ProcessBuilder("false"), messages::add);
     private Process process;
     private CompletableFuture<Integer> status;
 
@@ -47,7 +48,7 @@ class LockedCommandTest {
         Grant grant = client.acquire("c", "l", AcquireOptions.CREATE);
         status = CompletableFuture.supplyAsync(() -> {
             try {
-                return command.run(new ForeignProcess(process), new GrantWatch(grant, 0, () -> ""));
+                return command.run(new ForeignProcess(process, watchdog), new GrantWatch(grant, 0, () -> ""));
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -76,6 +77,17 @@ class LockedCommandTest {
         process.destroy();
 
         assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(128 + 15);
+    }
+
+    @Test
+    void failedWatchdog_endsTheCommandLikeSigterm_withItsOwnStatus() throws Exception {
+        watchdog.start();
+        awaitMessage("The watchdog could not be replaced (Java exited with status 1). Terminating the command.");
+        awaitMessage("keeping c/l");
+
+        process.destroy();
+
+        assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.NO_WATCHDOG);
     }
 
     @Test

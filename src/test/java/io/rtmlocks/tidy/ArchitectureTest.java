@@ -247,7 +247,7 @@ class ArchitectureTest {
     void commands_printOnlyThroughOutput() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.cli\\.(ConsoleCommand|RootCommand|Watchdog)")
+                .haveNameNotMatching(".*\\.cli\\.(ConsoleCommand|RootCommand|WatchdogProcess)")
                 .should()
                 .accessTargetWhere(describe(
                         "gets a standard stream",

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cli;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The program that terminates a command if {@code exec} dies, as by SIGKILL or a crash, because the lock then ends with its ttl.
+ *
+ * <p>It prints {@link #READY}, and reads two orders from standard input: the {@link #announcement} of the command, and then its process id.
+ * The end of the input means that {@code exec} has died.
+ */
+final class WatchdogProcess {
+    static final String READY = "watchdog ready";
+
+    /** Their options are meant for other programs. They may contradict those below, or name a port that {@code exec} already uses. */
+    private static final List<String> JAVA_OPTION_VARIABLES = List.of(
+            "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "OPENJ9_JAVA_OPTIONS", "IBM_JAVA_OPTIONS");
+
+    /** How long a command that was being started when {@code exec} died may take to appear. */
+    private static final Duration APPEARANCE_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long NO_PROCESS = -1;
+
+    private WatchdogProcess() {}
+
+    /** A small Java process, with the runtime and the classes of this one. */
+    static ProcessBuilder program() {
+        ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx64m",
+                "-XX:CompressedClassSpaceSize=16m",
+                "-XX:ReservedCodeCacheSize=16m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "-cp",
+                System.getProperty("java.class.path"),
+                WatchdogProcess.class.getName());
+        JAVA_OPTION_VARIABLES.forEach(builder.environment()::remove);
+        return builder.redirectError(Redirect.INHERIT);
+    }
+
+    static String announcement(List<byte[]> environmentMarks, Duration grace) {
+        return Stream.concat(
+                        Stream.of(grace.toString()), environmentMarks.stream().map(HexFormat.of()::formatHex))
+                .collect(Collectors.joining(" "));
+    }
+
+    public static void main(String[] args) throws IOException, InterruptedException {
+        ProcessSignals.ignoreAll();
+        rename();
+        System.out.println(READY);
+        BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+        String announcement = orders.readLine();
+        if (announcement == null) {
+            return;
+        }
+        List<String> fields = List.of(announcement.split(" "));
+        List<byte[]> marks =
+                fields.stream().skip(1).map(HexFormat.of()::parseHex).toList();
+        String processId = orders.readLine();
+        ProcessFamily command = new ProcessFamily(processId == null ? NO_PROCESS : Long.parseLong(processId), marks);
+        if (processId == null) {
+            awaitAppearance(command);
+        } else {
+            // Loads the classes now, because the jar may be overwritten while the command runs.
+            command.running();
+            orders.skip(Long.MAX_VALUE);
+        }
+        if (!command.running().isEmpty()) {
+            System.err.println("rtm-locks exec has died. Terminating its command before the lock expires.");
+            command.terminate(Duration.parse(fields.get(0)));
+        }
+    }
+
+    /** Under its own name, {@code killall -9 java} would end this process together with {@code exec}. */
+    private static void rename() {
+        try {
+            Files.writeString(Path.of("/proc/self/comm"), "rtm-watchdog");
+        } catch (IOException e) {
+            // Only Linux allows this.
+        }
+    }
+
+    private static void awaitAppearance(ProcessFamily command) throws InterruptedException {
+        long endNanos = System.nanoTime() + APPEARANCE_TIMEOUT.toNanos();
+        while (command.running().isEmpty() && endNanos - System.nanoTime() > 0) {
+            TimeUnit.MILLISECONDS.sleep(ProcessFamily.POLL_MILLIS);
+        }
+    }
+}
