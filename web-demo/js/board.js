@@ -8,13 +8,13 @@ export function createBoard(root, { chosen, choose, userClass, lostAt }) {
   const cards = new Map();
 
   return {
-    update(locks, now) {
+    update(locks, now, isKnown) {
       const nodes = keyed(root, locks.map(({ lockName }) => lockName), (name) => {
         const card = createCard(name, choose, userClass);
         cards.set(name, card);
         return card.element;
       });
-      root.dataset.empty = String(nodes.length === 0);
+      root.dataset.empty = String(isKnown && nodes.length === 0);
       for (const lock of locks) cards.get(lock.lockName).update(lock, now, { isChosen: chosen() === lock.lockName, lostAt: lostAt() });
     },
   };

@@ -3,6 +3,8 @@
 /** The locks of a channel, built from a subscriber's events. Times are in milliseconds of this page's clock. */
 export class ChannelView {
   #locks = new Map();
+  /** Until then, a lock that the view lacks is unknown, not free. */
+  hasSnapshot = false;
 
   /**
    * All locks, by name: `{ lockName, owner, owners, ttl, fencingToken, heldSince, offlineSince, queue, waiters }`; `owner` is "" when free.
@@ -41,6 +43,7 @@ export class ChannelView {
 
   #replace(list, now) {
     const old = this.#locks;
+    this.hasSnapshot = true;
     this.#locks = new Map();
     for (const { lockName, owner, holders, ttl, fencingToken, since, ownerOnline, waiters } of list) {
       const before = old.get(lockName);

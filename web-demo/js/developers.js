@@ -67,7 +67,7 @@ function draw() {
   const now = lostAt ?? Date.now();
   document.body.dataset.lost = String(Boolean(lostAt));
   for (const user of users) notePresence(user, now);
-  board.update(view.locks(), now);
+  board.update(view.locks(), now, view.hasSnapshot);
   for (const pane of panes.values()) pane.update();
   for (const part of [timeline, latency, paper, code]) part.update(now);
   const lock = view.lock(lockName);

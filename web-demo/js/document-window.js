@@ -75,5 +75,7 @@ function standingText(user, { status, position, waiters, takingOver, endsAt, err
   if (takingOver) return `${lock?.owner || "The editor"} has five seconds to finish.`;
   if (status === "waiting") return `You are ${ordinal(position || 1)} in line.`;
   if (error) return error.message;
-  return status === "pending" ? "Asking …" : isTaken ? `${lock?.owner} is editing.` : "Nobody is editing.";
+  if (status === "pending") return "Asking …";
+  if (lock?.status !== "ready" || lock.stale) return "Waiting for the service to say who is editing …";
+  return isTaken ? `${lock?.owner} is editing.` : "Nobody is editing.";
 }

@@ -25,7 +25,7 @@ export async function observe(url, channel, { onLock, onList, onStorage = () => 
     }
   };
   // Events do not say whether an owner is online, but the list does.
-  setInterval(() => rtm.linkState === "CONNECTED" && list().catch(() => {}), LIST_EVERY_MS);
+  setInterval(() => rtm.linkState === "CONNECTED" && list().catch(() => onLink(false)), LIST_EVERY_MS);
   await list();
   return rtm;
 }

@@ -36,7 +36,7 @@ export function createSeatWindow(user, view, seatNames, sofa) {
       close.hidden = user.isClosed;
       setText(status, statusText(user));
       showRequests(requests, user, (name) => seats.get(name)?.element.focus());
-      for (const [name, seat] of seats) seat.update(view.lock(name), user);
+      for (const [name, seat] of seats) seat.update(view.lock(name), user, view.hasSnapshot);
     },
   };
 }
@@ -57,7 +57,7 @@ function createSeat(name, places, onclick) {
   let heard = {};
   return {
     element,
-    update(lock, user) {
+    update(lock, user, isKnown) {
       if (user.state !== "unplugged") heard = { ...lock };
       const { owner = "", owners = [], queue = [], offlineSince } = heard;
       const others = listText(owners.filter((each) => each !== user.name));
@@ -65,8 +65,8 @@ function createSeat(name, places, onclick) {
       element.dataset.state = isMine ? "mine" : !owner ? "free" : offlineSince ? "away" : "taken";
       element.className = `seat ${places > 1 ? "wide" : ""} ${owner || isMine ? colourOf(isMine ? user.name : owner) : ""}`;
       element.disabled = user.state !== "online";
-      const room = places > 1 && owners.length < places ? `, room for ${places - owners.length}` : "";
-      setText(who, (isMine ? `yours${others && ` and ${others}’s`}` : listText(owners) || "free") + room);
+      const room = isKnown && places > 1 && owners.length < places ? `, room for ${places - owners.length}` : "";
+      setText(who, (isMine ? `yours${others && ` and ${others}’s`}` : listText(owners) || (isKnown ? "free" : "…")) + room);
       setText(waiting, queue.length ? `+${queue.length}` : "");
       waiting.title = `${queue.length} waiting`;
     },

@@ -43,7 +43,7 @@ export function createSeats(story, everybody, changed) {
       const rtm = await observe(urls, SEATS_CHANNEL, { onLock, onList, onLink });
       await rtm.lock.setLock({ channel: SEATS_CHANNEL, ifExists: "update", ...SOFA });
     },
-    update: () => setText(story, seatText(view.lock(WANTED) ?? { lockName: WANTED })),
+    update: () => setText(story, seatText(view.lock(WANTED) ?? { lockName: WANTED }, view.hasSnapshot)),
   };
 }
 

@@ -62,7 +62,8 @@ export function ordinal(n) {
 export const listText = (items) => items.join(", ").replace(/, ([^,]*)$/, " and $1");
 
 /** The owner of a seat and the queue, without technical terms. */
-export function seatText({ lockName, owner, offlineSince, queue = [] }) {
+export function seatText({ lockName, owner, offlineSince, queue = [] }, isKnown = true) {
+  if (!isKnown) return `Asking who has seat ${lockName} …`;
   if (!owner) return `Seat ${lockName} is free.`;
   const has = offlineSince ? `${owner} is gone. ${lockName} is kept for a moment, in case it was a reload.` : `${owner} has ${lockName}.`;
   const [first, ...others] = queue.map(({ userId }) => userId);

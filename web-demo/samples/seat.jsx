@@ -7,9 +7,10 @@ export default function Seat({ name }) {
     keepSeconds: 60, // even if the page is closed
   });
   const click = seat.status === "idle" ? seat.acquire : seat.release;
+  const owner = seat.ownerKnown ? seat.owner || "free" : "…";
   return (
     <button onClick={click}>
-      {name}: {seat.mine ? "yours" : seat.owner || "free"}
+      {name}: {seat.mine ? "yours" : owner}
     </button>
   );
 }

@@ -12,6 +12,7 @@ const seat = useLock(rtm, {
 <template>
   <button
     @click="seat.status === 'idle' ? seat.acquire() : seat.release()">
-    {{ name }}: {{ seat.mine ? "yours" : seat.owner || "free" }}
+    {{ name }}:
+    {{ seat.mine ? "yours" : seat.ownerKnown ? seat.owner || "free" : "…" }}
   </button>
 </template>

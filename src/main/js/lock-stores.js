@@ -192,9 +192,10 @@ const NO_ACTIONS = {
 };
 
 /** @param {HandleState} state @param {OwnerView} seen @param {boolean} online @param {Actions} actions @returns {LockState} */
-function lockStateOf(state, { owner, ownerOnline, profile, otherTab }, online, actions) {
+function lockStateOf(state, { status, stale, owner, ownerOnline, profile, otherTab }, online, actions) {
   const reason = /** @type {LockState["reason"]} */ (state.error ?? state.lost);
-  return { ...state, mine: !!state.grant, reason, owner, ownerOnline, profile, otherTab, online, ...actions };
+  const ownerKnown = status === "ready" && !stale;
+  return { ...state, mine: !!state.grant, reason, ownerKnown, owner, ownerOnline, profile, otherTab, online, ...actions };
 }
 
 /**

@@ -12,6 +12,8 @@ export interface LockState
   extends HandleState, Pick<LockHandle, "acquire" | "release" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"> {
   /** Whether this page holds the lock: `status` is `held` or `ending`. */
   mine: boolean;
+  /** False until the service has said who has the lock, and while it cannot. Do not show the lock as free then. */
+  ownerKnown: boolean;
   /** The user ID of the owner, or an empty string if the lock is free. It needs the right `subscribe`, like the next three fields. */
   owner: string;
   /** The owner's display name and avatar, if the service reads them from login tokens. */
@@ -57,7 +59,8 @@ export function useOwner(rtm: RTM | null | undefined, lock: OwnerOptions | null 
 
 /**
  * Returns an object that maps the name of each lock in a channel to its owner, or to an empty string if the lock is free. The component
- * renders again when any of them changes, so use `useOwner` in the rows of a long list.
+ * renders again when any of them changes, so use `useOwner` in the rows of a long list. The object is empty until the service has answered,
+ * so a missing name does not mean that the lock is free; `useOwner` tells the two apart.
  * @example const owners = useOwners(rtm, "documents");
  */
 export function useOwners(rtm: RTM | null | undefined, channel: string | ChannelRef | null | undefined): Record<string, string>;

@@ -37,7 +37,8 @@ export function useLock(rtm: ClientSource, options: OptionsSource<HandleOptions>
 export function useOwner(rtm: ClientSource, lock: OptionsSource<OwnerOptions>): Readonly<Ref<OwnerView>>;
 
 /**
- * Returns an object that maps the name of each lock in a channel to its owner, or to an empty string if the lock is free.
+ * Returns an object that maps the name of each lock in a channel to its owner, or to an empty string if the lock is free. The object is
+ * empty until the service has answered, so a missing name does not mean that the lock is free; `useOwner` tells the two apart.
  * @example const owners = useOwners(rtm, "documents");
  */
 export function useOwners(rtm: ClientSource, channel: OptionsSource<string | ChannelRef>): Readonly<Ref<Record<string, string>>>;

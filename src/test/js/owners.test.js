@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
+import { ownerView } from "../../main/js/elements/view.js";
+import { lockStore } from "../../main/js/lock-stores.js";
 import { DOC, inMemory } from "./in-memory.js";
 
 const LOCK = { ...DOC, create: true };
@@ -55,6 +57,24 @@ test("ownerStore_isStaleWhileOffline_andNotMineWithoutTheGrant", inMemory(async 
   await service.reconnect("alice");
   await advance(100);
   assert.equal(seen.at(-1), "fresh true");
+}));
+
+test("lockWithoutACurrentSnapshot_isNotShownAsFree", inMemory(async ({ service, advance, alice }) => {
+  const { store } = watch(alice, DOC);
+  const hook = lockStore(alice, { ...DOC, manual: true });
+  hook.subscribe(nothing);
+  const shown = () => [ownerView(store.state).state, hook.get().ownerKnown];
+  assert.deepEqual(shown(), ["loading", false]);
+  await advance(1);
+  assert.deepEqual(shown(), ["free", true]);
+
+  await service.disconnect("alice");
+  service.refuseNext("subscribe", -14009);
+  await service.reconnect("alice");
+  await advance(1);
+  assert.deepEqual([alice.linkState, ...shown()], ["CONNECTED", "error", false]);
+  await advance(10_000);
+  assert.deepEqual(shown(), ["free", true]);
 }));
 
 test("refusedWatch_isAnError_untilTheTokenIsRenewed", inMemory(async ({ service, advance, alice }) => {

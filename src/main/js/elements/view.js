@@ -109,7 +109,7 @@ export function formView(situation) {
  * @returns {{ state: "loading" | "free" | "mine" | "taken" | "error", message?: Line }}
  */
 export function ownerView(owner, outage) {
-  if (outage || owner?.status === "error") return { state: "error", message: { text: "ownerUnknown" } };
+  if (outage || owner?.status === "error" || owner?.stale) return { state: "error", message: { text: "ownerUnknown" } };
   if (owner?.status !== "ready") return { state: "loading" };
   if (!owner.owner) return { state: "free", message: { text: "ownerNone" } };
   if (owner.mine || owner.otherTab) return { state: "mine", message: { text: "ownerYou" } };

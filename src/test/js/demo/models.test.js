@@ -170,3 +170,10 @@ test("an address that asks for nothing special is good, and one that cannot be s
   const wrong = ["?channel=_b", "?channel=", "?users=", "?users=a,", "?users=_a", "?users=a,b,a", "?ttl=1.5", `?users=${"W".repeat(257)}`];
   for (const search of wrong) assert.notEqual(readParameters(search, "").problem, "", search);
 });
+
+test("a seat is free only after a snapshot has said so", () => {
+  const view = new ChannelView();
+  assert.equal(seatText({ lockName }, view.hasSnapshot), "Asking who has seat l …");
+  view.on({ eventType: "SNAPSHOT", snapshot: [] }, 0);
+  assert.equal(seatText({ lockName }, view.hasSnapshot), "Seat l is free.");
+});
