@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { apiPath, get, lockPath, post, setToken } from "./api.js";
 import { createCharts } from "./charts.js";
-import { setText } from "./dom.js";
+import { setText, showGaps } from "./dom.js";
 import { LockView } from "./lock-view.js";
 import { blocksTable, NEAR_LIMIT_PERCENT, usersTable, UserView } from "./user-view.js";
 import {
-  actionsTable, attentionRows, attentionTable, channelsTable, hash, locksTable, moreButton, nodesTable, shardsTable, showHealth,
-  showWebhooks,
+  actionsTable, attentionRows, attentionTable, channelsTable, hash, locksTable, moreButton, nodeRows, nodesTable, shardsTable,
+  showHealth, showWebhooks,
 } from "./views.js";
 
 const REFRESH_MS = 2_000;
@@ -100,22 +100,23 @@ async function loadOverview({ kind, channelType, channel }) {
   return () => {
     setText(byId("answering-node"), `seen by ${nodes.askedNode}`);
     showHealth(nodes, shards);
-    tables.nodes.show(nodes.nodes.toSorted((one, other) => one.node.localeCompare(other.node)));
+    tables.nodes.show(nodeRows(nodes), nodes);
     byId("attention-section").hidden = kind === "channel";
-    tables.attention.show(attentionRows(attention));
+    tables.attention.show(attentionRows(attention), attention);
     showWebhooks(shards.shards);
     charts.show(activity);
+    showGaps(byId("charts-gaps"), activity);
     const nearLimit = nearest.users.filter(({ limitPercent }) => limitPercent >= NEAR_LIMIT_PERCENT);
     tables.nearLimit.show(nearLimit);
     byId("near-limit").hidden = nearLimit.length === 0;
-    tables.users.show(users.users);
-    tables.blocks.show(blocks.blocks);
-    byId("blocks-section").hidden = blocks.total === 0;
+    tables.users.show(users.users, users);
+    tables.blocks.show(blocks.blocks, blocks);
+    byId("blocks-section").hidden = blocks.total === 0 && blocks.complete;
     setText(byId("blocks-title"), blocks.total > PAGE_SIZE ? `The latest ${PAGE_SIZE} of ${blocks.total} blocked users` : "Blocked users");
     tables.shards.show(shards.shards);
-    tables.locks.show(locks.locks);
-    tables.channels.show(channels.channels);
-    tables.actions.show(actions.actions.slice(0, PAGE_SIZE));
+    tables.locks.show(locks.locks, locks);
+    tables.channels.show(channels.channels, channels);
+    tables.actions.show(actions.actions.slice(0, PAGE_SIZE), actions);
     more.locks.hidden = !locks.next || limits.locks === LIMIT_MAX;
     more.channels.hidden = !channels.next || limits.channels === LIMIT_MAX;
   };

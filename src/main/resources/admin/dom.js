@@ -20,6 +20,18 @@ export function setText(node, text, className = node.className) {
   if (node.className !== className) node.className = className;
 }
 
+/** @typedef {{ complete: boolean, missingShards: number[], silentNodes: string[] }} Gaps what a reply of the API lacks */
+
+/** Says who did not answer, or hides the node if nothing is missing. @param {HTMLElement} node @param {Gaps} [reply] */
+export function showGaps(node, reply) {
+  node.hidden = !reply || reply.complete;
+  if (node.hidden) return setText(node, "");
+  const missing = Object.entries({ shard: reply.missingShards, node: reply.silentNodes })
+    .filter(([, names]) => names.length > 0)
+    .map(([noun, names]) => `${noun}${names.length > 1 ? "s" : ""} ${names.join(", ")}`);
+  setText(node, `Incomplete: no answer from ${missing.join(" and ")}.`);
+}
+
 /**
  * A table that reuses its rows when it is updated, so that the focus stays.
  *
@@ -35,12 +47,15 @@ export class Table {
     this.body = el("tbody");
     this.table = el("table", {}, el("caption", {}, caption), el("thead", {}, el("tr", {}, ...heads)), this.body);
     this.empty = el("p.empty", {}, empty);
-    parent.replaceChildren(this.table, this.empty);
+    this.gaps = el("p.problem", { hidden: true });
+    parent.replaceChildren(this.gaps, this.table, this.empty);
   }
 
-  show(entries) {
+  /** @param {object[]} entries @param {Gaps} [reply] the one that the entries are from */
+  show(entries, reply) {
+    showGaps(this.gaps, reply);
     this.table.hidden = entries.length === 0;
-    this.empty.hidden = entries.length > 0;
+    this.empty.hidden = entries.length > 0 || !this.gaps.hidden;
     const keys = entries.map(this.keyOf);
     for (const [key, row] of this.rows) {
       if (!keys.includes(key)) {

@@ -4,7 +4,10 @@ info:
   version: "1"
   description: |
     The administration API on the management port. Every node answers for the whole cluster: it queries the other nodes with a timeout
-    of two seconds. `silentNodes` lists the nodes that did not answer.
+    of two seconds.
+
+    If a shard or node does not answer, a list or a count has what the others know, with the status 200 and `complete: false`. **Check
+    `complete` before you conclude that something does not exist.** A request about one lock, and an action, fail with 503 or 504 instead.
 
     If `management.token` is set, every request needs the header `Authorization: Bearer TOKEN`. Without a token, the API is available only
     if `management.host` is a loopback address, and only under the names 127.0.0.1, [::1] and localhost.
@@ -81,7 +84,9 @@ paths:
       - { $ref: "#/components/parameters/lockName" }
     get:
       summary: Get one lock with its owner, queue and history
-      description: The reply for a removed lock has no `lock` field. It remains available for as long as the lock's history is recorded.
+      description: >-
+        The reply for a removed lock has no `lock` field. It remains available for as long as the lock's history is recorded. The status
+        is 503 if the leader of the lock's shard does not answer.
       responses:
         "200":
           description: The lock.
@@ -209,7 +214,7 @@ paths:
     post:
       summary: Lift the ban of a user, and accept the user's earlier tokens again
       description: >-
-        The status is 404 if the user is not blocked.
+        The status is 404 if the user is not blocked, and 503 if that is unknown because a shard does not answer.
       requestBody:
         content: { application/json: { schema: { type: object, additionalProperties: false } } }
       responses:
@@ -236,7 +241,7 @@ paths:
       description: >-
         The locks are revoked immediately, kept ones too, and the connections are closed with 1000. The clients can log in again. With
         `userId` this is a sign-out without a ban, so they need a token that was issued afterwards. If the user cannot be blocked, the
-        sessions end all the same.
+        sessions end all the same. The status is 504 if a shard has not answered, or a node that may have such a session.
       requestBody:
         required: true
         content:
@@ -359,14 +364,25 @@ components:
       required: [error]
       properties:
         error: { type: string, description: "What went wrong, and how to fix it." }
+    Complete:
+      type: boolean
+      description: >-
+        False if entries may be missing, or counts too low, because of `missingShards` or `silentNodes`. Locks and channels come from the
+        leaders of their shards, so their lists can be complete although a node is silent.
+    MissingShards:
+      type: array
+      description: >-
+        The shards that the answer needs, and whose leader did not answer, was still loading, or does not exist. In `/nodes`, the shards
+        whose replicas the queried node cannot locate.
+      items: { type: integer }
     SilentNodes:
       type: array
-      description: Nodes that are present but did not answer in time.
+      description: The nodes of the cluster that are down or unreachable, or did not answer in time.
       items: { type: string }
     Nodes:
       type: object
       additionalProperties: false
-      required: [askedNode, size, majority, differentSettings, nodes]
+      required: [askedNode, size, majority, differentSettings, nodes, complete, missingShards, silentNodes]
       properties:
         askedNode: { type: string }
         size: { type: integer, description: "The number of nodes that belong to the cluster, including those that are down." }
@@ -378,6 +394,9 @@ components:
         nodes:
           type: array
           items: { $ref: "#/components/schemas/Node" }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
+        silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Node:
       type: object
       additionalProperties: false
@@ -419,11 +438,13 @@ components:
     Shards:
       type: object
       additionalProperties: false
-      required: [shards, silentNodes]
+      required: [shards, complete, missingShards, silentNodes]
       properties:
         shards:
           type: array
           items: { $ref: "#/components/schemas/Shard" }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Shard:
       type: object
@@ -431,7 +452,7 @@ components:
       required: [shard, leader, term, channels, sessions, webhookBacklog, webhookDelayMs, replicas]
       properties:
         shard: { type: integer }
-        leader: { type: string, description: "Empty if no leader answered." }
+        leader: { type: string, description: "Empty if no leader answered. The figures are then unknown, and given as 0." }
         term: { type: integer }
         channels: { type: integer }
         sessions: { type: integer }
@@ -450,7 +471,7 @@ components:
     Channels:
       type: object
       additionalProperties: false
-      required: [channels, shardsWithoutLeader, silentNodes]
+      required: [channels, shardsWithoutLeader, complete, missingShards, silentNodes]
       properties:
         channels:
           type: array
@@ -467,18 +488,22 @@ components:
               storageKeys: { type: integer, description: The number of keys in the channel's storage. }
               seq: { type: integer, description: "The number of the channel's last lock event." }
         next: { type: string }
-        shardsWithoutLeader: { type: integer, description: The number of shards without a leader. Their entries are missing from the list. }
+        shardsWithoutLeader: { type: integer, description: The number of `missingShards`. }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Locks:
       type: object
       additionalProperties: false
-      required: [locks, shardsWithoutLeader, silentNodes]
+      required: [locks, shardsWithoutLeader, complete, missingShards, silentNodes]
       properties:
         locks:
           type: array
           items: { $ref: "#/components/schemas/LockSummary" }
         next: { type: string }
-        shardsWithoutLeader: { type: integer, description: The number of shards without a leader. Their entries are missing from the list. }
+        shardsWithoutLeader: { type: integer, description: The number of `missingShards`. }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     LockSummary:
       type: object
@@ -564,7 +589,7 @@ components:
     Lock:
       type: object
       additionalProperties: false
-      required: [channel, channelType, lockName, history, holds, silentNodes]
+      required: [channel, channelType, lockName, history, holds, complete, missingShards, silentNodes]
       properties:
         channel: { type: string }
         channelType: { type: string, enum: [MESSAGE, STREAM] }
@@ -613,6 +638,8 @@ components:
               from: { type: integer }
               until: { type: integer, description: Omitted for a current owner. }
               ended: { type: string, enum: [RELEASED, COMMITTED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD, DEADLINE] }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Revoked:
       type: object
@@ -635,7 +662,7 @@ components:
     Activity:
       type: object
       additionalProperties: false
-      required: [intervalSeconds, samples, silentNodes]
+      required: [intervalSeconds, samples, complete, missingShards, silentNodes]
       properties:
         intervalSeconds: { type: integer }
         samples:
@@ -651,15 +678,19 @@ components:
               grants: { type: integer }
               waits: { type: integer, description: "The grants that came after a wait in a queue." }
               waitMs: { type: integer, description: "The sum of those waits." }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Attention:
       type: object
       additionalProperties: false
-      required: [deadlocks, queues, holds, silentNodes]
+      required: [deadlocks, queues, holds, complete, missingShards, silentNodes]
       properties:
         deadlocks: { type: array, items: { $ref: "#/components/schemas/LockSummary" } }
         queues: { type: array, items: { $ref: "#/components/schemas/LockSummary" } }
         holds: { type: array, items: { $ref: "#/components/schemas/LockSummary" } }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Channel:
       type: object
@@ -685,17 +716,21 @@ components:
     Users:
       type: object
       additionalProperties: false
-      required: [users, silentNodes]
+      required: [users, complete, missingShards, silentNodes]
       properties:
         users: { type: array, items: { $ref: "#/components/schemas/Usage" } }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     User:
       type: object
       additionalProperties: false
-      required: [user, silentNodes]
+      required: [user, complete, missingShards, silentNodes]
       properties:
         user: { $ref: "#/components/schemas/Usage" }
         block: { $ref: "#/components/schemas/Block" }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Block:
       type: object
@@ -713,17 +748,22 @@ components:
     Blocks:
       type: object
       additionalProperties: false
-      required: [blocks, total]
+      required: [blocks, total, complete, missingShards, silentNodes]
       properties:
         blocks: { type: array, items: { $ref: "#/components/schemas/Block" } }
         total: { type: integer, description: The number of all blocks in force. }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
+        silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     SignedOut:
       type: object
       additionalProperties: false
-      required: [sessions, block, silentNodes]
+      required: [sessions, block, complete, missingShards, silentNodes]
       properties:
         sessions: { type: integer, description: The number of ended sessions. }
         block: { $ref: "#/components/schemas/Block" }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Unblocked:
       type: object
@@ -734,9 +774,11 @@ components:
     Disconnected:
       type: object
       additionalProperties: false
-      required: [disconnected, silentNodes]
+      required: [disconnected, complete, missingShards, silentNodes]
       properties:
         disconnected: { type: integer, description: "The number of ended sessions." }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Draining:
       type: object
@@ -748,15 +790,17 @@ components:
     Leaving:
       type: object
       additionalProperties: false
-      required: [node, leaving, silentNodes]
+      required: [node, leaving, complete, missingShards, silentNodes]
       properties:
         node: { type: string }
         leaving: { type: boolean }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
     Actions:
       type: object
       additionalProperties: false
-      required: [actions, silentNodes]
+      required: [actions, complete, missingShards, silentNodes]
       properties:
         actions:
           type: array
@@ -776,4 +820,6 @@ components:
               revokedBy: { type: string, description: "The name that the operator gave." }
               reason: { type: string, description: "The reason that the operator gave." }
               banSeconds: { description: The length of the ban that was asked for. }
+        complete: { $ref: "#/components/schemas/Complete" }
+        missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }

@@ -72,15 +72,17 @@ export class UserView {
     this.channels = channelsTable(channels, run);
   }
 
-  show({ user, block }, locks, channels) {
+  show(usage, locks, channels) {
+    const { user, block } = usage;
     const { userId } = user;
     this.#userId = userId;
     setText(this.name, userId);
     this.unblock.disabled = !block;
-    this.usage.show([user]);
-    this.block.show(block ? [block] : []);
-    this.locks.show(locks.locks.filter(({ owner, holders = [] }) => owner === userId || holders.some((each) => each.userId === userId)));
-    this.channels.show(channels.channels);
+    this.usage.show([user], usage);
+    this.block.show(block ? [block] : [], block ? undefined : usage);
+    const owned = locks.locks.filter(({ owner, holders = [] }) => owner === userId || holders.some((each) => each.userId === userId));
+    this.locks.show(owned, locks);
+    this.channels.show(channels.channels, channels);
     this.moreChannels.hidden = !channels.next;
   }
 

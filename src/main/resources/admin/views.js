@@ -86,8 +86,13 @@ export function channelsTable(parent, run) {
 
 const problemText = ({ reason, forMs }) => `${reason} (for ${duration(forMs)} so far)`;
 
+/** The nodes by name, each with whether the place of every replica is known. @param {{ nodes: object[], complete: boolean }} reply */
+export const nodeRows = ({ nodes, complete }) =>
+  nodes.map((node) => ({ ...node, complete })).sort((one, other) => one.node.localeCompare(other.node));
+
 /** Nodes of earlier releases have no `problems`. */
-function nodeState({ answers, ready, status, why, problems: all = [], leaving, shards = [] }) {
+function nodeState({ answers, ready, status, why, problems: all = [], leaving, shards = [], complete }) {
+  if (leaving && !complete) return ["leaving", "away"];
   if (leaving) return [shards.length ? `leaving: ${shards.length} replicas left to move` : "no replicas left: safe to stop", "away"];
   if (!answers) return [`no answer: ${why}`, "bad"];
   if (!ready) return [`not ready: ${all.length ? all.map(problemText).join("; ") : why}`, "bad"];
@@ -140,8 +145,8 @@ export function shardsTable() {
       { label: "Shard", text: ({ shard }) => shard },
       { label: "Leader", text: ({ leader }) => (leader ? leader : ["none", "bad"]) },
       { label: "Term", number: true, text: ({ term }) => term },
-      { label: "Channels", number: true, text: ({ channels }) => channels },
-      { label: "Sessions", number: true, text: ({ sessions }) => sessions },
+      { label: "Channels", number: true, text: ({ leader, channels }) => (leader ? channels : "unknown") },
+      { label: "Sessions", number: true, text: ({ leader, sessions }) => (leader ? sessions : "unknown") },
       { label: "Replicas", text: ({ replicas }) => replicas.map(replica).join(" · ") },
     ],
     ({ shard }) => shard,
@@ -177,7 +182,7 @@ export function problems(nodes, shards) {
     !nodes.majority && `${nodes.askedNode} cannot reach a quorum of nodes: check the network between them.`,
     withoutLeader > 0 && `${withoutLeader} of ${shards.shards.length} shards have no leader: requests for their locks are refused.`,
     thin > 0 && `${thin} shards are missing a replica: start the nodes that are down, or add one.`,
-    ...nodes.nodes.filter((node) => !isFullyReady(node) || node.leaving).map((node) => `${node.node}: ${steadyState(node)}.`),
+    ...nodeRows(nodes).filter((node) => !isFullyReady(node) || node.leaving).map((node) => `${node.node}: ${steadyState(node)}.`),
     learning > 0 && `${learning} replicas are catching up and do not vote yet.`,
     behind > 0 && `${behind} replicas are more than ${LAG_MAX} entries behind.`,
     ...nodes.differentSettings.map((setting) => `${setting}. The stricter value applies until all nodes agree.`),

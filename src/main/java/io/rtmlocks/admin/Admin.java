@@ -67,6 +67,7 @@ public final class Admin implements Handler<HttpServerRequest> {
         this.nodes = new NodeQueries(
                 vertx,
                 bus,
+                config.cluster().shards(),
                 new NodeQueryHandler(node, shards, new UserUsage(config, node, bus.stateBudget()), auditLog, activity));
         this.cluster = new ClusterView(config, node, bus, nodes);
         this.users = new Users(node, nodes);

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Queries all nodes and merges their replies into a view of the whole cluster. If two nodes claim to lead a shard, the one with the higher
- * term counts. Nodes that do not reply are listed in {@code silentNodes}.
+ * term counts. Only a leader knows the state of a shard; without one, the view has {@link Gaps}.
  */
 record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queries) {
 
@@ -33,13 +33,17 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
             Map<String, JsonObject> all = new TreeMap<>();
             replies.byAddress().forEach((address, reply) -> all.put(nameOf(address), respondingNode(address, reply)));
             replies.unresponsive().forEach(address -> all.put(nameOf(address), unresponsiveNode(address)));
-            addMembers(all);
-            return new JsonObject()
+            List<AdminNode.MemberState> members = node.members();
+            addMembers(all, members);
+            // A node that has just started does not know yet where the replicas are.
+            Gaps unplaced = replies.lacking(
+                    shard -> members.stream().noneMatch(each -> each.shards().contains(shard)));
+            return unplaced.addTo(new JsonObject()
                     .put("askedNode", config.node().name())
                     .put("size", all.size())
                     .put("majority", bus.liveNodes().hasQuorum())
                     .put("differentSettings", differentSettings(replies))
-                    .put("nodes", List.copyOf(all.values()));
+                    .put("nodes", List.copyOf(all.values())));
         });
     }
 
@@ -60,8 +64,8 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     /** Adds zone and placement of each member as this node knows them, and the members that are down. */
-    private void addMembers(Map<String, JsonObject> nodes) {
-        for (AdminNode.MemberState member : node.members()) {
+    private static void addMembers(Map<String, JsonObject> nodes, List<AdminNode.MemberState> members) {
+        for (AdminNode.MemberState member : members) {
             nodes.computeIfAbsent(member.name(), name -> missingNode(name, "the node is down or unreachable: start it"))
                     .put("zone", member.zone())
                     .put("leaving", member.isLeaving())
@@ -136,7 +140,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                 .put("address", address);
     }
 
-    private static boolean isLeader(JsonObject replica) {
+    static boolean isLeader(JsonObject replica) {
         return replica.getInteger("term", 0) > 0;
     }
 
@@ -146,7 +150,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
             List<JsonObject> shards = IntStream.range(0, config.cluster().shards())
                     .mapToObj(number -> shardEntry(number, byShard.getOrDefault(number, List.of())))
                     .toList();
-            return replies.withUnresponsive(JsonObject.of("shards", shards));
+            return replies.ofShards().addTo(JsonObject.of("shards", shards));
         });
     }
 
@@ -205,17 +209,18 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                                 .limit(NodeQueryHandler.ATTENTION_ENTRIES_MAX)
                                 .toList());
             }
-            return replies.withUnresponsive(body);
+            return replies.ofShards().addTo(body);
         });
     }
 
     Future<JsonObject> activity() {
         return queries.queryAll(NodeQuery.of(Kind.ACTIVITY))
-                .map(replies -> replies.withUnresponsive(JsonObject.of(
-                        "intervalSeconds",
-                        Activity.INTERVAL_SECONDS,
-                        "samples",
-                        Activity.sum(replies.objects("samples")))));
+                .map(replies -> replies.ofNodes()
+                        .addTo(JsonObject.of(
+                                "intervalSeconds",
+                                Activity.INTERVAL_SECONDS,
+                                "samples",
+                                Activity.sum(replies.objects("samples")))));
     }
 
     /** What the present leader of each shard has replied. */
@@ -229,20 +234,21 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     /** Lists channels or locks. Requests one entry more than it returns, to know whether there is another page. */
     Future<JsonObject> list(Kind kind, JsonObject filter) {
         int limit = filter.getInteger("limit");
+        JsonObject onlyChannel = filter.getJsonObject("in");
         return queries.queryAll(new NodeQuery(kind, filter.put("limit", limit + 1)))
-                .map(replies ->
-                        replies.withUnresponsive(page(replies, kind == Kind.LOCKS ? "locks" : "channels", limit)));
+                .map(replies -> {
+                    Gaps gaps = replies.ofShards(shard -> onlyChannel == null || shard == shardOf(onlyChannel));
+                    return gaps.addTo(page(replies, kind == Kind.LOCKS ? "locks" : "channels", limit))
+                            .put("shardsWithoutLeader", gaps.missingShards().size());
+                });
     }
 
-    private JsonObject page(Replies replies, String name, int limit) {
-        List<JsonObject> leaders = leaders(replies);
-        List<JsonObject> all = leaders.stream()
+    private static JsonObject page(Replies replies, String name, int limit) {
+        List<JsonObject> all = leaders(replies).stream()
                 .flatMap(shard -> objects(shard, "entries"))
                 .sorted(Comparator.comparing(NodeQuery::cursor))
                 .toList();
-        JsonObject page = new JsonObject()
-                .put(name, all.stream().limit(limit).toList())
-                .put("shardsWithoutLeader", config.cluster().shards() - leaders.size());
+        JsonObject page = new JsonObject().put(name, all.stream().limit(limit).toList());
         return all.size() > limit ? page.put("next", cursor(all.get(limit - 1))) : page;
     }
 
@@ -258,27 +264,32 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     /** @param position the lock, see {@link NodeQuery#position} */
     Future<JsonObject> lock(JsonObject position) {
         return queries.queryAll(lockQuery(Kind.LOCK, position)).map(replies -> {
-            JsonObject leader = currentLeader(replies.byAddress().values());
-            JsonObject lock = leader.getJsonObject("lock");
+            Gaps gaps = gapsOfLock(replies, position);
+            gaps.requireNone(503, "the state of the lock is unknown: try again in a few seconds");
+            JsonObject lock = currentLeader(replies.byAddress().values()).getJsonObject("lock");
             List<JsonObject> history = MergedLockHistory.merge(replies.objects("history"));
             List<JsonObject> holds = MergedLockHistory.holds(replies);
-            boolean isUnknown = history.isEmpty() && holds.isEmpty();
-            if (leader.isEmpty() && isUnknown) {
-                throw new AdminException(
-                        503, "the leader of the lock's shard did not answer: try again in a few seconds");
-            }
-            if (lock == null && isUnknown) {
+            if (lock == null && history.isEmpty() && holds.isEmpty()) {
                 throw new AdminException(
                         404, "there is no lock '" + position.getString("lockName") + "' in the channel");
             }
             JsonObject body = position.put("history", history).put("holds", holds);
-            return replies.withUnresponsive(lock == null ? body : body.put("lock", withNodeNames(lock)));
+            return gaps.addTo(lock == null ? body : body.put("lock", withNodeNames(lock)));
         });
     }
 
     private NodeQuery lockQuery(Kind kind, JsonObject parameters) {
-        int shard = new ShardMap(config.cluster().shards()).shardOf(NodeQuery.channel(parameters));
-        return new NodeQuery(kind, parameters.copy().put("shard", shard));
+        return new NodeQuery(kind, parameters.copy().put("shard", shardOf(parameters)));
+    }
+
+    private int shardOf(JsonObject position) {
+        return new ShardMap(config.cluster().shards()).shardOf(NodeQuery.channel(position));
+    }
+
+    /** @param replies to a query of the kind {@link Kind#LOCK} */
+    private Gaps gapsOfLock(Replies replies, JsonObject position) {
+        boolean hasLeader = replies.byAddress().values().stream().anyMatch(ClusterView::isLeader);
+        return replies.lacking(shard -> !hasLeader && shard == shardOf(position));
     }
 
     private static JsonObject withNodeNames(JsonObject lock) {
@@ -294,7 +305,10 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
      */
     Future<JsonObject> execute(Kind kind, JsonObject parameters) {
         return queries.queryAll(lockQuery(Kind.LOCK, parameters))
-                .compose(replies -> queries.execute(leaderAddress(replies), lockQuery(kind, parameters)))
+                .compose(replies -> {
+                    gapsOfLock(replies, parameters).requireNone(503, "nothing was changed: try again");
+                    return queries.execute(leaderAddress(replies), lockQuery(kind, parameters));
+                })
                 .map(ClusterView::resultOrThrow);
     }
 
@@ -302,12 +316,14 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return replies.byAddress().entrySet().stream()
                 .filter(reply -> isLeader(reply.getValue()))
                 .max(Comparator.comparing(reply -> reply.getValue().getInteger("term")))
-                .orElseThrow(() -> new AdminException(
-                        503, "the leader of the channel's shard did not answer, and nothing was changed: try again"))
+                .orElseThrow()
                 .getKey();
     }
 
     private static JsonObject resultOrThrow(JsonObject reply) {
+        if (reply.isEmpty()) {
+            throw new AdminException(503, "the shard's replica has just stopped, so nothing was changed: try again");
+        }
         int status = (Integer) reply.remove("status");
         if (status != 200) {
             throw new AdminException(status, reply.getString("error"));
@@ -324,21 +340,31 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                 .filter(address -> nameOf(address).equals(name))
                 .findFirst()
                 .map(address -> queries.execute(address, NodeQuery.of(Kind.DRAIN)))
-                .orElseGet(() -> Future.failedFuture(new AdminException(404, "no such node is running")))
+                .orElseGet(() -> Future.failedFuture(
+                        isMember(name)
+                                ? new AdminException(503, "the node is down or unreachable, so nothing was changed")
+                                : new AdminException(404, "no such node is running")))
                 .map(done -> JsonObject.of("node", name, "draining", true));
+    }
+
+    private boolean isMember(String name) {
+        return node.members().stream().anyMatch(each -> each.name().equals(name));
     }
 
     /** Tells all nodes to move the replicas away from a node. Idempotent. */
     Future<JsonObject> removeNode(String name) {
-        if (node.members().stream().noneMatch(each -> each.name().equals(name))) {
-            return Future.failedFuture(new AdminException(404, "the cluster has no node with this name"));
+        if (!isMember(name)) {
+            return nodes().map(listing -> {
+                Gaps.of(listing).requireNone(503, "this node may not know all others yet: try again");
+                throw new AdminException(404, "the cluster has no node with this name");
+            });
         }
         String problem = node.removalProblem(name);
         if (problem != null) {
             return Future.failedFuture(new AdminException(409, problem));
         }
         return queries.queryAll(new NodeQuery(Kind.REMOVE_NODE, JsonObject.of("node", name)))
-                .map(replies -> replies.withUnresponsive(JsonObject.of("node", name, "leaving", true)));
+                .map(replies -> replies.ofNodes().addTo(JsonObject.of("node", name, "leaving", true)));
     }
 
     Future<JsonObject> actions() {
@@ -347,7 +373,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                     .sorted(Comparator.comparing((JsonObject action) -> -action.getLong("timestamp")))
                     .limit(AuditLog.ENTRIES_MAX)
                     .toList();
-            return replies.withUnresponsive(JsonObject.of("actions", latest));
+            return replies.ofNodes().addTo(JsonObject.of("actions", latest));
         });
     }
 }

@@ -11,15 +11,21 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Sends queries to the present nodes, including this one, with a timeout for each.
  *
+ * @param shardCount of the cluster
  * @param queryHandler replies to the queries that this node receives
  */
-record NodeQueries(Vertx vertx, NodeBus bus, NodeQueryHandler queryHandler) {
+record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler queryHandler) {
 
     /** Longer than a healthy node needs, and short enough for a waiting operator. */
     private static final long READ_TIMEOUT_MILLIS = 2_000;
@@ -33,14 +39,35 @@ record NodeQueries(Vertx vertx, NodeBus bus, NodeQueryHandler queryHandler) {
      * The replies of all nodes.
      *
      * @param byAddress the reply of each node that replied, by address
-     * @param unresponsive the addresses of the other nodes
+     * @param unresponsive the addresses of the other present nodes
+     * @param silentNodes the names of those, and of the members that are not present: they may be cut off, and still have clients
      */
-    record Replies(Map<String, JsonObject> byAddress, List<String> unresponsive) {
-        /** Adds the names of the unresponsive nodes to a reply of the API. */
-        JsonObject withUnresponsive(JsonObject body) {
-            return body.put(
-                    "silentNodes",
-                    unresponsive.stream().map(NodeQueries::nameOf).sorted().toList());
+    record Replies(
+            Map<String, JsonObject> byAddress, List<String> unresponsive, List<String> silentNodes, int shardCount) {
+        /** The gaps of an answer to which every node contributes. */
+        Gaps ofNodes() {
+            return new Gaps(silentNodes.isEmpty(), List.of(), silentNodes);
+        }
+
+        /** The gaps of an answer to which the leader of every shard contributes. */
+        Gaps ofShards() {
+            return ofShards(shard -> true);
+        }
+
+        /** The gaps of an answer to which the leaders of these shards contribute. */
+        Gaps ofShards(IntPredicate isNeeded) {
+            Set<Integer> led = objects("shards")
+                    .filter(ClusterView::isLeader)
+                    .map(replica -> replica.getInteger("shard"))
+                    .collect(Collectors.toSet());
+            return lacking(shard -> isNeeded.test(shard) && !led.contains(shard));
+        }
+
+        /** The gaps of an answer that lacks these shards. */
+        Gaps lacking(IntPredicate isMissing) {
+            List<Integer> missing =
+                    IntStream.range(0, shardCount).filter(isMissing).boxed().toList();
+            return new Gaps(missing.isEmpty(), missing, silentNodes);
         }
 
         /** The objects in this array of all replies. */
@@ -84,8 +111,22 @@ record NodeQueries(Vertx vertx, NodeBus bus, NodeQueryHandler queryHandler) {
                     unresponsive.add(address);
                 }
             });
-            return Future.succeededFuture(new Replies(replies, unresponsive));
+            return Future.succeededFuture(
+                    new Replies(replies, unresponsive, silentNodes(replies.keySet(), unresponsive), shardCount));
         });
+    }
+
+    private List<String> silentNodes(Set<String> responsive, List<String> unresponsive) {
+        Set<String> silent = new TreeSet<>();
+        queryHandler.node().members().forEach(member -> silent.add(member.name()));
+        unresponsive.forEach(address -> silent.add(nameOf(address)));
+        responsive.forEach(address -> silent.remove(nameOf(address)));
+        return List.copyOf(silent);
+    }
+
+    /** Finds the shards that have no leader, for an answer that this node gives on their behalf. */
+    Future<Gaps> shardGaps() {
+        return queryAll(NodeQuery.of(NodeQuery.Kind.NODE)).map(replies -> replies.ofShards());
     }
 
     /** Executes an action on one node. */

@@ -25,17 +25,31 @@ record Users(AdminNode node, NodeQueries queries) {
     static final int BAN_SECONDS_MAX = 365 * 24 * 3_600;
 
     /** The sessions that a sign-out has found, and what became of it. */
-    private record SignedOut(Replies sessions, BlockResult result) {}
+    record SignedOut(Replies sessions, BlockResult result) {
+        /** @throws AdminException unless all shards have the block */
+        JsonObject asDisconnect() {
+            UserBlock unused = blockOf(result);
+            return disconnected(sessions, "sessions");
+        }
+    }
 
     /** Each node and shard names its own largest users. A user may be among them in one place only, so a second round asks for totals. */
     Future<JsonObject> largest(String order, int limit) {
         return queries.queryAll(new NodeQuery(Kind.USERS, JsonObject.of("limit", limit)))
-                .map(replies -> first(UserUsage.merge(replies), order, 2 * limit).stream()
-                        .map(user -> user.getString("userId"))
-                        .toList())
-                .compose(this::usageOf)
-                .map(replies -> replies.withUnresponsive(
-                        JsonObject.of("users", first(UserUsage.merge(replies), order, limit))));
+                .compose(candidates -> {
+                    List<String> userIds = first(UserUsage.merge(candidates), order, 2 * limit).stream()
+                            .map(user -> user.getString("userId"))
+                            .toList();
+                    return usageOf(userIds)
+                            .map(totals -> gapsOfUsage(candidates)
+                                    .plus(gapsOfUsage(totals))
+                                    .addTo(JsonObject.of("users", first(UserUsage.merge(totals), order, limit))));
+                });
+    }
+
+    /** Nodes count the sessions and the work, and shards the rest. */
+    private static Gaps gapsOfUsage(Replies replies) {
+        return replies.ofNodes().plus(replies.ofShards());
     }
 
     private Future<Replies> usageOf(List<String> userIds) {
@@ -59,25 +73,29 @@ record Users(AdminNode node, NodeQueries queries) {
             blocks.result().stream()
                     .filter(block -> block.userId().equals(userId))
                     .forEach(block -> body.put("block", json(block)));
-            return replies.withUnresponsive(body);
+            return gapsOfUsage(replies).addTo(body);
         });
     }
 
+    /** The gateway has its blocks from the shards, so it may lack those of a shard without a leader. */
     Future<JsonObject> blocks(int limit) {
-        return gateway().blocks().map(blocks -> {
+        Future<Gaps> gaps = queries.shardGaps();
+        return gaps.compose(any -> gateway().blocks()).map(blocks -> {
             List<JsonObject> latest = blocks.stream()
                     .sorted(Comparator.comparingLong(UserBlock::stampMillis).reversed())
                     .limit(limit)
                     .map(NodeQueryHandler::json)
                     .toList();
-            return JsonObject.of("blocks", latest, "total", blocks.size());
+            return gaps.result().addTo(JsonObject.of("blocks", latest, "total", blocks.size()));
         });
     }
 
     Future<JsonObject> signOut(String userId, long banSeconds, Revocation revocation) {
         return signOut(userId, TimeUnit.SECONDS.toMillis(banSeconds), revocation, true)
-                .map(done -> done.sessions.withUnresponsive(JsonObject.of(
-                        "sessions", sum(done.sessions, "sessions"), "block", json(blockOf(done.result)))));
+                .map(done -> done.sessions
+                        .ofNodes()
+                        .addTo(JsonObject.of(
+                                "sessions", sum(done.sessions, "sessions"), "block", json(blockOf(done.result)))));
     }
 
     private Future<SignedOut> signOut(String userId, long banMillis, Revocation revocation, boolean isStrict) {
@@ -95,7 +113,18 @@ record Users(AdminNode node, NodeQueries queries) {
     Future<JsonObject> unblock(String userId) {
         return gateway()
                 .lift(userId)
+                .compose(result -> result.outcome() == BlockResult.Outcome.NOT_BLOCKED
+                        ? requireAllShards(503, "it is unknown whether the user is blocked: try again")
+                                .map(result)
+                        : Future.succeededFuture(result))
                 .map(result -> JsonObject.of("userId", blockOf(result).userId()));
+    }
+
+    private Future<Void> requireAllShards(int status, String consequence) {
+        return queries.shardGaps().map(gaps -> {
+            gaps.requireNone(status, consequence);
+            return null;
+        });
     }
 
     /** @throws AdminException unless all shards have the block */
@@ -134,16 +163,22 @@ record Users(AdminNode node, NodeQueries queries) {
         return signOut(userId, 0, new Revocation("", ""), false)
                 .compose(done -> done.result.block() == null
                         ? endSessions(selector)
-                        : Future.succeededFuture(disconnected(done.sessions, "sessions")));
+                        : Future.succeededFuture(done.asDisconnect()));
     }
 
     private Future<JsonObject> endSessions(JsonObject selector) {
-        return queries.queryAll(new NodeQuery(Kind.DISCONNECT, selector))
-                .map(replies -> disconnected(replies, "disconnected"));
+        return queries.queryAll(new NodeQuery(Kind.DISCONNECT, selector)).compose(replies -> {
+            boolean isFound = selector.getString("sessionId") != null && sum(replies, "disconnected") > 0;
+            if (!isFound) {
+                replies.ofNodes().requireNone(504, "sessions may be left there: repeat the request");
+            }
+            return requireAllShards(504, "the locks of the ended sessions may not be revoked yet: check them")
+                    .map(disconnected(replies, "disconnected"));
+        });
     }
 
     private static JsonObject disconnected(Replies replies, String countField) {
-        return replies.withUnresponsive(JsonObject.of("disconnected", sum(replies, countField)));
+        return replies.ofNodes().addTo(JsonObject.of("disconnected", sum(replies, countField)));
     }
 
     private static int sum(Replies replies, String field) {

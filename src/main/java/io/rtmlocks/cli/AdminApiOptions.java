@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import io.rtmlocks.admin.Gaps;
 import io.rtmlocks.config.ConfigKey;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -50,18 +53,54 @@ final class AdminApiOptions extends ConsoleCommand {
         return send(request(path).GET());
     }
 
-    /** Reads the pages of the list with this name, up to a number of entries. */
+    /** Reads the pages of the list with this name, up to a number of entries. The result has the gaps of all pages. */
     JsonObject getAll(String list, String query, int entriesMax) throws FailedException, InterruptedException {
         JsonArray entries = new JsonArray();
         JsonObject page;
+        Gaps gaps = Gaps.NONE;
+        int shardsWithoutLeader = 0;
         String cursorParameter = "";
         do {
             page = get(list + "?limit=" + Math.min(PAGE_SIZE, entriesMax - entries.size()) + "&" + query
                     + cursorParameter);
             entries.addAll(page.getJsonArray(list));
+            gaps = gaps.plus(Gaps.of(page));
+            shardsWithoutLeader = Math.max(shardsWithoutLeader, page.getInteger("shardsWithoutLeader"));
             cursorParameter = "&after=" + urlEncode(page.getString("next", ""));
         } while (page.containsKey("next") && entries.size() < entriesMax);
-        return page.put(list, entries);
+        return gaps.addTo(page.put(list, entries))
+                .put(
+                        "shardsWithoutLeader",
+                        Math.max(shardsWithoutLeader, gaps.missingShards().size()));
+    }
+
+    /**
+     * Prints a list of a reply as a table, or the whole reply as JSON.
+     *
+     * @param none the message for a list that is known to be empty
+     * @throws FailedException afterwards, if the reply is incomplete
+     */
+    void printList(JsonObject reply, String list, boolean isJson, String none, Consumer<List<JsonObject>> table)
+            throws FailedException {
+        List<JsonObject> entries = objects(reply, list);
+        if (isJson) {
+            out().printJson(reply);
+        } else if (!entries.isEmpty()) {
+            table.accept(entries);
+        } else if (Gaps.of(reply).isComplete()) {
+            err().println(none);
+        }
+        requireComplete(Gaps.of(reply));
+    }
+
+    static void requireComplete(Gaps gaps) throws FailedException {
+        if (!gaps.isComplete()) {
+            throw new FailedException(ExitStatus.UNKNOWN, incomplete(gaps));
+        }
+    }
+
+    static String incomplete(Gaps gaps) {
+        return "Incomplete: " + gaps.reason() + ". See: rtm-locks nodes list";
     }
 
     JsonObject post(String path, JsonObject body) throws FailedException, InterruptedException {
@@ -89,7 +128,10 @@ final class AdminApiOptions extends ConsoleCommand {
                     client.send(request.timeout(REQUEST_TIMEOUT).build(), BodyHandlers.ofString());
             JsonObject body = new JsonObject(response.body());
             if (response.statusCode() != 200) {
+                boolean isUnknown = response.statusCode() == HttpURLConnection.HTTP_UNAVAILABLE
+                        || response.statusCode() == HttpURLConnection.HTTP_GATEWAY_TIMEOUT;
                 throw new FailedException(
+                        isUnknown ? ExitStatus.UNKNOWN : ExitStatus.FAILED,
                         body.getString("error", "the node responded with HTTP status " + response.statusCode()));
             }
             return body;

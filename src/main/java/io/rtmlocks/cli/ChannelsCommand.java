@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import static io.rtmlocks.cli.AdminApiOptions.objects;
 import static io.rtmlocks.cli.AdminApiOptions.urlEncode;
 
 import io.vertx.core.json.JsonObject;
@@ -51,20 +50,13 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
             throws FailedException, InterruptedException {
         String query = "contains=" + urlEncode(contains) + (author == null ? "" : "&writtenBy=" + urlEncode(author));
         JsonObject listing = admin.getAll("channels", query, limit);
-        if (json) {
-            out().printJson(listing);
-        } else if (objects(listing, "channels").isEmpty()) {
-            err().println("No matching channels.");
-        } else {
-            printTable(
-                    List.of("CHANNEL", "TYPE", "LOCKS", "HELD", "WAITING", "KEYS"),
-                    objects(listing, "channels"),
-                    ChannelsCommand::row);
-        }
-        if (listing.getInteger("shardsWithoutLeader") > 0) {
-            err().println("Incomplete: " + listing.getInteger("shardsWithoutLeader")
-                    + " shards did not answer. See: rtm-locks nodes list");
-        }
+        List<String> heads = List.of("CHANNEL", "TYPE", "LOCKS", "HELD", "WAITING", "KEYS");
+        admin.printList(
+                listing,
+                "channels",
+                json,
+                "No matching channels.",
+                channels -> printTable(heads, channels, ChannelsCommand::row));
     }
 
     private static List<String> row(JsonObject channel) {

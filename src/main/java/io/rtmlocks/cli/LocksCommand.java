@@ -4,6 +4,7 @@ package io.rtmlocks.cli;
 import static io.rtmlocks.cli.AdminApiOptions.objects;
 import static io.rtmlocks.cli.AdminApiOptions.urlEncode;
 
+import io.rtmlocks.admin.Gaps;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -104,19 +105,13 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.getAll("locks", filter.query(), filter.limit);
-        if (json) {
-            out().printJson(listing);
-            return;
-        }
-        List<JsonObject> locks = objects(listing, "locks");
-        if (!locks.isEmpty()) {
-            printTable(List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN"), locks, LocksCommand::tableRow);
-        }
-        if (!isComplete(listing)) {
-            warnOfIncomplete(listing);
-        } else if (locks.isEmpty()) {
-            err().println("No matching locks.");
-        }
+        List<String> heads = List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN");
+        admin.printList(
+                listing,
+                "locks",
+                json,
+                "No matching locks.",
+                locks -> printTable(heads, locks, LocksCommand::tableRow));
     }
 
     private static List<String> tableRow(JsonObject lock) {
@@ -138,15 +133,6 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
     private static String otherOwners(JsonObject lock) {
         int others = lock.getInteger("holderCount", 1) - 1;
         return others > 0 ? " and " + others + " more" : "";
-    }
-
-    private static boolean isComplete(JsonObject listing) {
-        return listing.getInteger("shardsWithoutLeader") == 0;
-    }
-
-    private void warnOfIncomplete(JsonObject listing) {
-        err().println("Incomplete: " + listing.getInteger("shardsWithoutLeader")
-                + " shards have no reachable leader, so their locks are not listed. See: rtm-locks nodes list");
     }
 
     @Command(
@@ -192,36 +178,42 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                     int rounds)
             throws FailedException, InterruptedException {
         Map<String, JsonObject> previous = new LinkedHashMap<>();
-        boolean isReachable = true;
         boolean wasComplete = true;
         for (int round = 1; ; round++) {
+            Gaps gaps;
+            FailedException failure = null;
             try {
                 JsonObject listing = admin.getAll("locks", filter.query(), filter.limit);
-                isReachable = true;
+                gaps = Gaps.of(listing);
                 printChanges(previous, listing, json);
-                if (wasComplete && !isComplete(listing)) {
-                    warnOfIncomplete(listing);
-                }
-                wasComplete = isComplete(listing);
             } catch (FailedException e) {
                 if (round == 1) {
                     throw e;
                 }
-                if (isReachable) {
-                    err().println(e.getMessage() + " Retrying.");
-                }
-                isReachable = false;
+                gaps = new Gaps(false, List.of(), List.of());
+                failure = e;
+            }
+            if (json && gaps.isComplete() != wasComplete) {
+                out().println(gaps.addTo(new JsonObject()).encode());
             }
             if (round == rounds) {
+                if (failure != null) {
+                    throw failure;
+                }
+                AdminApiOptions.requireComplete(gaps);
                 return;
             }
+            if (wasComplete && !gaps.isComplete()) {
+                err().println(failure == null ? AdminApiOptions.incomplete(gaps) : failure.getMessage() + " Retrying.");
+            }
+            wasComplete = gaps.isComplete();
             TimeUnit.MILLISECONDS.sleep(interval.toMillis());
         }
     }
 
     private void printChanges(Map<String, JsonObject> previous, JsonObject listing, boolean json) {
         String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        Set<String> gone = new LinkedHashSet<>(isComplete(listing) ? previous.keySet() : Set.of());
+        Set<String> gone = new LinkedHashSet<>(Gaps.of(listing).isComplete() ? previous.keySet() : Set.of());
         for (JsonObject lock : objects(listing, "locks")) {
             String name = LockReport.displayedName(lock);
             gone.remove(name);

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import static io.rtmlocks.cli.AdminApiOptions.objects;
 
+import io.rtmlocks.admin.Gaps;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -38,12 +39,8 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("nodes");
-        if (json) {
-            out().printJson(listing);
-        } else {
-            List<String> heads = List.of("NODE", "RELEASE", "ZONE", "REPLICAS", "LEADS", "BEHIND", "STATE");
-            printTable(heads, objects(listing, "nodes"), NodesCommand::tableRow);
-        }
+        List<String> heads = List.of("NODE", "RELEASE", "ZONE", "REPLICAS", "LEADS", "BEHIND", "STATE");
+        admin.printList(listing, "nodes", json, "No nodes.", nodes -> printTable(heads, nodes, NodesCommand::tableRow));
     }
 
     private static List<String> tableRow(JsonObject node) {
@@ -125,9 +122,12 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
         return !incarnation.isEmpty() && !former.isEmpty() && !incarnation.equals(former);
     }
 
+    /** Fails if the queried node does not know where all replicas are: the node would seem to have none. */
     private static Optional<JsonObject> find(AdminApiOptions admin, String name)
             throws FailedException, InterruptedException {
-        return objects(admin.get("nodes"), "nodes").stream()
+        JsonObject listing = admin.get("nodes");
+        AdminApiOptions.requireComplete(Gaps.of(listing));
+        return objects(listing, "nodes").stream()
                 .filter(each -> each.getString("node").equals(name))
                 .findFirst();
     }

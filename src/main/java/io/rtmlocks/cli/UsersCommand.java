@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import static io.rtmlocks.cli.AdminApiOptions.objects;
 import static io.rtmlocks.cli.AdminApiOptions.path;
 import static io.rtmlocks.cli.AdminApiOptions.urlEncode;
 
+import io.rtmlocks.admin.Gaps;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -53,14 +53,8 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("users?sort=" + urlEncode(order) + "&limit=" + limit);
-        if (json) {
-            out().printJson(listing);
-        } else if (objects(listing, "users").isEmpty()) {
-            err().println("No users.");
-        } else {
-            printTable(USAGE_HEADS, objects(listing, "users"), UsersCommand::usageRow);
-        }
-        warnOfSilentNodes(listing);
+        admin.printList(
+                listing, "users", json, "No users.", users -> printTable(USAGE_HEADS, users, UsersCommand::usageRow));
     }
 
     private static List<String> usageRow(JsonObject user) {
@@ -76,13 +70,6 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
                 nearestLimit.isEmpty()
                         ? "-"
                         : String.format(Locale.ROOT, "%.0f%% of %s", user.getDouble("limitPercent"), nearestLimit));
-    }
-
-    private void warnOfSilentNodes(JsonObject reply) {
-        if (!reply.getJsonArray("silentNodes").isEmpty()) {
-            err().println("Incomplete: no answer from "
-                    + reply.getJsonArray("silentNodes").getList() + ". See: rtm-locks nodes list");
-        }
     }
 
     @Command(
@@ -104,7 +91,7 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
                 printTable(BLOCK_HEADS, List.of(reply.getJsonObject("block")), UsersCommand::blockRow);
             }
         }
-        warnOfSilentNodes(reply);
+        AdminApiOptions.requireComplete(Gaps.of(reply));
     }
 
     @Command(
@@ -142,7 +129,9 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
             out().printJson(reply);
             return;
         }
-        out().println(userId + " is signed out. Sessions ended: " + reply.getInteger("sessions") + ".");
+        Gaps gaps = Gaps.of(reply);
+        out().println(userId + " is signed out. Sessions ended: " + reply.getInteger("sessions")
+                + (gaps.isComplete() ? "." : " or more (" + gaps.reason() + ")."));
         out().println(
                         block.containsKey("bannedUntil")
                                 ? "Every login is refused until " + LockReport.time(block, "bannedUntil") + "."
@@ -159,13 +148,12 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("blocks");
-        if (json) {
-            out().printJson(listing);
-        } else if (objects(listing, "blocks").isEmpty()) {
-            err().println("No blocked users.");
-        } else {
-            printTable(BLOCK_HEADS, objects(listing, "blocks"), UsersCommand::blockRow);
-        }
+        admin.printList(
+                listing,
+                "blocks",
+                json,
+                "No blocked users.",
+                blocks -> printTable(BLOCK_HEADS, blocks, UsersCommand::blockRow));
     }
 
     private static List<String> blockRow(JsonObject block) {

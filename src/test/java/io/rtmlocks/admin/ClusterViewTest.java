@@ -111,12 +111,18 @@ class ClusterViewTest {
                             .filter(each -> each.getBoolean("answers"))
                             .count())
                     .isEqualTo(1);
+            assertThat(nodes.getJsonArray("missingShards")).containsExactly(0, 2, 3);
+            for (String action : List.of("nodes/down/drain", "nodes/unheard-of/remove")) {
+                assertThat(operator.send("POST", action, "{}", "Content-Type", "application/json")
+                                .status())
+                        .isEqualTo(503);
+            }
             AdminClient.Reply removed =
                     operator.send("POST", "nodes/a/remove", "{}", "Content-Type", "application/json");
             assertThat(removed.status()).isEqualTo(409);
             assertThat(removed.error()).contains("it is the last one");
             JsonObject locks = operator.get("locks");
-            assertThat(locks.getJsonArray("silentNodes")).containsExactly("gone", "mute");
+            assertThat(locks.getJsonArray("silentNodes")).containsExactly("down", "gone", "mute");
             assertThat(locks.getInteger("shardsWithoutLeader")).isEqualTo(4);
             assertThat(operator.send("GET", "locks/MESSAGE/c/l", null).status()).isEqualTo(503);
             AdminClient.Reply revoked =

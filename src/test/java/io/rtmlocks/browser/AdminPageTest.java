@@ -8,6 +8,7 @@ import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rtmlocks.FreePorts;
@@ -66,6 +67,20 @@ class AdminPageTest {
         assertThat(page.getByRole(AriaRole.DIALOG)).isVisible();
         PageChecks.takeScreenshot(page, name + "-confirm");
         assertNoAxeViolations(page);
+    }
+
+    @Test
+    void listWithoutAShard_saysSo_insteadOfThatItIsEmpty() {
+        Page page = open(withLocks(startNode()), new NewContextOptions());
+        String body = "{\"locks\":[],\"complete\":false,\"missingShards\":[3,7],\"silentNodes\":[\"b\"]}";
+
+        page.route(
+                url -> url.contains("/api/v1/locks?"),
+                route -> route.fulfill(new Route.FulfillOptions().setBody(body)));
+
+        assertThat(page.locator("#locks").getByText("Incomplete: no answer from shards 3, 7 and node b."))
+                .isVisible();
+        assertThat(page.getByText("No matching locks.").first()).isHidden();
     }
 
     @Test

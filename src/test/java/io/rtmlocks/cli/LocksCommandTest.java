@@ -16,6 +16,7 @@ import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -87,26 +88,59 @@ class LocksCommandTest {
     }
 
     @Test
-    void shardsWithoutLeader_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
-        HttpServer nodeWithoutQuorum = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        nodeWithoutQuorum.createContext("/", request -> {
-            byte[] body = "{\"locks\":[],\"shardsWithoutLeader\":16,\"silentNodes\":[]}".getBytes(UTF_8);
+    void shardsWithoutLeaderAtAnEarlierRelease_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
+        String reply = "{'locks':[],'shardsWithoutLeader':16,'silentNodes':[]}";
+
+        assertThat(runAgainst(List.of(reply), "locks list")).isEqualTo(ExitStatus.UNKNOWN);
+        assertThat(err.toString().lines())
+                .singleElement()
+                .asString()
+                .contains("Incomplete: no answer from some shards", "nodes list");
+
+        runAgainst(List.of(reply, reply, "{'locks':[],'shardsWithoutLeader':0}"), "locks watch --every 10ms --times 3");
+        assertThat(err.toString().lines()).hasSize(2);
+    }
+
+    @Test
+    void shardThatIsMissingFromTheFirstPage_makesTheWholeListIncomplete() throws IOException {
+        List<String> pages = List.of(
+                "{'locks':[],'next':'x','shardsWithoutLeader':1,'complete':false,'missingShards':[3]}",
+                "{'locks':[],'shardsWithoutLeader':0,'complete':true,'missingShards':[]}");
+
+        assertThat(runAgainst(pages, "locks list --json")).isEqualTo(ExitStatus.UNKNOWN);
+
+        JsonObject listing = new JsonObject(out.toString());
+        assertThat(listing.getJsonArray("missingShards")).containsExactly(3);
+        assertThat(listing.getInteger("shardsWithoutLeader")).isEqualTo(1);
+    }
+
+    @Test
+    void nodeThatCannotLocateAllReplicas_doesNotCallAnotherOneSafeToShutDown() throws IOException {
+        String nodes = "{'nodes':[{'node':'b','incarnation':'1','shards':[]}],'complete':false,'missingShards':[0,1]}";
+
+        assertThat(runAgainst(List.of(nodes, "{}"), "nodes remove b")).isEqualTo(ExitStatus.UNKNOWN);
+
+        assertThat(out.toString()).isEmpty();
+        assertThat(err.toString()).contains("shards 0, 1");
+    }
+
+    /** @param replies to the requests in turn: JSON with single quotes */
+    private int runAgainst(List<String> replies, String command) throws IOException {
+        Iterator<String> remaining = replies.iterator();
+        HttpServer scripted = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        scripted.createContext("/", request -> {
+            byte[] body = remaining.next().replace('\'', '"').getBytes(UTF_8);
             request.sendResponseHeaders(200, body.length);
             request.getResponseBody().write(body);
             request.close();
         });
-        nodeWithoutQuorum.start();
+        scripted.start();
         try {
-            String url = "http://127.0.0.1:" + nodeWithoutQuorum.getAddress().getPort();
-            run("locks", "list", "--url", url);
-            assertThat(err.toString().lines())
-                    .singleElement()
-                    .asString()
-                    .contains("Incomplete: 16 shards", "nodes list");
-            run("locks", "watch", "--every", "10ms", "--times", "3", "--url", url);
-            assertThat(err.toString().lines()).hasSize(2);
+            return run((command + " --url http://127.0.0.1:"
+                            + scripted.getAddress().getPort())
+                    .split(" "));
         } finally {
-            nodeWithoutQuorum.stop(0);
+            scripted.stop(0);
         }
     }
 

@@ -112,6 +112,7 @@ class ArchitectureTest {
             entry(
                     "cli",
                     List.of(
+                            "admin",
                             "auth",
                             "client",
                             "config",
