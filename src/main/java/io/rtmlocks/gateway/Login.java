@@ -314,7 +314,9 @@ final class Login {
         session.setPendingLogin(null);
         boolean mayBeKnown = isKnown || session.shards().isPartlyReported();
         if (!session.isConnected()) {
-            gateway.presence().applyLastClosure(session);
+            if (session.shards().haveAllConfirmed()) {
+                gateway.presence().applyLastClosure(session);
+            }
         } else if (mayBeKnown && !isSuperseded && !session.shards().hasLostState()) {
             reply(session, LoginResult.RESUMED);
         } else {

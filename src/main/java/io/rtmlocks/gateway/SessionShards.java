@@ -132,6 +132,14 @@ final class SessionShards {
                 .allMatch(shard -> absentShards.get(shard) || (onlineShards.get(shard) && condition.test(shard)));
     }
 
+    /**
+     * Whether every shard that may know the session has seen it online in this epoch. If not, a later login with the same token can have a
+     * lower epoch, and a logout from here would end it.
+     */
+    boolean haveAllConfirmed() {
+        return uncertainShards.isEmpty() && registeredShards.stream().allMatch(onlineShards::get);
+    }
+
     void onGranted(int shard) {
         grantingShards.set(shard);
     }

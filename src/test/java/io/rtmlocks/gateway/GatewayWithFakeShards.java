@@ -60,7 +60,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
 
     private final Vertx vertx = Vertx.vertx();
     private final WebSocketClient webSockets = vertx.createWebSocketClient();
-    private final NodeBus bus = new NodeBus(vertx, "n");
+    private final NodeBus bus;
     private final Queue<Command> receivedCommands = new ConcurrentLinkedQueue<>();
     private final Promise<SessionTakeover.Confirmed> confirmation = Promise.promise();
     private final GatewayVerticle gateway;
@@ -78,6 +78,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
     GatewayWithFakeShards(int deliveryTimeoutMs, int replyTimeoutMs, Map<String, String> changedSettings) {
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.putAll(changedSettings);
+        bus = new NodeBus(vertx, settings.get("node.name"));
         gateway = new GatewayVerticle(
                 new GatewaySettings(
                         Config.of(settings),
@@ -100,11 +101,11 @@ final class GatewayWithFakeShards implements AutoCloseable {
     }
 
     /** All shards have a leader, which announces itself once. */
-    private void announceFirstLeaders() {
+    void announceFirstLeaders(int version) {
         if (!hasLeaders) {
             hasLeaders = true;
             for (int shard = 0; shard < SHARDS; shard++) {
-                bus.broadcast(new LeaderAnnouncement(shard, "", 1, LEADER, List.of(), FormatVersion.CURRENT));
+                bus.broadcast(new LeaderAnnouncement(shard, "", 1, LEADER, List.of(), version));
             }
             awaitProcessed();
         }
@@ -132,7 +133,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
     TestClient login(String userId) {
         TestClient client = connect();
         client.login(userId);
-        announceFirstLeaders();
+        announceFirstLeaders(FormatVersion.CURRENT);
         return client;
     }
 
@@ -188,9 +189,9 @@ final class GatewayWithFakeShards implements AutoCloseable {
         awaitProcessed();
     }
 
-    /** An operator ends all sessions. */
-    void disconnectAll() {
-        RunningNode.await(gateway.users().disconnect((userId, sessionId) -> true));
+    /** An operator ends all sessions that are not logging in. Returns their number. */
+    int disconnectAll() {
+        return RunningNode.await(gateway.users().disconnect((userId, sessionId) -> true));
     }
 
     void rejectCommands(CommandBatch.Refused refused) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Revocation;
 import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -100,6 +101,33 @@ class SessionEndTest {
         gateway.disconnectAll();
 
         assertThat(awaitDepartures(1)).singleElement().isInstanceOf(Command.SessionLogout.class);
+    }
+
+    /** The client may use the same token at another node by now, and the shards cannot tell which login was the later one. */
+    @Test
+    void clientLeavesBeforeTheShardsHaveSeenItsLogin_sessionIsNotLoggedOut() {
+        String resumeToken = gateway.login("alice").resumeToken;
+        try (GatewayWithFakeShards other =
+                new GatewayWithFakeShards(TIMEOUT_MS, TIMEOUT_MS, Map.of("node.name", "other"))) {
+            TestClient alice = other.connect();
+            alice.send("login", "userId", "alice", "resumeToken", resumeToken);
+            Awaitility.await().until(() -> other.counts().sessions() == 1);
+            alice.close(1000);
+            Awaitility.await().until(() -> other.counts().connections() == 0);
+
+            other.announceFirstLeaders(FormatVersion.READS - 1);
+
+            Awaitility.await().until(() -> other.disconnectAll() == 1);
+            other.announceLeader(2);
+            List<Command> logouts = Awaitility.await()
+                    .until(
+                            () -> other.receivedCommands().stream()
+                                    .filter(Command.SessionLogout.class::isInstance)
+                                    .toList(),
+                            found ->
+                                    found.stream().anyMatch(each -> ((Command.SessionLogout) each).eviction() != null));
+            assertThat(logouts).as("only that of the operator, in each term").hasSize(2);
+        }
     }
 
     @Test
