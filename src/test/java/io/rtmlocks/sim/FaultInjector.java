@@ -20,6 +20,7 @@ final class FaultInjector {
     private static final int LONG_PARTITIONS_PERCENT = 20;
     private static final long CLOCK_JUMP_MILLIS_MAX = 3_600_000;
     private static final int POWER_CUTS_PERCENT = 40;
+    private static final int LOAD_FAULT_MILLIS_MAX = 25_000;
     private static final int POWER_CUT_MILLIS = 50;
     private static final int DRAIN_MILLIS_MIN = 1_400;
     private static final int DRAIN_MILLIS_MAX = 3_000;
@@ -50,6 +51,7 @@ final class FaultInjector {
     void stopAndHeal() {
         isStopped = true;
         network.heal();
+        simulation.setLoadFault(LoadFault.NONE);
         for (String name : simulation.nodeNames()) {
             simulation.node(name).process().resume();
         }
@@ -89,6 +91,10 @@ final class FaultInjector {
                 .filter(each -> !simulation.node(each).process().isDead())
                 .toList();
         boolean isEverywhere = random.nextInt(4) == 0;
+        if (isEverywhere && simulation.hasLoadFaults()) {
+            simulation.setLoadFault(random.nextBoolean() ? LoadFault.RESTORE : LoadFault.READ);
+            scheduler.after(random.nextInt(LOAD_FAULT_MILLIS_MAX), () -> simulation.setLoadFault(LoadFault.NONE));
+        }
         String first = randomNode();
         for (String node : nodes) {
             if (isEverywhere || node.equals(first) || random.nextInt(4) == 0) {

@@ -190,8 +190,9 @@ final class GroupSimulation {
     boolean damageSnapshot(String name) {
         kill(name);
         SimulatedDisk disk = Objects.requireNonNull(disks.get(name));
-        List<String> snapshots =
-                disk.list().stream().filter(GroupSimulation::isSnapshot).toList();
+        List<String> snapshots = disk.list().stream()
+                .filter(file -> file.matches("snapshot-\\d+"))
+                .toList();
         for (String snapshot : snapshots) {
             byte[] bytes = disk.bytes(snapshot).clone();
             bytes[bytes.length - 1]++;
@@ -200,10 +201,6 @@ final class GroupSimulation {
         damagedNodes.add(name);
         start(name);
         return !snapshots.isEmpty();
-    }
-
-    private static boolean isSnapshot(String file) {
-        return file.matches("snapshot-\\d+");
     }
 
     private void onStopped(ReplicaNode replica, Throwable failure) {
@@ -320,7 +317,7 @@ final class GroupSimulation {
 
     private ReplicaStorage openStorage(SimulatedProcess process) {
         SimulatedDisk disk = disks.computeIfAbsent(process.name(), none -> new SimulatedDisk());
-        disk.failReads(file -> process.fault() == LoadFault.READ && isSnapshot(file));
+        disk.failReads(process::isReadFailing);
         Runnable kill = () -> kill(process.name());
         return new SimulatedDataFolder(process, disk, new Random(random.nextLong()), kill, kill)
                 .openReplica(ReplicaNode.SHARD);

@@ -63,6 +63,10 @@ final class SimulatedProcess {
         fault = newFault;
     }
 
+    boolean isReadFailing(String file) {
+        return fault == LoadFault.READ && file.startsWith("snapshot");
+    }
+
     long monotonicMillis() {
         return scheduler.nowMillis() + monotonicOffsetMillis;
     }

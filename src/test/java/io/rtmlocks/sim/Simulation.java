@@ -107,6 +107,9 @@ final class Simulation {
     /** In one seed of five, an operator signs users out. */
     private final boolean hasSignOuts;
 
+    /** In three seeds of eleven with disks, the nodes cannot load their data for a while after a power cut of all. */
+    private final boolean hasLoadFaults;
+
     private final boolean hasDisks;
     private final boolean isElastic;
     private final Map<String, SimulatedDisk> disksByNode = new HashMap<>();
@@ -129,6 +132,7 @@ final class Simulation {
     private final Map<List<Object>, Long> onlineEpochs = new HashMap<>();
     private final Map<String, Long> supersededMillis = new HashMap<>();
     private Defect defect = Defect.NONE;
+    private LoadFault loadFault = LoadFault.NONE;
     private boolean isWindingDown;
     private long upgradedMillis = Long.MAX_VALUE;
     private long recoveredFromMillis = Long.MAX_VALUE;
@@ -154,6 +158,7 @@ final class Simulation {
         this.isOverloaded = Math.floorMod(seed, 5) == 4;
         this.workPerSecond = Math.floorMod(seed, 7) >= 5 ? SCARCE_WORK_PER_SECOND : 0;
         this.hasLittleMemory = Math.floorMod(seed, 7) >= 5;
+        this.hasLoadFaults = hasDisks && Math.floorMod(seed, 11) < 3;
         this.hasSignOuts = Math.floorMod(seed, 5) == 3;
         this.signOuts = new SignOuts(this, scheduler, new SplittableRandom(~seed));
         this.receiver = new WebhookReceiver(this, scheduler, seed);
@@ -331,6 +336,7 @@ final class Simulation {
                 number,
                 random.nextLong(-CLOCK_OFFSET_MILLIS_MAX, CLOCK_OFFSET_MILLIS_MAX),
                 START_UTC_MILLIS + random.nextLong(-500, 500));
+        process.setFault(loadFault);
         SimulatedNode node = new SimulatedNode(
                 this,
                 process,
@@ -343,6 +349,7 @@ final class Simulation {
 
     private Map<Integer, ReplicaStorage> replicas(SimulatedProcess process) {
         SimulatedDisk disk = disksByNode.computeIfAbsent(process.name(), none -> new SimulatedDisk());
+        disk.failReads(process::isReadFailing);
         Runnable kill = () -> kill(process.name());
         SimulatedDataFolder folder = new SimulatedDataFolder(process, disk, new Random(random.nextLong()), kill, kill);
         return IntStream.range(0, SHARDS).boxed().collect(Collectors.toMap(shard -> shard, folder::openReplica));
@@ -350,6 +357,22 @@ final class Simulation {
 
     boolean hasDisks() {
         return hasDisks;
+    }
+
+    boolean hasLoadFaults() {
+        return hasLoadFaults;
+    }
+
+    /** The nodes that start from now on have this fault. Those that run with another one are restarted. */
+    void setLoadFault(LoadFault fault) {
+        loadFault = fault;
+        for (String name : nodeNames()) {
+            SimulatedProcess process = node(name).process();
+            if (!process.isDead() && process.fault() != LoadFault.NONE && process.fault() != fault) {
+                kill(name);
+                start(name);
+            }
+        }
     }
 
     /** Cuts the power after a few more calls to the disk, or soon. What was not synced is lost, or a part of it. */
@@ -462,7 +485,9 @@ final class Simulation {
 
     /** The same also while a shard has a replica too many: none moves before all nodes have the later release. */
     private boolean canLoseNode() {
-        return nodesByName.values().stream().noneMatch(each -> each.process().isDead())
+        return loadFault == LoadFault.NONE
+                && nodesByName.values().stream()
+                        .noneMatch(each -> each.process().isDead())
                 && IntStream.range(0, SHARDS).allMatch(this::isFullyReplicated);
     }
 
@@ -609,7 +634,10 @@ final class Simulation {
 
             @Override
             public void onLogFailed(Throwable failure) {
-                scheduler.fail(failure);
+                count("stopped replicas");
+                if (loadFault == LoadFault.NONE) {
+                    scheduler.fail(failure);
+                }
                 stateMachine.onLogFailed(failure);
             }
 
