@@ -17,6 +17,7 @@ import io.rtmlocks.lock.Search;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.LockHistory;
 import io.rtmlocks.shard.ShardVerticle;
+import io.rtmlocks.shard.UnknownOutcomeException;
 import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -160,8 +161,15 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
 
     private Future<JsonObject> execute(NodeQuery query, Request request) {
         String sessionId = "admin." + UUID.randomUUID();
-        return queryShard(
-                query, shard -> shard.executeAsOperator(sessionId, request).map(NodeQueryHandler::actionResult));
+        return queryShard(query, shard -> actionResult(shard.executeAsOperator(sessionId, request)));
+    }
+
+    /** Any other failure means that the action had no effect. */
+    static Future<JsonObject> actionResult(Future<Reply> reply) {
+        return reply.map(NodeQueryHandler::resultOf)
+                .recover(failure -> failure instanceof UnknownOutcomeException
+                        ? Future.succeededFuture(JsonObject.of("status", 504, "error", failure.getMessage()))
+                        : Future.failedFuture(failure));
     }
 
     static JsonObject json(Described value) {
@@ -172,7 +180,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
         return new JsonArray(values.stream().map(NodeQueryHandler::json).toList());
     }
 
-    private static JsonObject actionResult(Reply reply) {
+    private static JsonObject resultOf(Reply reply) {
         Rejection rejection = reply.rejection();
         if (rejection != null) {
             return new JsonObject()

@@ -66,7 +66,7 @@ record Users(AdminNode node, NodeQueries queries) {
 
     /** A user whom the service does not know uses nothing. */
     Future<JsonObject> user(String userId) {
-        Future<List<UserBlock>> blocks = gateway().blocks();
+        Future<List<UserBlock>> blocks = blocksInForce();
         return blocks.compose(any -> usageOf(List.of(userId))).map(replies -> {
             JsonObject body =
                     JsonObject.of("user", UserUsage.merge(replies).getOrDefault(userId, UserUsage.nothing(userId)));
@@ -80,7 +80,7 @@ record Users(AdminNode node, NodeQueries queries) {
     /** The gateway has its blocks from the shards, so it may lack those of a shard without a leader. */
     Future<JsonObject> blocks(int limit) {
         Future<Gaps> gaps = queries.shardGaps();
-        return gaps.compose(any -> gateway().blocks()).map(blocks -> {
+        return gaps.compose(any -> blocksInForce()).map(blocks -> {
             List<JsonObject> latest = blocks.stream()
                     .sorted(Comparator.comparingLong(UserBlock::stampMillis).reversed())
                     .limit(limit)
@@ -88,6 +88,12 @@ record Users(AdminNode node, NodeQueries queries) {
                     .toList();
             return gaps.result().addTo(JsonObject.of("blocks", latest, "total", blocks.size()));
         });
+    }
+
+    private Future<List<UserBlock>> blocksInForce() {
+        return gateway()
+                .blocks()
+                .recover(failure -> Future.failedFuture(new AdminException(503, String.valueOf(failure.getMessage()))));
     }
 
     Future<JsonObject> signOut(String userId, long banSeconds, Revocation revocation) {

@@ -7,7 +7,6 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -78,7 +77,7 @@ final class AdminApiOptions extends ConsoleCommand {
      * Prints a list of a reply as a table, or the whole reply as JSON.
      *
      * @param none the message for a list that is known to be empty
-     * @throws FailedException afterwards, if the reply is incomplete
+     * @throws FailedException afterwards, as {@link #reportGaps} does
      */
     void printList(JsonObject reply, String list, boolean isJson, String none, Consumer<List<JsonObject>> table)
             throws FailedException {
@@ -90,13 +89,18 @@ final class AdminApiOptions extends ConsoleCommand {
         } else if (Gaps.of(reply).isComplete()) {
             err().println(none);
         }
-        requireComplete(Gaps.of(reply));
+        reportGaps(Gaps.of(reply));
     }
 
-    static void requireComplete(Gaps gaps) throws FailedException {
-        if (!gaps.isComplete()) {
-            throw new FailedException(ExitStatus.UNKNOWN, incomplete(gaps));
+    /** Fails if the state of a shard is missing. A node that is down, whose shards others lead, is worth only a warning. */
+    void reportGaps(Gaps gaps) throws FailedException {
+        if (gaps.isComplete()) {
+            return;
         }
+        if (!gaps.missingShards().isEmpty() || gaps.silentNodes().isEmpty()) {
+            throw new FailedException(incomplete(gaps));
+        }
+        err().println(incomplete(gaps));
     }
 
     static String incomplete(Gaps gaps) {
@@ -128,10 +132,7 @@ final class AdminApiOptions extends ConsoleCommand {
                     client.send(request.timeout(REQUEST_TIMEOUT).build(), BodyHandlers.ofString());
             JsonObject body = new JsonObject(response.body());
             if (response.statusCode() != 200) {
-                boolean isUnknown = response.statusCode() == HttpURLConnection.HTTP_UNAVAILABLE
-                        || response.statusCode() == HttpURLConnection.HTTP_GATEWAY_TIMEOUT;
                 throw new FailedException(
-                        isUnknown ? ExitStatus.UNKNOWN : ExitStatus.FAILED,
                         body.getString("error", "the node responded with HTTP status " + response.statusCode()));
             }
             return body;

@@ -21,9 +21,6 @@ final class ExitStatus {
     /** {@code exec}: the service gives no lock: it does not answer, or refuses. The command runs nowhere. */
     static final int SERVICE_UNAVAILABLE = 69;
 
-    /** The answer is unknown or incomplete, because shards or nodes did not answer. */
-    static final int UNKNOWN = 69;
-
     /** {@code exec}: no watchdog could be started, so the command was not started, or was terminated. */
     static final int NO_WATCHDOG = 71;
 

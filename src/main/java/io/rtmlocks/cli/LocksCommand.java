@@ -193,14 +193,11 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                 gaps = new Gaps(false, List.of(), List.of());
                 failure = e;
             }
-            if (json && gaps.isComplete() != wasComplete) {
-                out().println(gaps.addTo(new JsonObject()).encode());
-            }
             if (round == rounds) {
                 if (failure != null) {
                     throw failure;
                 }
-                AdminApiOptions.requireComplete(gaps);
+                admin.reportGaps(gaps);
                 return;
             }
             if (wasComplete && !gaps.isComplete()) {

@@ -39,8 +39,16 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("nodes");
-        List<String> heads = List.of("NODE", "RELEASE", "ZONE", "REPLICAS", "LEADS", "BEHIND", "STATE");
-        admin.printList(listing, "nodes", json, "No nodes.", nodes -> printTable(heads, nodes, NodesCommand::tableRow));
+        if (json) {
+            out().printJson(listing);
+        } else {
+            List<String> heads = List.of("NODE", "RELEASE", "ZONE", "REPLICAS", "LEADS", "BEHIND", "STATE");
+            printTable(heads, objects(listing, "nodes"), NodesCommand::tableRow);
+        }
+        List<Integer> unplaced = Gaps.of(listing).missingShards();
+        if (!unplaced.isEmpty()) {
+            err().println("Incomplete: this node does not know yet where the replicas of shards " + unplaced + " are.");
+        }
     }
 
     private static List<String> tableRow(JsonObject node) {
@@ -126,7 +134,7 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
     private static Optional<JsonObject> find(AdminApiOptions admin, String name)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("nodes");
-        AdminApiOptions.requireComplete(Gaps.of(listing));
+        admin.reportGaps(Gaps.of(listing));
         return objects(listing, "nodes").stream()
                 .filter(each -> each.getString("node").equals(name))
                 .findFirst();

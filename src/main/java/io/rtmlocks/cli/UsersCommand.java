@@ -91,7 +91,7 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
                 printTable(BLOCK_HEADS, List.of(reply.getJsonObject("block")), UsersCommand::blockRow);
             }
         }
-        AdminApiOptions.requireComplete(Gaps.of(reply));
+        admin.reportGaps(Gaps.of(reply));
     }
 
     @Command(

@@ -61,9 +61,9 @@ public final class GatewayUsers {
         return onContext(() -> gateway.signOuts().lift(userId));
     }
 
-    /** The blocks in force, ordered by user. */
+    /** The blocks in force, ordered by user. Fails until a shard has told this gateway about them. */
     public Future<List<UserBlock>> blocks() {
-        return onContext(() -> Future.succeededFuture(gateway.signOuts().inForce()));
+        return onContext(() -> gateway.signOuts().inForce());
     }
 
     private <T> Future<T> onContext(Supplier<Future<T>> task) {

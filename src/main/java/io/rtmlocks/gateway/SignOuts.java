@@ -105,11 +105,14 @@ final class SignOuts {
     // Operators
 
     /** The blocks in force, ordered by user. */
-    List<UserBlock> inForce() {
+    Future<List<UserBlock>> inForce() {
+        if (!sync.isLoaded()) {
+            return Future.failedFuture("no shard has told this node yet who is blocked: try again in a few seconds");
+        }
         long nowMillis = timers.utcMillis();
-        return blocks.toList().stream()
+        return Future.succeededFuture(blocks.toList().stream()
                 .filter(block -> block.isInForce(nowMillis))
-                .toList();
+                .toList());
     }
 
     Future<BlockResult> signOut(SignOut request) {

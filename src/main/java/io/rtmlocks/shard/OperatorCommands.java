@@ -61,7 +61,6 @@ final class OperatorCommands {
     void failPending() {
         List<Promise<Reply>> pending = List.copyOf(pendingReplies.values());
         pendingReplies.clear();
-        pending.forEach(reply ->
-                reply.fail("the leader changed, so the action may or may not have taken effect: check the lock"));
+        pending.forEach(reply -> reply.fail(new UnknownOutcomeException()));
     }
 }

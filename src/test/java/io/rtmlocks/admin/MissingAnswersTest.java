@@ -12,6 +12,8 @@ import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.shard.UnknownOutcomeException;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No route and no command takes the silence of a shard or a node for the absence of what it has. */
 class MissingAnswersTest {
-    private static final int UNKNOWN = 69;
     private static final int SHARD = new ShardMap(4).shardOf(new ChannelKey(ChannelType.MESSAGE, "c"));
 
     private static RunningNode node;
@@ -117,24 +118,16 @@ class MissingAnswersTest {
                 "users blocked"
             })
     void command_namesTheMissingShard_andFails(String command) {
-        assertThat(run(command)).isEqualTo(UNKNOWN);
+        assertThat(run(command)).isOne();
 
         assertThat(err.toString().lines()).singleElement().asString().contains("no answer from shard " + SHARD);
         assertThat(out.toString()).doesNotContain("removed");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "locks list",
-                "locks watch --times 1",
-                "channels list",
-                "users list",
-                "users show alice",
-                "users blocked"
-            })
+    @ValueSource(strings = {"locks list", "channels list", "users list", "users show alice", "users blocked"})
     void commandWithJson_printsTheMissingShard_andFails(String command) {
-        assertThat(run(command + " --json")).isEqualTo(UNKNOWN);
+        assertThat(run(command + " --json")).isOne();
 
         assertThat(Gaps.of(new JsonObject(out.toString()))).isEqualTo(new Gaps(false, List.of(SHARD), List.of()));
     }
@@ -159,7 +152,14 @@ class MissingAnswersTest {
             }
         };
 
-        assertThat(run("locks revoke c/other")).isEqualTo(UNKNOWN);
+        assertThat(run("locks revoke c/other")).isOne();
+    }
+
+    @Test
+    void leaderChangesDuringAnAction_itsOutcomeIsUnknown() {
+        Future<JsonObject> result = NodeQueryHandler.actionResult(Future.failedFuture(new UnknownOutcomeException()));
+
+        assertThat(result.result().getInteger("status")).isEqualTo(504);
     }
 
     @Test

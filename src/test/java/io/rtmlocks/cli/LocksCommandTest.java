@@ -91,7 +91,7 @@ class LocksCommandTest {
     void shardsWithoutLeaderAtAnEarlierRelease_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
         String reply = "{'locks':[],'shardsWithoutLeader':16,'silentNodes':[]}";
 
-        assertThat(runAgainst(List.of(reply), "locks list")).isEqualTo(ExitStatus.UNKNOWN);
+        assertThat(runAgainst(List.of(reply), "locks list")).isEqualTo(ExitStatus.FAILED);
         assertThat(err.toString().lines())
                 .singleElement()
                 .asString()
@@ -107,7 +107,7 @@ class LocksCommandTest {
                 "{'locks':[],'next':'x','shardsWithoutLeader':1,'complete':false,'missingShards':[3]}",
                 "{'locks':[],'shardsWithoutLeader':0,'complete':true,'missingShards':[]}");
 
-        assertThat(runAgainst(pages, "locks list --json")).isEqualTo(ExitStatus.UNKNOWN);
+        assertThat(runAgainst(pages, "locks list --json")).isEqualTo(ExitStatus.FAILED);
 
         JsonObject listing = new JsonObject(out.toString());
         assertThat(listing.getJsonArray("missingShards")).containsExactly(3);
@@ -118,10 +118,18 @@ class LocksCommandTest {
     void nodeThatCannotLocateAllReplicas_doesNotCallAnotherOneSafeToShutDown() throws IOException {
         String nodes = "{'nodes':[{'node':'b','incarnation':'1','shards':[]}],'complete':false,'missingShards':[0,1]}";
 
-        assertThat(runAgainst(List.of(nodes, "{}"), "nodes remove b")).isEqualTo(ExitStatus.UNKNOWN);
+        assertThat(runAgainst(List.of(nodes, "{}"), "nodes remove b")).isEqualTo(ExitStatus.FAILED);
 
         assertThat(out.toString()).isEmpty();
         assertThat(err.toString()).contains("shards 0, 1");
+    }
+
+    @Test
+    void nodeIsDownButAllShardsAnswer_listOfUsersOnlyWarns() throws IOException {
+        String users = "{'users':[],'complete':false,'missingShards':[],'silentNodes':['b']}";
+
+        assertThat(runAgainst(List.of(users), "users list")).isEqualTo(ExitStatus.OK);
+        assertThat(err.toString().lines()).singleElement().asString().contains("no answer from node b");
     }
 
     /** @param replies to the requests in turn: JSON with single quotes */
