@@ -290,10 +290,11 @@ final class Presence {
         session.disconnect(Closure.OTHER);
         if (isSuperseded) {
             shardSender.announceOffline(session, TTL_ALONE);
+            sessions.moveAway(session, "");
         } else {
             shardSender.announceLogout(session);
+            sessions.remove(session);
         }
-        sessions.remove(session);
     }
 
     /**

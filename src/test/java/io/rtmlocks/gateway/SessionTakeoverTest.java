@@ -47,6 +47,18 @@ class SessionTakeoverTest {
         second.callLock("releaseLock", "once");
     }
 
+    /** The reply to the third login is lost, so the client returns with the token of the second. */
+    @Test
+    void lateLoginWithAnOldToken_doesNotEndTheSessionForItsNode() {
+        TestClient home = cluster.login(0, "ines");
+        home.callLock("acquireLock", "late", "create", true, "ttl", 300);
+        TestClient second = resume(1, home);
+        resume(2, second);
+        assertThat(cluster.connect(1).login("ines", home.resumeToken).getBoolean("resumed")).isFalse();
+
+        assertThat(resume(1, second).loginReply.getJsonArray("held")).hasSize(1);
+    }
+
     @Test
     void concurrentResumesWithOneToken_oneStaysAndKeepsTheLocks() {
         for (int i = 0; i < 5; i++) {

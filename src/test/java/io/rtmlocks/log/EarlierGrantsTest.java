@@ -57,7 +57,7 @@ class EarlierGrantsTest {
     }
 
     private static Request acquire(GrantTerms terms) {
-        Request.AcquireLock plain = (Request.AcquireLock) Requests.acquire(CHANNEL, "l");
+        Request.AcquireLock plain = Requests.acquire(CHANNEL, "l");
         return new Request.AcquireLock(CHANNEL, "l", List.of(), terms, plain.waiting(), plain.newLock(), null, 0);
     }
 
