@@ -24,6 +24,7 @@ data:
   # When the service may have forgotten grants, it grants no lock until their ttl has passed: after a restart without a data folder, and
   # after a cluster has lost most of its disks. A lease or a kept lock lasts longer than a ttl, so it can then get a second owner. To rule
   # that out, set this to the longest lease, keepSeconds or minHoldSeconds that your apps use. No lock at all is granted for that long.
+  # It does not apply to data restore, after which you choose when to start the nodes.
   waitAfterLossSeconds: 0
 
 # The log, which is written to standard error.

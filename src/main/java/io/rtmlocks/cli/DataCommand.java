@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "data", description = "Checks, backs up and restores the data folder of a node.")
 final class DataCommand extends ConsoleCommand implements Runnable {
     private static final String START_NODE =
-            "Start the node: it will fetch the damaged data from the other nodes, if a majority works.";
+            "Start the node: it will fetch the damaged data from the other nodes. If most copies of a shard are damaged,"
+                    + " stop all nodes instead, and run 'data restore' on all their folders.";
     private static final String WAIT_BEFORE_START =
             "Locks that were granted after the backup are free, although their owners may still rely on them."
                     + " To rule out two owners, keep all nodes stopped for the longest ttl, lease or keepSeconds that your apps use.";
@@ -68,7 +69,9 @@ final class DataCommand extends ConsoleCommand implements Runnable {
             @Parameters(
                             paramLabel = "BACKUP",
                             arity = "1..*",
-                            description = "The backup. Give several for a cluster of more than three nodes.")
+                            description =
+                                    "A backup, or the data folder of a stopped node. Give several if one lacks shards or is damaged:"
+                                            + " the most recent intact copy of each shard is used.")
                     List<Path> backups,
             @Option(
                             names = "--to",
@@ -94,6 +97,10 @@ final class DataCommand extends ConsoleCommand implements Runnable {
         }
         out().println("Restored: " + folder);
         out().println("Leased or kept locks that stay taken until their time ends: " + restore.takenLocks());
+        if (restore.takenLocks() > 0) {
+            out().println(
+                            "They include any that were released or committed after the backup: check them with 'locks list'.");
+        }
         out().println(WAIT_BEFORE_START);
         if (restore.failedCommands() > 0) {
             err().println("Stored commands that fail in this release were left out: " + restore.failedCommands()

@@ -110,8 +110,9 @@ final class ServiceRules {
             reasons.put(
                     Condition.REPLICA_STOPPED,
                     "the replicas of shards " + new TreeSet<>(node.stoppedShards)
-                            + " have stopped, and their data is kept: see replica-failed in the log. Unless the other nodes replace"
-                            + " them within a minute, remove the cause or go back to the previous release, and restart this node");
+                            + " have stopped, and their data is kept: replica-failed in the log says why. If most replicas of a shard are"
+                            + " damaged, stop all nodes and run 'data restore' on all their folders. For any other cause, remove it"
+                            + " or go back to the previous release, and restart this node");
         }
         if (node.lacksKeys) {
             reasons.put(Condition.NO_KEYS, "waiting for the keys of the identity provider at auth.keysUrl");
@@ -121,7 +122,7 @@ final class ServiceRules {
         } else if (!peers.hasBegun) {
             String present = "waiting for the other nodes; present so far: " + new TreeSet<>(peers.presentNodes);
             reasons.put(Condition.WAITING_FOR_NODES, present + hint);
-        } else if (!peers.isVoting || (node.isLoading && !hasServed)) {
+        } else if (node.stoppedShards.isEmpty() && (!peers.isVoting || (node.isLoading && !hasServed))) {
             reasons.put(Condition.CATCHING_UP, "catching up with the other nodes");
         } else if (node.shards.withoutLeader() > 0) {
             String count = node.shards.withoutLeader() + " shards have no leader";

@@ -194,7 +194,7 @@ public final class ReplicaStorage {
     }
 
     public boolean isDamaged() {
-        return log.isDamaged();
+        return log.damage() != null;
     }
 
     /** Deletes the replica's state, so that it starts as a new endpoint. */
@@ -257,8 +257,11 @@ public final class ReplicaStorage {
      */
     @Nullable
     RestoredRaftState restore(ReplicaEndpoint self) {
-        if (isRestored || log.isDamaged()) {
-            throw new IllegalStateException("shard " + shard + (isRestored ? " was restored already" : " is damaged"));
+        if (isDamaged()) {
+            throw new IllegalStateException("shard " + shard + " is damaged: " + log.damage());
+        }
+        if (isRestored) {
+            throw new IllegalStateException("shard " + shard + " was restored already");
         }
         ShardContents found = contents;
         if (found == null || found.isEmpty()) {

@@ -179,9 +179,9 @@ public final class ShardStorage {
         lastIndex = 0;
     }
 
-    /** Whether {@link #restore} throws. */
-    public boolean isDamaged() {
-        return damage != null;
+    /** Why {@link #restore} throws; null if it does not. */
+    public @Nullable String damage() {
+        return damage;
     }
 
     /** Whether the shard has neither entries nor a snapshot. */

@@ -93,7 +93,8 @@ public enum LogEvent {
             "shards are under-replicated because nodes are missing: start those nodes, or replacements with the same node.name"),
     REPLICA_FAILED(Level.ERROR, "a replica cannot load or apply its log and has stopped; its data is kept"),
     REPLICA_DAMAGED(
-            Level.ERROR, "a replica on disk is damaged: it stays as it is until the other replicas have taken over"),
+            Level.ERROR,
+            "a replica on disk is damaged: it is replaced if a majority of the shard's replicas works; if not, use data restore"),
     REPLICA_RESTARTED(
             Level.WARN,
             "the shard works without a replica that had stopped: a new one is copying the state from the leader"),

@@ -54,7 +54,8 @@ class SessionTakeoverTest {
         home.callLock("acquireLock", "late", "create", true, "ttl", 300);
         TestClient second = resume(1, home);
         resume(2, second);
-        assertThat(cluster.connect(1).login("ines", home.resumeToken).getBoolean("resumed")).isFalse();
+        assertThat(cluster.connect(1).login("ines", home.resumeToken).getBoolean("resumed"))
+                .isFalse();
 
         assertThat(resume(1, second).loginReply.getJsonArray("held")).hasSize(1);
     }
