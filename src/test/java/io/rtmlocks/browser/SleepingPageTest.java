@@ -26,6 +26,11 @@ class SleepingPageTest {
             }
             """;
 
+    /** A silent page outlasts the test, so its locks pass on only if it says that it goes to sleep. */
+    private static DemoPages openPages() {
+        return new DemoPages("lock.ttlMinSeconds", "1", "session.offlineAfterMs", "300000");
+    }
+
     /** Alice holds one lock and waits for the other, which Bob holds. */
     private static void letAliceHoldAndWait(FreezablePage alice, Page bob) {
         alice.evaluate("(" + LOGIN_SCRIPT + ")('alice')");
@@ -36,14 +41,17 @@ class SleepingPageTest {
                 "void rtm.lock.acquireLock({ ...awaited, retry: true }).then(() => { globalThis.granted = true; })");
     }
 
-    /** Expects that both locks pass to a third user, who asks after Alice. */
+    /**
+     * Expects that both locks pass to a third user, who asks after Alice. That can take 30 s: the grace period of a page that leaves grows
+     * with the time that it took to log in.
+     */
     private static void expectBothPassOn(Page bob) {
         Object owners = bob.evaluate("""
                 async () => {
                   const { default: RTM } = await import("/sdk/rtm-locks.js");
                   const carol = new RTM({ userId: "carol" });
                   await carol.login();
-                  const wish = { retry: true, timeoutMs: 8000 };
+                  const wish = { retry: true, timeoutMs: 60000 };
                   const both = [held, awaited].map((lock) => carol.lock.acquireLock({ ...lock, ...wish }));
                   await both[0];
                   await rtm.lock.releaseLock(grant);
@@ -58,7 +66,7 @@ class SleepingPageTest {
     @Test
     void pageInBackForwardCache_leavesLocksAndQueues_andLogsInWhenItIsBack() {
         Browser browser = Browsers.newChromiumWithPageCache();
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "1");
+        try (DemoPages pages = openPages();
                 FreezablePage alice = new FreezablePage(browser, pages.url("/sdk/package.json"))) {
             Page bob = pages.openBlankPage();
             letAliceHoldAndWait(alice, bob);
@@ -78,7 +86,7 @@ class SleepingPageTest {
 
     @Test
     void pageFrozenInBackground_isOffline() {
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "1");
+        try (DemoPages pages = openPages();
                 FreezablePage alice = new FreezablePage(pages.url("/sdk/package.json"))) {
             Page bob = pages.openBlankPage();
             letAliceHoldAndWait(alice, bob);
