@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,19 +16,23 @@ final class NodeSessions {
 
     private static final int MOVED_SESSIONS_MAX = 10_000;
 
-    private final Map<String, String> gatewaysByToken = new HashMap<>();
+    /** In the order of their logins. Two gateways have a token until they have agreed on which login is the later attempt. */
+    private final Map<String, List<String>> gatewaysByToken = new HashMap<>();
 
     /** A client whose login reply was lost at another node comes back with a token of this one. */
     private final Map<String, String> nextGatewaysBySession = new LinkedHashMap<>();
 
     synchronized void onTokenValid(String token, String sessionId, String gateway) {
-        gatewaysByToken.put(token, gateway);
+        gatewaysByToken.computeIfAbsent(token, none -> new ArrayList<>(1)).add(gateway);
         nextGatewaysBySession.remove(sessionId);
     }
 
     /** The token is not valid any more, unless another gateway has the session meanwhile. */
     synchronized void onTokenEnded(String token, String gateway) {
-        gatewaysByToken.remove(token, gateway);
+        List<String> gateways = gatewaysByToken.get(token);
+        if (gateways != null && gateways.remove(gateway) && gateways.isEmpty()) {
+            gatewaysByToken.remove(token);
+        }
     }
 
     /**
@@ -35,7 +41,7 @@ final class NodeSessions {
      * @param nextGateway empty if it is not known
      */
     synchronized void onMovedAway(String sessionId, String token, String previousToken, String nextGateway) {
-        String local = gatewaysByToken.getOrDefault(token, gatewaysByToken.get(previousToken));
+        String local = gatewayOf(gatewaysByToken.containsKey(token) ? token : previousToken);
         nextGatewaysBySession.put(sessionId, local == null ? nextGateway : local);
         if (nextGatewaysBySession.size() > MOVED_SESSIONS_MAX) {
             nextGatewaysBySession.remove(
@@ -45,7 +51,8 @@ final class NodeSessions {
 
     /** @return null if no gateway of this node has the session, or the token is outdated */
     synchronized @Nullable String gatewayOf(String token) {
-        return gatewaysByToken.get(token);
+        List<String> gateways = gatewaysByToken.get(token);
+        return gateways == null ? null : gateways.get(gateways.size() - 1);
     }
 
     /** @return the gateway to which the session has moved, empty for an unknown one of another node; null if it has not moved */

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Authenticator;
+import io.rtmlocks.gateway.SessionRegistry.Claims;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** A gateway finds each of its sessions, also one that left for another gateway and came back. */
 class SessionRegistryTest {
-    private final SessionRegistry sessions =
-            new SessionRegistry(List.of("a secret"), new NodeSessions(), "n0", new Random(1));
+    private final NodeSessions nodeSessions = new NodeSessions();
+    private final SessionRegistry sessions = registryOf("node.n0");
 
     /** As when the timeout of a logout comes after the session has returned. */
     @Test
@@ -26,11 +28,33 @@ class SessionRegistryTest {
         assertThat(sessions.resume(returned.logins().resumeToken(), "alice", 0)).isSameAs(returned);
     }
 
+    @Test
+    void lateLoginRefusedAtAnotherGatewayOfTheNode_tokenStillLeadsToTheSession() {
+        SessionRegistry other = registryOf("1.node.n0");
+        String token = addSession().logins().resumeToken();
+        ClientSession resumed = requireNonNull(sessions.resume(token, "alice", 2));
+        ClientSession late = newSession();
+        other.addTakenOver(late, requireNonNull(other.findElsewhere(token, "alice")), token, 1);
+
+        other.moveAway(late, "node.n0");
+
+        assertThat(other.findElsewhere(token, "alice")).isEqualTo(new Claims("s", "alice", 1, "node.n0"));
+        sessions.remove(resumed);
+        assertThat(other.findElsewhere(token, "alice")).as("after a logout").isNull();
+    }
+
+    private SessionRegistry registryOf(String gateway) {
+        return new SessionRegistry(List.of("a secret"), nodeSessions, gateway, new Random(1));
+    }
+
     private ClientSession addSession() {
-        Authenticator.Access access =
-                Authenticator.ANONYMOUS.authenticate("alice", null).result();
-        ClientSession session = new ClientSession("s", "alice", access);
+        ClientSession session = newSession();
         sessions.add(session);
         return session;
+    }
+
+    private static ClientSession newSession() {
+        return new ClientSession(
+                "s", "alice", Authenticator.ANONYMOUS.authenticate("alice", null).result());
     }
 }
