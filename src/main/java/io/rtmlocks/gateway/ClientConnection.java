@@ -112,6 +112,10 @@ final class ClientConnection implements ClientSocket.Listener {
 
     private void delay(RequestFrame frame, long millis, long deadlineMillis, Runnable handler) {
         socket.delayReading(Math.max(1, millis), () -> {
+            if (session != null && session.isEnding()) {
+                // Like the frames after it, which are never read.
+                return;
+            }
             if (mustAwaitReads(frame) && gateway.timers().millis() < deadlineMillis) {
                 delay(frame, 1, deadlineMillis, handler);
             } else {
@@ -329,14 +333,14 @@ final class ClientConnection implements ClientSocket.Listener {
 
     @Override
     public void onIdle() {
-        if (session != null) {
+        if (session != null && !session.isEnding()) {
             gateway.presence().onIdle(session);
         }
     }
 
     @Override
     public void onActiveAgain() {
-        if (session != null) {
+        if (session != null && !session.isEnding()) {
             gateway.presence().onActiveAgain(session);
         }
     }

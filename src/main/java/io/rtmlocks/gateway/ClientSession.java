@@ -140,6 +140,11 @@ final class ClientSession {
         return delivery.socket() == socket;
     }
 
+    /** Whether the session has been logged out, and keeps its connection only until the shards have confirmed that. */
+    boolean isEnding() {
+        return isConnected() && pendingLogin == null && shards.isAwaiting();
+    }
+
     /** The login that is resuming the session, or null. */
     @Nullable
     Login pendingLogin() {

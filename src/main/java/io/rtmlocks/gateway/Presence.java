@@ -112,7 +112,12 @@ final class Presence {
         if (socket != null) {
             socket.pauseReading();
         }
-        subscriptions.removeAll(session);
+        if (eviction == null) {
+            subscriptions.removeAll(session);
+        } else {
+            // A request that is sent now would announce the session as one that the user's block has let in.
+            subscriptions.abandonAll(session);
+        }
         session.goOffline();
         shardSender.announceLogout(session, eviction);
         Runnable onShardsReplied = () -> {

@@ -364,7 +364,7 @@ final class Subscriptions {
         removeAll(session, pending -> send(session, pending, pending.request()));
     }
 
-    /** The session goes on at another gateway, where its client repeats what has no reply. This one must send nothing more for it. */
+    /** The session is evicted, or goes on at another gateway. This one must send nothing more for it. */
     void abandonAll(ClientSession session) {
         removeAll(session, session.requests()::fail);
     }

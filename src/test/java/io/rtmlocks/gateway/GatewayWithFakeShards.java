@@ -25,6 +25,7 @@ import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
 import java.util.HashMap;
@@ -60,6 +61,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
 
     private final Vertx vertx = Vertx.vertx();
     private final WebSocketClient webSockets = vertx.createWebSocketClient();
+    private final HttpClient http = HttpLink.newHttpClient(vertx);
     private final NodeBus bus;
     private final Queue<Command> receivedCommands = new ConcurrentLinkedQueue<>();
     private final Promise<SessionTakeover.Confirmed> confirmation = Promise.promise();
@@ -143,6 +145,10 @@ final class GatewayWithFakeShards implements AutoCloseable {
                 .setPort(gateway.port())
                 .setURI("/rtm");
         return TestClient.connect(vertx, webSockets, options);
+    }
+
+    TestClient connectOverHttp() {
+        return TestClient.connectOverHttp(vertx, http, gateway.port());
     }
 
     /** The commands that the gateway has sent to the shard of {@link #CHANNEL}. */

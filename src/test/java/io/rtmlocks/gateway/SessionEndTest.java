@@ -7,6 +7,7 @@ import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Revocation;
 import io.rtmlocks.lock.UserBlock;
 import io.rtmlocks.version.FormatVersion;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class SessionEndTest {
 
     private static final int TIMEOUT_MS = 5_000;
+    private static final int SHORT_TIMEOUT_MS = 1_500;
     private static final Revocation REVOCATION = new Revocation("operator", "abuse");
     private static final UserBlock BLOCK =
             new UserBlock("alice", 1, Long.MAX_VALUE, new UserBlock.RefusedTokens(1, 1, 0), REVOCATION);
@@ -64,6 +66,67 @@ class SessionEndTest {
         gateway.deliverBlock(BLOCK);
 
         assertEvicts(awaitDepartures(1).get(0), REVOCATION);
+    }
+
+    /** The gateway knows the block by then, so the shard would take the session for one with a new token. */
+    @Test
+    void signOut_requestWaitsBehindASubscribe_isNotSent() {
+        TestClient alice = gateway.login("alice");
+        alice.send("subscribe", "channel", "c");
+        acquire(alice);
+
+        gateway.deliverBlock(BLOCK);
+
+        assertThat(alice.closeCode()).isEqualTo(1000);
+        assertThat(gateway.receivedCommands()).noneMatch(Command.ClientRequest.class::isInstance);
+    }
+
+    /** The leader has forgotten the rights of the session, and would refuse the request as forbidden. */
+    @Test
+    void signOut_frameWaitsForItsTurn_isNotSentAfterTheLogout() {
+        int openReadsMax = 4;
+        Map<String, String> settings = Map.of("limits.workPerSecond", "100000");
+        try (GatewayWithFakeShards other = new GatewayWithFakeShards(SHORT_TIMEOUT_MS, SHORT_TIMEOUT_MS, settings)) {
+            TestClient alice = other.login("alice");
+            for (int i = 0; i <= openReadsMax; i++) {
+                alice.send("getLock", "channel", "c");
+            }
+            awaitCommands(other, Command.ClientRequest.class, openReadsMax);
+
+            other.deliverBlock(BLOCK);
+
+            assertThat(alice.closeCode()).isEqualTo(1000);
+            assertEndsWithEviction(other.receivedCommands());
+        }
+    }
+
+    @Test
+    void signOut_idleClientSendsAgain_sessionStaysOffline() {
+        Map<String, String> settings = Map.of("session.heartbeatMs", "100ms", "session.offlineAfterMs", "500ms");
+        try (GatewayWithFakeShards other = new GatewayWithFakeShards(SHORT_TIMEOUT_MS, SHORT_TIMEOUT_MS, settings)) {
+            TestClient alice = other.connectOverHttp();
+            alice.ignoreHeartbeats();
+            alice.login("alice");
+            other.announceFirstLeaders(FormatVersion.CURRENT);
+            acquire(alice);
+            awaitCommands(other, Command.SessionOffline.class, 1);
+
+            other.deliverBlock(BLOCK);
+            alice.send("ping");
+
+            assertThat(alice.closeCode()).isEqualTo(1000);
+            assertEndsWithEviction(other.receivedCommands());
+        }
+    }
+
+    private static void assertEndsWithEviction(List<Command> commands) {
+        assertEvicts(commands.get(commands.size() - 1), REVOCATION);
+    }
+
+    private static void awaitCommands(GatewayWithFakeShards of, Class<? extends Command> type, int count) {
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> of.receivedCommands().stream().filter(type::isInstance).count() >= count);
     }
 
     @Test
