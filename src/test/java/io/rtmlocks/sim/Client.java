@@ -39,6 +39,7 @@ final class Client implements SimulatedConnection.ClientHandler {
     private String sessionId = "";
     private @Nullable SimulatedConnection connection;
     private boolean isLoggedIn;
+    private boolean isLoginPartial;
 
     /** Whether this is a reloaded page, which knows only its resume token and the ids of former requests. */
     private boolean isReloaded;
@@ -99,6 +100,11 @@ final class Client implements SimulatedConnection.ClientHandler {
 
     boolean isLoggedIn() {
         return isLoggedIn;
+    }
+
+    /** Whether the last login reply has left out a shard that was down. */
+    boolean isLoginPartial() {
+        return isLoginPartial;
     }
 
     /** Whether frames that are sent to it arrive at some time. */
@@ -386,6 +392,7 @@ final class Client implements SimulatedConnection.ClientHandler {
 
     private void onLogin(JsonObject reply) {
         isLoggedIn = true;
+        isLoginPartial = reply.containsKey("partial");
         stableSinceMillis = scheduler.nowMillis();
         String formerSessionId = sessionId;
         sessionId = reply.getString("sessionId");

@@ -227,10 +227,24 @@ final class GrantInvariants {
         }
     }
 
-    /** From the reply to a login until the next token, a session gets no lock and takes none over without the right to do so. */
+    /**
+     * From the reply to a login until the next token, a session gets no lock and takes none over without the right to do so. After a
+     * {@code partial} reply, this holds in a shard once the session has reached it.
+     */
     static final class WaitsNeedTheirRights implements Invariant {
         private final Simulation simulation;
-        private final Map<String, Rights> rightsBySession = new HashMap<>();
+        private final Map<String, AcceptedToken> tokensBySession = new HashMap<>();
+
+        /**
+         * @param lastIdBefore the requests with higher ids were made after the login reply
+         * @param reachedShards those that have accepted such a request
+         */
+        private record AcceptedToken(Rights rights, boolean isPartial, long lastIdBefore, Set<Integer> reachedShards) {
+
+            boolean isKnownTo(int shard) {
+                return !isPartial || reachedShards.contains(shard);
+            }
+        }
 
         WaitsNeedTheirRights(Simulation simulation) {
             this.simulation = simulation;
@@ -239,32 +253,41 @@ final class GrantInvariants {
         @Override
         public void onLoggedIn(Client client, long sentMillis) {
             if (simulation.wasUpgradedAt(sentMillis)) {
-                rightsBySession.put(
+                Rights rights = ClientLogins.rightsOf(client.logins().token());
+                tokensBySession.merge(
                         client.sessionId(),
-                        ClientLogins.rightsOf(client.logins().token()));
+                        new AcceptedToken(rights, client.isLoginPartial(), client.lastId(), new HashSet<>()),
+                        (earlier, later) -> later.isPartial ? earlier : later);
             }
         }
 
         @Override
         public void onRightsChanged(Client client) {
-            rightsBySession.remove(client.sessionId());
+            tokensBySession.remove(client.sessionId());
         }
 
         @Override
         public void onApplied(int shard, Command command, List<Effect> effects) {
+            if (command instanceof Command.ClientRequest request
+                    && effects.stream().noneMatch(Effect.SessionNotOnline.class::isInstance)) {
+                AcceptedToken token = tokensBySession.get(request.sessionId());
+                if (token != null && request.caller().requestId() > token.lastIdBefore) {
+                    token.reachedShards.add(shard);
+                }
+            }
             boolean isRevocation = command instanceof Command.ClientRequest client
                     && client.request().operation() == Operation.REVOKE_LOCK;
             for (Effect effect : effects) {
                 if (effect instanceof Effect.LockEventPublished published
                         && published.event().type() == LockEvent.Type.ACQUIRED) {
                     LockEvent event = published.event();
-                    check(event, Operation.ACQUIRE_LOCK);
+                    check(shard, event, Operation.ACQUIRE_LOCK);
                     boolean isFromOtherUser = !event.publisher().equals(event.previousOwner());
                     boolean isTakeOver = event.cause() == LockEvent.Cause.REVOKED
                             && !isRevocation
                             && !isRevokedByOperator(event, effects);
                     if (isTakeOver && isFromOtherUser) {
-                        check(event, Operation.REVOKE_LOCK);
+                        check(shard, event, Operation.REVOKE_LOCK);
                     }
                 }
             }
@@ -285,9 +308,10 @@ final class GrantInvariants {
             return revoker.equals(NameRules.OPERATOR);
         }
 
-        private void check(LockEvent acquired, Operation operation) {
+        private void check(int shard, LockEvent acquired, Operation operation) {
             String sessionId = simulation.grants().get(GrantLedger.grantOf(acquired)).sessionId;
-            Rights rights = rightsBySession.getOrDefault(sessionId, Rights.ALL);
+            AcceptedToken token = tokensBySession.get(sessionId);
+            Rights rights = token != null && token.isKnownTo(shard) ? token.rights : Rights.ALL;
             if (!rights.allows(operation, acquired.channel().name(), acquired.lockName())) {
                 fail("%s has no right to %s: %s", sessionId, operation.op(), acquired);
             }
