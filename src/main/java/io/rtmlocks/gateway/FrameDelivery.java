@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.TextFrame;
+import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.wire.FrameWriter;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +91,14 @@ final class FrameDelivery {
         queuedFrames.clear();
         losses.forEach(this::sendOrQueue);
         frames.forEach(this::send);
+    }
+
+    /** Drops the queued replies that report a success in these channels. The client repeats their requests, as after any lost reply. */
+    void dropSuccesses(Predicate<ChannelKey> isMeant) {
+        queuedFrames.removeIf(frame -> {
+            ChannelKey channel = FrameWriter.channelOfSuccess(frame);
+            return channel != null && isMeant.test(channel);
+        });
     }
 
     /** Whether frames reach the client now, and not on a connection that the session gets later. */

@@ -344,6 +344,10 @@ final class Login {
                 out.flag("partial", true);
             }
         });
+        if (session.shards().isPartlyReported()) {
+            ShardSender sender = gateway.shardSender();
+            session.delivery().dropSuccesses(channel -> session.shards().isAbsent(sender.shardOf(channel)));
+        }
         session.delivery().release();
         gateway.publicUrls().sendTo(session);
         connection.scheduleTokenExpiry(session.access(), false);

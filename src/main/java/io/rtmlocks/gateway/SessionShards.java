@@ -169,6 +169,14 @@ final class SessionShards {
         return !unreportedShards.isEmpty();
     }
 
+    /**
+     * Whether the shard was down at the last login, and has had no leader since. It may owe the session a {@code LOCK_LOST}, so the client
+     * must not learn of a grant there: it would count the ttl from that login.
+     */
+    boolean isAbsent(int shard) {
+        return absentShards.get(shard);
+    }
+
     void onStateLost() {
         hasLostState = true;
     }

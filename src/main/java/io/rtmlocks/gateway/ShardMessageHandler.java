@@ -143,6 +143,10 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (gateway.subscriptions().takesReply(session, effect)) {
             return;
         }
+        if (session.shards().isAbsent(currentShard) && effect.stampedReply().reply().rejection() == null) {
+            // A delayed message of the lost leader. The request stays pending, and the next leader repeats the reply after the losses.
+            return;
+        }
         PendingRequest pending = session.requests().complete(effect.requestId());
         Login login = session.pendingLogin();
         boolean isFirstDuringTakeover = login != null && login.isFirstReplyDuringTakeover(effect.requestId());

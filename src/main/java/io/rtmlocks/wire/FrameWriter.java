@@ -2,6 +2,7 @@
 package io.rtmlocks.wire;
 
 import io.rtmlocks.lock.ChannelKey;
+import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Described;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockView;
@@ -9,7 +10,9 @@ import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.StampedReply;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes every frame the service sends. Frames are ASCII: what is not is escaped, so that no text can be damaged. */
@@ -27,6 +30,21 @@ public final class FrameWriter {
                         ErrorCode.of(rejected.rejection().kind()).forOperation(rejected.operation()),
                         reply)
                 : success(id, stampedReply.utcMillis(), reply);
+    }
+
+    /**
+     * Reads back what {@link #reply} has written: gateways pass queued frames on to each other as text.
+     *
+     * @return null unless the frame is the reply of a shard to a request that succeeded
+     */
+    public static @Nullable ChannelKey channelOfSuccess(String frame) {
+        Map<String, Object> fields = new HashMap<>();
+        boolean isSuccess = FrameReader.read(frame, fields) == null && Long.valueOf(0).equals(fields.get("errorCode"));
+        return isSuccess
+                        && fields.get("channelType") instanceof String type
+                        && fields.get("channel") instanceof String name
+                ? new ChannelKey(ChannelType.valueOf(type), name)
+                : null;
     }
 
     /** A request succeeded. */

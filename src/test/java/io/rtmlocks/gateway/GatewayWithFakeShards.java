@@ -17,6 +17,7 @@ import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.Times;
 import io.rtmlocks.lock.UserBlock;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
@@ -33,6 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 
 /** A gateway without shards: the test sends their messages. A login token is one line of rights. */
 final class GatewayWithFakeShards implements AutoCloseable {
@@ -58,6 +62,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
             Map.entry("limits.subscriptionsPerSession", "10"),
             Map.entry("limits.inFlightPerSession", "10"));
     private static final String LEADER = "node.that-is-not-there";
+    private static final long SKIP_MILLIS = 500;
 
     private final Vertx vertx = Vertx.vertx();
     private final WebSocketClient webSockets = vertx.createWebSocketClient();
@@ -65,6 +70,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
     private final NodeBus bus;
     private final Queue<Command> receivedCommands = new ConcurrentLinkedQueue<>();
     private final Promise<SessionTakeover.Confirmed> confirmation = Promise.promise();
+    private final AtomicLong skippedNanos = new AtomicLong();
     private final GatewayVerticle gateway;
     private boolean hasLeaders;
 
@@ -94,7 +100,10 @@ final class GatewayWithFakeShards implements AutoCloseable {
                         Access.withoutToken(user, token == null ? Rights.ALL : Rights.of(List.of(token)), null)),
                 TicketSigner.ofSecret("", ""),
                 bus,
-                NodeClocks.SYSTEM,
+                new NodeClocks(
+                        NodeClocks.SYSTEM.utcMillis(),
+                        () -> NodeClocks.SYSTEM.nanos().getAsLong() + skippedNanos.get(),
+                        NodeClocks.SYSTEM.random()),
                 Meters.unexported());
         vertx.eventBus().<byte[]>consumer(LEADER, message -> receive(message.body()));
         RunningNode.await(vertx.deployVerticle(gateway));
@@ -111,6 +120,21 @@ final class GatewayWithFakeShards implements AutoCloseable {
             }
             awaitProcessed();
         }
+    }
+
+    /** Lets time pass quickly while only the other shards announce their leaders, until logins no longer wait for this one. */
+    void loseShard() {
+        long endNanos = skippedNanos.get() + TimeUnit.MILLISECONDS.toNanos(2L * Times.FAILURE_DETECTION_MILLIS);
+        Awaitility.await().until(() -> {
+            long nanos = skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(SKIP_MILLIS));
+            for (int shard = 0; shard < SHARDS; shard++) {
+                if (shard != SHARD) {
+                    bus.broadcast(new LeaderAnnouncement(shard, "", 1, LEADER, List.of(), FormatVersion.CURRENT));
+                }
+            }
+            awaitProcessed();
+            return nanos >= endNanos;
+        });
     }
 
     private void receive(byte[] message) {
