@@ -219,14 +219,22 @@ final class Simulation {
             scheduler.runUntil(nowMillis() + 1_000);
         }
         scheduler.runUntil(nowMillis() + 3_000);
-        for (int second = 0; second < LAST_MOVE_SECONDS_MAX && !isHealthy(); second++) {
-            scheduler.runUntil(nowMillis() + 1_000);
-        }
-        for (int millis = 0; millis < LAST_ENTRY_MILLIS_MAX && !isAllReceived(); millis += LAST_ENTRY_STEP_MILLIS) {
-            scheduler.runUntil(nowMillis() + LAST_ENTRY_STEP_MILLIS);
-        }
+        finishMovesAndEntries();
         notifyInvariants(Invariant::checkAtEnd);
         ConsensusFailures.check();
+    }
+
+    /** A replica may begin to move while the last entries arrive. All moves together have one time limit. */
+    private void finishMovesAndEntries() {
+        long deadlineMillis = nowMillis() + LAST_MOVE_SECONDS_MAX * 1_000L;
+        do {
+            while (nowMillis() < deadlineMillis && !isHealthy()) {
+                scheduler.runUntil(nowMillis() + 1_000);
+            }
+            for (int millis = 0; millis < LAST_ENTRY_MILLIS_MAX && !isAllReceived(); millis += LAST_ENTRY_STEP_MILLIS) {
+                scheduler.runUntil(nowMillis() + LAST_ENTRY_STEP_MILLIS);
+            }
+        } while (nowMillis() < deadlineMillis && !isHealthy());
     }
 
     /** Restarts the nodes that have the earlier release or are drained, one after another. */
