@@ -8,6 +8,7 @@ import io.rtmlocks.lock.Call;
 import io.rtmlocks.lock.Caller;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.Rejection;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
@@ -17,9 +18,11 @@ import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +40,11 @@ import org.jspecify.annotations.Nullable;
  * the caller disconnects                  |                            |   lease that nobody will ever know of
  * </pre>
  *
- * Confined to the gateway's context.
+ * <p>A reply does not say which attempt it answers, and one for an earlier attempt may promise a lease that has ended since. While such a
+ * reply can be under way, a retry is sent behind a barrier: a {@code SessionOffline} in its own epoch, which changes nothing and which the
+ * shard confirms. The retry accepts no lease before that confirmation.
+ *
+ * <p>Confined to the gateway's context.
  */
 final class ShardCalls {
 
@@ -55,6 +62,7 @@ final class ShardCalls {
     /** Attempts with the same idempotency key have the same session. */
     private final Map<String, List<Attempt>> attemptsBySession = new LinkedHashMap<>();
 
+    private final Set<Caller> behindBarrier = new HashSet<>();
     private boolean isDraining;
 
     private record Attempt(
@@ -89,7 +97,15 @@ final class ShardCalls {
                     new Problem(ErrorCode.UNAVAILABLE, "this node is stopping: send the request to another one"));
         }
         long retentionMillis = hasKey ? RETENTION_WITH_KEY_MILLIS : RETENTION_WITHOUT_KEY_MILLIS;
-        long blockMillis = shardSender.sendBlockOf(userId, shardSender.shardOf(request.channel()));
+        int shard = shardSender.shardOf(request.channel());
+        String sessionId = caller.sessionId();
+        if (promisesLease(request)
+                && (attemptsBySession.containsKey(sessionId)
+                        || shardSender.stream(shard).hasDepartureOf(sessionId))) {
+            behindBarrier.add(caller);
+            shardSender.send(shard, new Command.SessionOffline(sessionId, caller.epoch()));
+        }
+        long blockMillis = shardSender.sendBlockOf(userId, shard);
         Call call = new Call(userId, address, retentionMillis, blockMillis);
         Attempt attempt = new Attempt(
                 new Command.ClientRequest(caller, request, call),
@@ -97,11 +113,14 @@ final class ShardCalls {
                 new PendingRequest(caller.requestId(), request, false, meters.nowNanos()),
                 timers.millis(),
                 Promise.promise());
-        attemptsBySession
-                .computeIfAbsent(caller.sessionId(), id -> new ArrayList<>(1))
-                .add(attempt);
+        attemptsBySession.computeIfAbsent(sessionId, id -> new ArrayList<>(1)).add(attempt);
         shardSender.send(attempt.command, attempt.pending);
         return attempt.reply.future();
+    }
+
+    /** Whether the request takes a lease or extends one. */
+    private static boolean promisesLease(Request request) {
+        return request.operation() == Operation.ACQUIRE_LOCK;
     }
 
     private List<Attempt> find(String sessionId, Predicate<Caller> isMeant) {
@@ -125,8 +144,17 @@ final class ShardCalls {
 
     // Messages of shards
 
+    /** No reply of the former stream is accepted any more, so none needs a barrier. */
     void onStreamStarted(int shard) {
-        allOf(shard).forEach(attempt -> shardSender.send(attempt.command, attempt.pending));
+        for (Attempt attempt : allOf(shard)) {
+            behindBarrier.remove(attempt.command.caller());
+            shardSender.send(attempt.command, attempt.pending);
+        }
+    }
+
+    void onOfflineApplied(Effect.OfflineApplied effect) {
+        find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())
+                .forEach(attempt -> behindBarrier.remove(attempt.command.caller()));
     }
 
     void onRefused(CommandBatch.Refused refused) {
@@ -147,7 +175,9 @@ final class ShardCalls {
             onNotApplied(effect.sessionId(), effect.requestId(), rejection.reason(), cause.name());
             return;
         }
-        for (Attempt attempt : find(effect.sessionId(), caller -> caller.requestId() == effect.requestId())) {
+        Predicate<Caller> isAnswered = caller ->
+                caller.requestId() == effect.requestId() && (rejection != null || !behindBarrier.contains(caller));
+        for (Attempt attempt : find(effect.sessionId(), isAnswered)) {
             if (!attempt.request().mayWait()) {
                 meters.recordLatency(
                         attempt.request().operation(), meters.nowNanos() - attempt.pending.receivedNanos());
@@ -215,7 +245,9 @@ final class ShardCalls {
 
     private void giveUp(Attempt attempt, boolean isPossiblyApplied, String reason, @Nullable String cause) {
         boolean isUnknown = isPossiblyApplied && !attempt.command.isReadOnly();
-        if (isUnknown && attempt.request() instanceof Request.AcquireLock) {
+        boolean needsDeparture =
+                attempt.hasKey ? promisesLease(attempt.request()) : attempt.request() instanceof Request.AcquireLock;
+        if (isUnknown && needsDeparture) {
             Caller caller = attempt.command.caller();
             shardSender.announceDeparture(
                     attempt.request().channel(),
@@ -236,6 +268,7 @@ final class ShardCalls {
     }
 
     private void remove(Attempt attempt, @Nullable ErrorCode error) {
+        behindBarrier.remove(attempt.command.caller());
         attemptsBySession.computeIfPresent(attempt.command.sessionId(), (id, attempts) -> {
             attempts.remove(attempt);
             return attempts.isEmpty() ? null : attempts;

@@ -143,8 +143,10 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (gateway.subscriptions().takesReply(session, effect)) {
             return;
         }
-        if (session.shards().isAbsent(currentShard) && effect.stampedReply().reply().rejection() == null) {
-            // A delayed message of the lost leader. The request stays pending, and the next leader repeats the reply after the losses.
+        if (session.shards().isAbsent(currentShard)
+                && effect.stampedReply().reply().rejection() == null) {
+            // A delayed message of the lost leader. The request stays pending, and the next leader repeats the reply
+            // after the losses.
             return;
         }
         PendingRequest pending = session.requests().complete(effect.requestId());
@@ -361,6 +363,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
 
     @Override
     public void offlineApplied(Effect.OfflineApplied effect) {
+        gateway.calls().onOfflineApplied(effect);
         presenceReports.onOfflineApplied(currentShard, effect);
     }
 

@@ -107,7 +107,7 @@ public final class ApiClient {
     }
 
     /** Sends a request on a connection that the caller can close. */
-    Socket sendRaw(String method, String path, String body) throws IOException {
+    public Socket sendRaw(String method, String path, String body) throws IOException {
         StringBuilder head = new StringBuilder(method + " " + Route.ROOT + path + " HTTP/1.1\r\nHost: localhost\r\n");
         headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
