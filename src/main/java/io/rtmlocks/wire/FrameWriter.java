@@ -39,7 +39,8 @@ public final class FrameWriter {
      */
     public static @Nullable ChannelKey channelOfSuccess(String frame) {
         Map<String, Object> fields = new HashMap<>();
-        boolean isSuccess = FrameReader.read(frame, fields) == null && Long.valueOf(0).equals(fields.get("errorCode"));
+        boolean isSuccess =
+                FrameReader.read(frame, fields) == null && Long.valueOf(0).equals(fields.get("errorCode"));
         return isSuccess
                         && fields.get("channelType") instanceof String type
                         && fields.get("channel") instanceof String name

@@ -126,7 +126,8 @@ class SessionEndTest {
     private static void awaitCommands(GatewayWithFakeShards of, Class<? extends Command> type, int count) {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> of.receivedCommands().stream().filter(type::isInstance).count() >= count);
+                .until(() ->
+                        of.receivedCommands().stream().filter(type::isInstance).count() >= count);
     }
 
     @Test

@@ -55,6 +55,8 @@ class SessionRegistryTest {
 
     private static ClientSession newSession() {
         return new ClientSession(
-                "s", "alice", Authenticator.ANONYMOUS.authenticate("alice", null).result());
+                "s",
+                "alice",
+                Authenticator.ANONYMOUS.authenticate("alice", null).result());
     }
 }
