@@ -601,76 +601,88 @@ final class Simulation {
 
     /** Adds the recording of committed commands to a state machine. */
     ShardLog.ShardStateMachine withHistory(int shard, String replica, ShardLog.ShardStateMachine stateMachine) {
-        return new ShardLog.ShardStateMachine() {
-            @Override
-            public void apply(long index, Moment moment, String gateway, Command command) {
-                Command applied = defect.applied(replica, command);
-                onApplied(shard, replica, index, moment, applied);
-                stateMachine.apply(index, moment, gateway, applied);
-            }
+        return new RecordingStateMachine(shard, replica, stateMachine);
+    }
 
-            @Override
-            public void read(Moment moment, String gateway, Command command) {
-                onRead(shard, replica, moment, command);
-                stateMachine.read(moment, gateway, command);
-            }
+    private final class RecordingStateMachine implements ShardLog.ShardStateMachine {
+        private final int shard;
+        private final String replica;
+        private final ShardLog.ShardStateMachine stateMachine;
 
-            @Override
-            public TableLimits limits() {
-                return stateMachine.limits();
-            }
+        RecordingStateMachine(int shard, String replica, ShardLog.ShardStateMachine stateMachine) {
+            this.shard = shard;
+            this.replica = replica;
+            this.stateMachine = stateMachine;
+        }
 
-            @Override
-            public int version() {
-                return stateMachine.version();
-            }
+        @Override
+        public void apply(long index, Moment moment, String gateway, Command command) {
+            Command applied = defect.applied(replica, command);
+            onApplied(shard, replica, index, moment, applied);
+            stateMachine.apply(index, moment, gateway, applied);
+        }
 
-            @Override
-            public SnapshotScan scan() {
-                return stateMachine.scan();
-            }
+        @Override
+        public void read(Moment moment, String gateway, Command command) {
+            onRead(shard, replica, moment, command);
+            stateMachine.read(moment, gateway, command);
+        }
 
-            @Override
-            public long forgottenReplies() {
-                return stateMachine.forgottenReplies();
-            }
+        @Override
+        public TableLimits limits() {
+            return stateMachine.limits();
+        }
 
-            @Override
-            public boolean lacksEarlierCommand() {
-                return stateMachine.lacksEarlierCommand();
-            }
+        @Override
+        public int version() {
+            return stateMachine.version();
+        }
 
-            @Override
-            public void onLogFailed(Throwable failure) {
-                count("stopped replicas");
-                if (loadFault == LoadFault.NONE) {
-                    scheduler.fail(failure);
-                }
-                stateMachine.onLogFailed(failure);
-            }
+        @Override
+        public SnapshotScan scan() {
+            return stateMachine.scan();
+        }
 
-            @Override
-            public void install(@Nullable LoadedTable loaded) {
-                stateMachine.install(loaded);
-            }
+        @Override
+        public long forgottenReplies() {
+            return stateMachine.forgottenReplies();
+        }
 
-            @Override
-            public void onLeader(int term) {
-                count("leaders");
-                stateMachine.onLeader(term);
-            }
+        @Override
+        public boolean lacksEarlierCommand() {
+            return stateMachine.lacksEarlierCommand();
+        }
 
-            @Override
-            public void onFollower() {
-                stateMachine.onFollower();
+        @Override
+        public void onLogFailed(Throwable failure) {
+            count("stopped replicas");
+            if (loadFault == LoadFault.NONE) {
+                scheduler.fail(failure);
             }
+            stateMachine.onLogFailed(failure);
+        }
 
-            @Override
-            public void onCommandsDropped(String gateway) {
-                count("commands dropped");
-                stateMachine.onCommandsDropped(gateway);
-            }
-        };
+        @Override
+        public void install(@Nullable LoadedTable loaded) {
+            stateMachine.install(loaded);
+        }
+
+        @Override
+        public void onLeader(int term) {
+            count("leaders");
+            stateMachine.onLeader(term);
+        }
+
+        @Override
+        public void onFollower() {
+            stateMachine.onFollower();
+        }
+
+        @Override
+        public void onCommandsDropped(String gateway) {
+            count("commands dropped");
+            stateMachine.onCommandsDropped(gateway);
+        }
     }
 
     private void onApplied(int shard, String replica, long index, Moment moment, Command command) {
