@@ -228,23 +228,17 @@ final class GrantInvariants {
     }
 
     /**
-     * From the reply to a login until the next token, a session gets no lock and takes none over without the right to do so. After a
-     * {@code partial} reply, this holds in a shard once the session has reached it.
+     * From the reply to a login until the next token, a session gets no lock and takes none over without the right to do so, in each shard
+     * that has heard of the token (protocol.md §2). A complete login reaches the shards that knew the session before it was sent, and a
+     * later request reaches its own.
      */
     static final class WaitsNeedTheirRights implements Invariant {
         private final Simulation simulation;
         private final Map<String, AcceptedToken> tokensBySession = new HashMap<>();
+        private final Map<String, Map<Integer, Long>> knownSinceMillis = new HashMap<>();
 
-        /**
-         * @param lastIdBefore the requests with higher ids were made after the login reply
-         * @param reachedShards those that have accepted such a request
-         */
-        private record AcceptedToken(Rights rights, boolean isPartial, long lastIdBefore, Set<Integer> reachedShards) {
-
-            boolean isKnownTo(int shard) {
-                return !isPartial || reachedShards.contains(shard);
-            }
-        }
+        /** @param lastIdBefore the requests with higher ids were made after the login reply */
+        private record AcceptedToken(Rights rights, long lastIdBefore, Set<Integer> reachedShards) {}
 
         WaitsNeedTheirRights(Simulation simulation) {
             this.simulation = simulation;
@@ -254,10 +248,13 @@ final class GrantInvariants {
         public void onLoggedIn(Client client, long sentMillis) {
             if (simulation.wasUpgradedAt(sentMillis)) {
                 Rights rights = ClientLogins.rightsOf(client.logins().token());
-                tokensBySession.merge(
-                        client.sessionId(),
-                        new AcceptedToken(rights, client.isLoginPartial(), client.lastId(), new HashSet<>()),
-                        (earlier, later) -> later.isPartial ? earlier : later);
+                AcceptedToken token = tokensBySession.computeIfAbsent(
+                        client.sessionId(), id -> new AcceptedToken(rights, client.lastId(), new HashSet<>()));
+                knownSinceMillis.getOrDefault(client.sessionId(), Map.of()).forEach((shard, sinceMillis) -> {
+                    if (sinceMillis < sentMillis && !client.isLoginPartial()) {
+                        token.reachedShards.add(shard);
+                    }
+                });
             }
         }
 
@@ -268,7 +265,11 @@ final class GrantInvariants {
 
         @Override
         public void onApplied(int shard, Command command, List<Effect> effects) {
-            if (command instanceof Command.ClientRequest request
+            if (command instanceof Command.SessionOnline online) {
+                knownSinceMillis
+                        .computeIfAbsent(online.sessionId(), id -> new HashMap<>())
+                        .putIfAbsent(shard, simulation.nowMillis());
+            } else if (command instanceof Command.ClientRequest request
                     && effects.stream().noneMatch(Effect.SessionNotOnline.class::isInstance)) {
                 AcceptedToken token = tokensBySession.get(request.sessionId());
                 if (token != null && request.caller().requestId() > token.lastIdBefore) {
@@ -311,7 +312,7 @@ final class GrantInvariants {
         private void check(int shard, LockEvent acquired, Operation operation) {
             String sessionId = simulation.grants().get(GrantLedger.grantOf(acquired)).sessionId;
             AcceptedToken token = tokensBySession.get(sessionId);
-            Rights rights = token != null && token.isKnownTo(shard) ? token.rights : Rights.ALL;
+            Rights rights = token != null && token.reachedShards.contains(shard) ? token.rights : Rights.ALL;
             if (!rights.allows(operation, acquired.channel().name(), acquired.lockName())) {
                 fail("%s has no right to %s: %s", sessionId, operation.op(), acquired);
             }
