@@ -58,7 +58,25 @@ final class GroupMembership {
         RaftEndpoint self = node.getLocalEndpoint();
         return voters().contains(self)
                 || (effective.getVotingMembers().contains(self)
-                        && ReplicaEndpoint.groupOf(effective).equals(reportedGroup));
+                        && effectiveGroup().equals(reportedGroup));
+    }
+
+    /**
+     * Whether an uncommitted change has left this replica with a group whose majority is gone for good. It cannot be elected, and it
+     * refuses its vote to the replicas that lack the change, although they may be a majority of the committed group.
+     */
+    boolean isStranded() {
+        RaftGroupMembers effective = node.getEffectiveMembers();
+        if (effective.getLogIndex() == node.getCommittedMembers().getLogIndex()) {
+            return false;
+        }
+        List<ReplicaEndpoint> voters = ReplicaEndpoint.listOf(effective.getVotingMembers());
+        return voters.stream().filter(each -> !repair.isEarlier(each)).count() <= voters.size() / 2;
+    }
+
+    /** The last group in the log, committed or not. Elections and commits need its majority. */
+    ReplicaGroup effectiveGroup() {
+        return ReplicaEndpoint.groupOf(node.getEffectiveMembers());
     }
 
     ReplicaGroup group() {

@@ -67,6 +67,15 @@ final class MembershipRepair {
         endpointsByNode = Map.copyOf(currentEndpoints);
     }
 
+    /** Whether the node has started again without the state of this member. */
+    boolean isEarlier(ReplicaEndpoint member) {
+        return endpointsByNode.containsKey(member.node()) && !isCurrent(member);
+    }
+
+    private boolean isCurrent(ReplicaEndpoint member) {
+        return member.equals(endpointsByNode.get(member.node()));
+    }
+
     /**
      * Sets the nodes that are to have a replica.
      *
@@ -126,11 +135,6 @@ final class MembershipRepair {
                     learners.stream()
                             .filter(each -> (isPlanCurrent && !planned.contains(each.node()))
                                     || (isEarlier(each) && (learners.size() == LEARNERS_MAX || hasOtherMember(each)))));
-        }
-
-        /** Whether the node has started again without the state of this member. */
-        private boolean isEarlier(ReplicaEndpoint member) {
-            return endpointsByNode.containsKey(member.node()) && !isCurrent(member);
         }
 
         private boolean hasOtherMember(ReplicaEndpoint member) {
@@ -195,10 +199,6 @@ final class MembershipRepair {
             List<ReplicaEndpoint> others =
                     voters.stream().filter(each -> !each.equals(member)).toList();
             return others.stream().filter(this::isUp).count() > others.size() / 2;
-        }
-
-        private boolean isCurrent(ReplicaEndpoint member) {
-            return member.equals(endpointsByNode.get(member.node()));
         }
 
         /** Whether the member has accepted entries of this leader, and still responds. */

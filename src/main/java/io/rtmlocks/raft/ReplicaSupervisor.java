@@ -226,9 +226,14 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
+    /** A stranded replica with files still counts, or the shard would recover from an older copy than this one. */
     @Override
     public boolean isVoter() {
-        return log == null ? wasVoter : log.membership().isVoter();
+        if (log == null) {
+            return wasVoter;
+        }
+        GroupMembership membership = log.membership();
+        return membership.isVoter() && (storage != null || !membership.isStranded());
     }
 
     @Override
@@ -328,6 +333,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     @Override
     public ReplicaGroup group() {
         return log == null ? ReplicaGroup.NONE : log.membership().group();
+    }
+
+    ReplicaGroup effectiveGroup() {
+        return log == null ? ReplicaGroup.NONE : log.membership().effectiveGroup();
     }
 
     /** The replica may not know the leader that has to add it. One that the shard does not need reminds only the group, and seldom. */
