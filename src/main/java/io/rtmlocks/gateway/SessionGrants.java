@@ -55,14 +55,6 @@ final class SessionGrants {
         }
     }
 
-    /** Whether the session has a later grant of the same lock, so that this one has certainly ended. */
-    boolean hasLaterThan(GrantRef grant) {
-        return !shardsByGrant.containsKey(grant)
-                && in(grant.channel())
-                        .anyMatch(each ->
-                                each.lockName().equals(grant.lockName()) && each.fencingToken() > grant.fencingToken());
-    }
-
     boolean hasAny() {
         return !shardsByGrant.isEmpty();
     }

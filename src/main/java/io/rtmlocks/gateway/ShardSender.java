@@ -9,7 +9,6 @@ import io.rtmlocks.gateway.PendingRequests.PendingRequest;
 import io.rtmlocks.lock.Caller;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Revocation;
 import io.rtmlocks.lock.Times;
@@ -113,21 +112,8 @@ final class ShardSender {
                 shard,
                 new Command.ClientRequest(
                         session.caller(requestId),
-                        withoutNeedlessAcquireId(session, request)
-                                .forVersion(stream(shard).version())),
+                        request.forVersion(stream(shard).version())),
                 pending);
-    }
-
-    /**
-     * A release that names an ended grant by its token can end nothing. If the shard has dropped its reply, it would still execute the
-     * release again whenever {@code acquireId} covers the present grant, and so give a second answer (protocol.md §4, rule 6).
-     */
-    private static Request withoutNeedlessAcquireId(ClientSession session, Request request) {
-        if (request instanceof Request.ReleaseLock release && release.fencingToken() != 0 && release.acquireId() != 0) {
-            GrantRef named = new GrantRef(release.channel(), release.lockName(), release.fencingToken());
-            return session.grants().hasLaterThan(named) ? release.withoutAcquireId() : release;
-        }
-        return request;
     }
 
     /** Sends or repeats a call. */

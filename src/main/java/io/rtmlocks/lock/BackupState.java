@@ -137,7 +137,8 @@ final class BackupState {
                 owner.acquireId(),
                 owner.previousToken(),
                 owner.holdStart(),
-                owner.acquireReply());
+                owner.acquireReply(),
+                owner.answeredUpToId());
     }
 
     /** The session of a lease keeps its reply, for a retry of the request. */

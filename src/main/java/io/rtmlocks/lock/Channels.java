@@ -60,6 +60,13 @@ final class Channels {
         return nonEmpty.get(key);
     }
 
+    /** @return null unless the session owns the lock */
+    @Nullable
+    Owner findGrant(ChannelKey key, String lockName, Session session) {
+        Lock lock = findLock(key, lockName);
+        return lock == null ? null : lock.grantOf(session);
+    }
+
     /** @return null when there is no such lock */
     @Nullable
     Lock findLock(ChannelKey key, String lockName) {

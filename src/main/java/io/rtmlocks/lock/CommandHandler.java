@@ -60,11 +60,10 @@ final class CommandHandler implements Command.Visitor {
     /** @return the answer to a request whose reply may have been dropped; null for a release that is plainly not executed yet */
     private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
-        Lock lock = context.channels.findLock(request.channel(), request.lockName());
-        Owner own = lock == null ? null : lock.grantOf(session);
+        Owner own = context.channels.findGrant(request.channel(), request.lockName(), session);
         if (own != null
                 && request instanceof Request.ReleaseLock release
-                && (release.fencingToken() == own.fencingToken || release.acquireId() >= Math.max(1, own.acquireId))) {
+                && own.isNewRelease(release, context.requestId())) {
             return null;
         }
         StampedReply kept = own != null && own.acquireId == context.requestId() ? own.acquireReply : null;

@@ -341,6 +341,7 @@ final class Lock implements Deadline.Subject {
         lastToken = context.knows(FormatVersion.GRANT_HISTORY) ? fencingToken : 0;
         addOwner(owner);
         owner.acquiredBy(acquireId, context);
+        owner.noteAnswered(session.replyCache.highestCachedRequestId(), context);
         owner.reportGrant(true, context);
         if (!session.waiters.isEmpty() || !queue.isEmpty()) {
             Settlement settlement = context.settlement();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.version.FormatVersion;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.util.Objects;
@@ -26,6 +27,9 @@ final class Owner {
     /** The reply to that request, once the session's cache has had to drop it. */
     @Nullable
     StampedReply acquireReply;
+
+    /** The session has had no answer to a release of this lock with a higher id; 0 before {@link FormatVersion#RELEASES_ONCE}. */
+    long answeredUpToId;
 
     /** No earlier grant of the lock had a higher token; 0 if that is not known. */
     long previousToken;
@@ -92,6 +96,18 @@ final class Owner {
             acquireId = requestId;
             setAcquireReply(null);
         }
+    }
+
+    void noteAnswered(long requestId, ApplyContext context) {
+        if (context.knows(FormatVersion.RELEASES_ONCE)) {
+            answeredUpToId = Math.max(answeredUpToId, requestId);
+        }
+    }
+
+    /** Whether the release names this grant, and cannot have been executed before. */
+    boolean isNewRelease(Request.ReleaseLock release, long requestId) {
+        boolean isNamed = release.fencingToken() == fencingToken || release.acquireId() >= Math.max(1, acquireId);
+        return isNamed && requestId > answeredUpToId;
     }
 
     void setAcquireReply(@Nullable StampedReply reply) {

@@ -85,8 +85,7 @@ final class ReplyBudget {
     }
 
     private static void passToGrant(Snapshot.CachedReply cached, Session session, ApplyContext context) {
-        Lock lock = context.channels.findLock(cached.stampedReply().reply().channel(), cached.lockName());
-        Owner own = lock == null ? null : lock.grantOf(session);
+        Owner own = context.channels.findGrant(cached.stampedReply().reply().channel(), cached.lockName(), session);
         if (own != null && own.acquireId == cached.requestId()) {
             context.openScans.beforeChange(own.lock);
             own.setAcquireReply(cached.stampedReply());

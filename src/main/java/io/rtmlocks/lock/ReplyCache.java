@@ -3,7 +3,6 @@ package io.rtmlocks.lock;
 
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,10 +134,7 @@ final class ReplyCache {
 
     /** @return the highest request id with a cached reply, 0 for none */
     long highestCachedRequestId() {
-        if (size == 0) {
-            return 0;
-        }
-        return rowsById == null ? highestRequestId : Collections.max(rowsById.keySet());
+        return size == 0 ? 0 : highestRequestId;
     }
 
     /** @return the cached replies, the oldest first, as an immutable list that creates its elements on access */
@@ -211,11 +207,18 @@ final class ReplyCache {
             // The row may stay unused for long, and a reply can be large.
             setReference(oldestRow, REPLY, InlineReply.RELEASED);
         }
+        long requestId = number(oldestRow, REQUEST_ID);
         if (rowsById != null) {
-            rowsById.remove(number(oldestRow, REQUEST_ID), oldestRow);
+            rowsById.remove(requestId, oldestRow);
         }
         oldestRow = row(1);
         size--;
+        if (requestId == highestRequestId) {
+            highestRequestId = Long.MIN_VALUE;
+            for (int index = 0; index < size; index++) {
+                highestRequestId = Math.max(highestRequestId, number(row(index), REQUEST_ID));
+            }
+        }
         if (size < capacity / SHRINK_DIVISOR && capacity > ROWS_MIN) {
             resize(capacity / 2);
         }

@@ -258,11 +258,9 @@ public sealed interface Request {
 
         @Override
         public Request forVersion(int version) {
-            return version >= FormatVersion.EXPLICIT_GRANTS ? this : withoutAcquireId();
-        }
-
-        public ReleaseLock withoutAcquireId() {
-            return new ReleaseLock(channel, lockName, fencingToken, lockNames, to, keep, 0);
+            return version >= FormatVersion.EXPLICIT_GRANTS
+                    ? this
+                    : new ReleaseLock(channel, lockName, fencingToken, lockNames, to, keep, 0);
         }
 
         @Override

@@ -155,6 +155,10 @@ final class RequestExecution {
     }
 
     private void releaseLock(Request.ReleaseLock request) {
+        Owner own = channels.findGrant(request.channel(), request.lockName(), session);
+        if (own != null) {
+            own.noteAnswered(context.requestId(), context);
+        }
         if (request.hasList()) {
             releaseAll(request);
         } else {

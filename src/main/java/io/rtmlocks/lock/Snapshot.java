@@ -100,7 +100,8 @@ public record Snapshot(
             @Since(14) long acquireId,
             @Since(15) long previousToken,
             @Since(15) Hold.@Nullable Start holdStart,
-            @Since(15) @Nullable StampedReply acquireReply) {}
+            @Since(15) @Nullable StampedReply acquireReply,
+            @Since(16) long answeredUpToId) {}
 
     /** How the lock outlives its session, see {@link Keep}. */
     public record KeepState(
@@ -288,7 +289,8 @@ public record Snapshot(
                 owner.acquireId,
                 owner.previousToken,
                 owner.holdStart,
-                owner.acquireReply);
+                owner.acquireReply,
+                owner.answeredUpToId);
     }
 
     private static @Nullable KeepState stateOf(@Nullable Keep keep) {

@@ -76,6 +76,7 @@ final class SnapshotRestorer {
         owner.isEnding = state.isEnding();
         owner.acquireId = state.acquireId();
         owner.acquireReply = state.acquireReply();
+        owner.answeredUpToId = state.answeredUpToId();
         owner.previousToken = state.previousToken();
         owner.holdStart = state.holdStart();
         if (state.keep() != null) {

@@ -15,7 +15,7 @@ public final class FormatVersion {
      * The format of this build. It equals the last released format, which is frozen, until a change opens the next one by adding 1 here.
      * {@code src/test/resources/wire/released-formats.txt} lists the released formats; add-a-field.md explains the steps.
      */
-    public static final int CURRENT = 15;
+    public static final int CURRENT = 16;
 
     /**
      * The oldest version that can stand in a message. The release with version 12 writes this one into its Raft messages and into
@@ -40,6 +40,9 @@ public final class FormatVersion {
 
     /** The version since which a table keeps a journal, and a hold outlasts the grant with which it began. */
     public static final int JOURNAL = 15;
+
+    /** The version since which a release is not executed again after its reply has been dropped to save memory. */
+    public static final int RELEASES_ONCE = 16;
 
     /** The version that this process uses. Tests make a node behave like one of an earlier release. */
     public static final int OWN = Integer.getInteger("rtm.format.version", CURRENT);

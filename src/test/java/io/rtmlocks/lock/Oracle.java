@@ -83,6 +83,9 @@ final class Oracle implements Command.Visitor {
         long fencingToken;
         long acquireId;
 
+        /** The requests that were answered before the grant, and the releases of its lock since then. */
+        final List<Long> answeredIds = new ArrayList<>();
+
         /** The last reply that was dropped while it was that of {@link #acquireId}. */
         @Nullable
         CachedReply droppedReply;
@@ -623,6 +626,7 @@ final class Oracle implements Command.Visitor {
         holder.previousToken = lock.lastToken;
         lock.lastToken = holder.fencingToken;
         holder.acquireId = acquireId;
+        cachedRepliesOf(session).forEach(each -> holder.answeredIds.add(each.requestId));
         holders.add(holder);
         reportGrant(holder, true);
         boolean hasRemainder = hasTimer("remainder", lock) && lock.remainderOf.equals(session.userId);
@@ -1358,6 +1362,10 @@ final class Oracle implements Command.Visitor {
         } else if (budget.refusalOf(authorOf(request, session)) != null && adds(request, session)) {
             reject(session, request, Rejection.Kind.FAILED, budget.refusalOf(authorOf(request, session)), null);
         } else {
+            ModelHolder own = findHolder(findLock(request.channel(), request.lockName()), session);
+            if (own != null && request instanceof Request.ReleaseLock) {
+                own.answeredIds.add(id);
+            }
             action.run(session);
         }
     }
@@ -1449,6 +1457,7 @@ final class Oracle implements Command.Visitor {
         ModelHolder own = findHolder(findLock(request.channel(), request.lockName()), session);
         return own != null
                 && request instanceof Request.ReleaseLock release
+                && own.answeredIds.stream().allMatch(id -> id < caller().requestId())
                 && (release.fencingToken() == own.fencingToken || release.acquireId() >= own.acquireId);
     }
 

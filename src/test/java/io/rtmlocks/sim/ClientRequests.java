@@ -375,9 +375,16 @@ final class ClientRequests {
         }
     }
 
+    /** A shard that is not upgraded does not note which releases it has refused (protocol.md §4, rule 6). */
+    private boolean mayBeDecidedAgain(PendingRequest request) {
+        return request.op().equals("releaseLock")
+                && simulation.hasLittleMemory()
+                && !simulation.wasUpgradedAt(request.createdMillis);
+    }
+
     /** Sometimes repeats a request, as after a lost reply. */
     private void maybeRepeat(PendingRequest pendingRequest) {
-        if (random.nextInt(PERCENT) < REPEAT_PERCENT) {
+        if (random.nextInt(PERCENT) < REPEAT_PERCENT && !mayBeDecidedAgain(pendingRequest)) {
             int resetsBefore = resetCount;
             scheduler.after(random.nextInt(REPEAT_AFTER_MILLIS_MAX), () -> {
                 if (resetsBefore == resetCount

@@ -83,7 +83,8 @@ class MembershipSimulationTest {
         "NODES_WITH_DISKS, -8848678542121308282, a sign-out meets a shard that is not upgraded after a power cut",
         "NODES_IN_MEMORY, -6077282710921983442, a sign-out comes between the upgrades of two shards",
         "NODES_WITH_DISKS, -5043148296152828194, a page reloads while the shard of its unanswered acquire is down",
-        "NODES_IN_MEMORY, -2339565526758694942, a page reloads while the shard of its acquire and release is down"
+        "NODES_IN_MEMORY, -2339565526758694942, a page reloads while the shard of its acquire and release is down",
+        "NODES_IN_MEMORY, 3348472231701487974, a refused release is repeated after its reply was dropped"
     })
     void rareSituation_allInvariantsHold(Subject subject, long seed, String situation) {
         assertThatCode(() -> subject.simulate(seed)).as(situation).doesNotThrowAnyException();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import io.rtmlocks.raft.EffectiveGroup;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
@@ -78,7 +79,6 @@ final class Simulation {
     private static final int LAST_MOVE_SECONDS_MAX = 15;
 
     private static final long LOSS_DELAY_MILLIS = 1_000;
-    private static final int EARLIER_VERSION = Math.max(FormatVersion.OLDEST, FormatVersion.CURRENT - 1);
     private static final long WIND_DOWN_MILLIS = 60_000;
     private static final int SCARCE_WORK_PER_SECOND = 12;
     private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000_000_000;
@@ -87,8 +87,8 @@ final class Simulation {
     /** One seed in eight runs twice as long and uses small logs with many snapshots. */
     private final boolean isLongRun;
 
-    /** One seed in four is a rolling upgrade: each node has the earlier release until it starts again. */
-    private final boolean isUpgrade;
+    /** The format that each node has until it starts again. One seed in four is a rolling upgrade, from one or two formats back. */
+    private final int firstVersion;
 
     /** In one seed of three, each node has several gateways. */
     private final boolean hasSeveralGateways;
@@ -152,7 +152,11 @@ final class Simulation {
         this.hasDisks = hasDisks;
         this.isElastic = isElastic;
         this.isLongRun = Math.floorMod(seed, 8) == 1;
-        this.isUpgrade = Math.floorMod(seed, 4) == 2;
+        this.firstVersion = switch (Math.floorMod(seed, 8)) {
+            case 2 -> FormatVersion.CURRENT - 1;
+            case 6 -> FormatVersion.CURRENT - 2;
+            default -> FormatVersion.CURRENT;
+        };
         this.hasSeveralGateways = Math.floorMod(seed, 3) == 0;
         this.hasClientsOverHttp = Math.floorMod(seed, 4) == 3;
         this.isOverloaded = Math.floorMod(seed, 5) == 4;
@@ -166,7 +170,7 @@ final class Simulation {
         this.random = new SplittableRandom(seed);
         this.network = new Network(scheduler, random.split());
         for (int i = 0; i < SHARDS; i++) {
-            histories.add(new CommittedHistory(isUpgrade ? EARLIER_VERSION : FormatVersion.CURRENT));
+            histories.add(new CommittedHistory(firstVersion));
         }
     }
 
@@ -243,7 +247,7 @@ final class Simulation {
         for (String node : nodeNames()) {
             while (needsRestart(node) && nowMillis() < deadlineMillis) {
                 scheduler.runUntil(nowMillis() + 1_000);
-                if (needsRestart(node) && (canLoseNode() || !hasReplicas(node))) {
+                if (needsRestart(node) && (canLoseNode() || !hasReplicas(node) || isLockedOut(node))) {
                     count("restarts after all faults");
                     kill(node);
                     start(node);
@@ -252,9 +256,18 @@ final class Simulation {
         }
     }
 
+    /** Whether the others have gone on to a format that the node does not know, so that only its upgrade lets it in again. */
+    private boolean isLockedOut(String name) {
+        return nodesByName.values().stream().anyMatch(each -> each.usedVersion() > versionOf(name));
+    }
+
     private boolean needsRestart(String name) {
         SimulatedNode node = nodesByName.get(name);
         return node != null && (versionOf(name) < FormatVersion.CURRENT || node.isDraining());
+    }
+
+    boolean hasLittleMemory() {
+        return hasLittleMemory;
     }
 
     boolean isOverloaded() {
@@ -277,8 +290,8 @@ final class Simulation {
 
     /** The {@link FormatVersion} that the node knows. */
     int versionOf(String node) {
-        return isUpgrade && NODES.contains(node) && startCounts.getOrDefault(node, 1) == 1
-                ? EARLIER_VERSION
+        return NODES.contains(node) && startCounts.getOrDefault(node, 1) == 1
+                ? firstVersion
                 : FormatVersion.CURRENT;
     }
 
@@ -507,12 +520,13 @@ final class Simulation {
         ReplicaGroup group = groupOf(shard);
         return group.learners().isEmpty()
                 && group.voters().size() >= replicasNeeded()
-                && group.voters().stream().allMatch(node -> nodesByName.containsKey(node) && isVoter(node, shard));
+                && group.voters().stream().allMatch(node -> nodesByName.containsKey(node) && votesInFullGroup(node, shard));
     }
 
-    private boolean isVoter(String node, int shard) {
+    /** A group that shrinks to two needs both voters even before the change is committed. */
+    private boolean votesInFullGroup(String node, int shard) {
         ShardLog log = node(node).logsByShard().get(shard);
-        return log != null && log.isVoter();
+        return log != null && log.isVoter() && EffectiveGroup.of(log).voters().size() >= replicasNeeded();
     }
 
     /** The groups of the shards, and the nodes that run. */
