@@ -152,6 +152,7 @@ final class Client implements SimulatedConnection.ClientHandler {
         loginMillis = scheduler.nowMillis();
         loginId = ++lastId;
         send(connection, logins.nextLogin(loginId));
+        simulation.notifyInvariants(invariant -> invariant.onLoginSent(this));
     }
 
     /** Sends a login on a connection that stalls, and gives that up. The login arrives all the same. */
@@ -412,6 +413,7 @@ final class Client implements SimulatedConnection.ClientHandler {
     }
 
     private void onResumed(JsonObject reply) {
+        simulation.notifyInvariants(invariant -> invariant.onResumed(this, reply));
         List<Grant> held = grantsOf(reply);
         if (isReloaded) {
             held.forEach(grant -> heldLocks.onUnsubscribe(grant.lock().channel(), NO_SUBSCRIPTION_MILLIS));

@@ -35,6 +35,12 @@ interface Invariant {
     /** A client has drawn its conclusions from a frame. */
     default void onFrameHandled(Client client) {}
 
+    /** A client sends a login on a new connection. */
+    default void onLoginSent(Client client) {}
+
+    /** A client got its session back. */
+    default void onResumed(Client client, JsonObject reply) {}
+
     /** A client got the reply to a login that it sent at that time. */
     default void onLoggedIn(Client client, long sentMillis) {}
 

@@ -225,38 +225,6 @@ final class Invariants {
         }
     }
 
-    /**
-     * A client that returns while its session is remembered gets its locks and queue places back, unless a late login without {@code
-     * attempt} has outdated its resume token, or its user is just being signed out (protocol.md §2).
-     */
-    static final class SessionsAreResumed implements Invariant {
-        private final Simulation simulation;
-
-        SessionsAreResumed(Simulation simulation) {
-            this.simulation = simulation;
-        }
-
-        @Override
-        public void onNewSession(Client client, String formerSessionId) {
-            if (client.logins().mayHaveOutdatedToken()) {
-                return;
-            }
-            for (int shard = 0; shard < simulation.histories().size(); shard++) {
-                if (simulation.signOuts().isAheadOf(shard, client.logins().user())) {
-                    continue;
-                }
-                CommittedHistory history = simulation.histories().get(shard);
-                for (Snapshot.ChannelState channel : history.snapshot().channels()) {
-                    if (channel.locks().stream()
-                            .anyMatch(lock -> lock.owners().stream()
-                                    .anyMatch(owner -> owner.sessionId().equals(formerSessionId)))) {
-                        fail("%s is not resumed, though it owns %s", formerSessionId, channel.locks());
-                    }
-                }
-            }
-        }
-    }
-
     /** A client that counts its attempts keeps its connection when one of its earlier logins arrives. Nobody else has its resume token. */
     static final class LateLoginsDisplaceNobody implements Invariant {
         @Override

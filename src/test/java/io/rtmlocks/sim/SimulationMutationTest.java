@@ -41,6 +41,8 @@ class SimulationMutationTest {
                 mutation("acquireId is ignored", "LaterAcquiresAreSpared", run -> ignoring("acquireId")),
                 mutation("attempt is ignored", "LateLoginsDisplaceNobody", run -> ignoring("attempt")),
                 mutation("the resume token is ignored", "SessionsAreResumed", run -> ignoring("resumeToken")),
+                mutation("only owners are resumed", "SessionsAreResumed", SimulationMutationTest::unresumedWaiters),
+                mutation("a login reply omits the waits", "SessionsAreResumed", run -> omittedWaits()),
                 mutation("getLock is never answered", "EveryRequestIsAnswered", run -> ignoringRequests("getLock")),
                 mutation("a reply differs from the log", "RepliesAreCommitted", run -> changedReplies()),
                 mutation("a grant is called a refusal", "RefusedRequestsHaveNoEffect", run -> falseRefusals()),
@@ -136,6 +138,26 @@ class SimulationMutationTest {
         };
     }
 
+    private static Defect unresumedWaiters(Simulation run) {
+        return replacing(
+                frame -> frame.containsKey("resumed") && !hasOwner(run, frame.getString("sessionId")),
+                (client, frame) -> Frames.objectsOf(new JsonObject(frame), "waiting").isEmpty()
+                        ? List.of(frame)
+                        : with(frame, "resumed", false));
+    }
+
+    private static boolean hasOwner(Simulation run, String sessionId) {
+        return run.histories().stream()
+                .flatMap(history -> history.snapshot().channels().stream())
+                .flatMap(channel -> channel.locks().stream())
+                .flatMap(lock -> lock.owners().stream())
+                .anyMatch(owner -> owner.sessionId().equals(sessionId));
+    }
+
+    private static Defect omittedWaits() {
+        return replacing(frame -> frame.containsKey("resumed"), (client, frame) -> with(frame, "waiting", JsonArray.of()));
+    }
+
     private static Defect staleSubscriptions() {
         return replacing(
                 frame -> frame.containsKey("id") && frame.containsKey("seq") && !frame.containsKey("locks"),
@@ -229,11 +251,22 @@ class SimulationMutationTest {
                         : effect));
     }
 
+    /** The next owner of a lock gets the token of its first owner. */
     private static Defect repeatedTokens() {
-        return replacingEffects(effect -> effect instanceof Effect.LockEventPublished published
-                        && published.event().type() == LockEvent.Type.ACQUIRED
-                ? Stream.of(effect, effect)
-                : Stream.of(effect));
+        Map<HeldLocks.LockRef, Long> firstTokens = new HashMap<>();
+        return replacingEffects(effect -> {
+            if (effect instanceof Effect.LockEventPublished published
+                    && published.event().type() == LockEvent.Type.ACQUIRED) {
+                LockEvent event = published.event();
+                long token = firstTokens.computeIfAbsent(GrantLedger.grantOf(event).lock(), lock -> event.fencingToken());
+                return Stream.of(new Effect.LockEventPublished(withToken(event, token)));
+            }
+            return Stream.of(effect);
+        });
+    }
+
+    private static LockEvent withToken(LockEvent event, long token) {
+        return new LockEvent(event.type(), event.channel(), event.lockName(), event.owner(), event.ttlSeconds(), token, event.publisher(), event.previousOwner(), event.cause(), event.seq(), event.utcMillis(), event.isShared(), event.holderCount(), event.holders(), event.revocation(), event.limits(), event.expiresInMillis(), event.note(), event.profile());
     }
 
     private static Defect repeatedWrites() {
