@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterTasks {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
-    private static final int HAND_OVER_TIMEOUT_MILLIS = 10_000;
-    private static final int CLIENT_DISCONNECT_MILLIS = 500;
-    private static final int REBALANCE_INTERVAL_MILLIS = 5_000;
     private static final int DISK_INTERVAL_MILLIS = 250;
     private static final int KEEP_STATE_RETRY_SECONDS = 10;
     private static final int MEMBERSHIP_INTERVAL_MILLIS = 500;
@@ -52,7 +49,7 @@ final class ClusterTasks {
                 node.shards()::replicas,
                 node.earlierGrants()::trustedMillis,
                 this::hostShards);
-        this.leaderBalancer = new LeaderBalancer(node.vertx(), node.shards(), cluster);
+        this.leaderBalancer = new LeaderBalancer(node, cluster::map, cluster::isUnfitToLead, cluster::isSelfDraining);
     }
 
     /** The nodes of the cluster, as its operators see them. */
@@ -140,7 +137,7 @@ final class ClusterTasks {
     void start() {
         node.every(MEMBERSHIP_INTERVAL_MILLIS, this::updateShards);
         node.every(DISK_INTERVAL_MILLIS, this::checkDisk);
-        node.every(REBALANCE_INTERVAL_MILLIS, this::rebalance);
+        node.every(LeaderBalancer.REBALANCE_INTERVAL_MILLIS, this::rebalance);
     }
 
     private void updateShards() {
@@ -189,15 +186,9 @@ final class ClusterTasks {
                         replicas.getOrDefault(shard, ReplicaStatus.NONE).isVoter());
     }
 
-    /**
-     * Hands over leadership, disconnects the clients, and hands over the shards that this node has started to lead meanwhile. Fails if this
-     * node still leads a shard that another node could lead.
-     */
+    /** Marks this node as draining, and drains it; see {@link LeaderBalancer#drain}. */
     Future<Void> drain() {
-        return leaderBalancer
-                .drain(HAND_OVER_TIMEOUT_MILLIS)
-                .transform(any -> node.gateways().drain())
-                .compose(v -> node.vertx().timer(CLIENT_DISCONNECT_MILLIS, TimeUnit.MILLISECONDS))
-                .compose(v -> leaderBalancer.drain(CLIENT_DISCONNECT_MILLIS));
+        cluster.drain();
+        return leaderBalancer.drain();
     }
 }

@@ -43,21 +43,23 @@ final class Gateways {
     private static final int FREE_SHARED_PORT = -1;
 
     private final Vertx vertx;
+    private final NodeClocks clocks;
     private final Config.HttpSettings http;
     private final Authenticator authenticator;
     private final GatewayVerticle first;
     private final List<GatewayVerticle> all = new ArrayList<>();
     private volatile String url = "";
 
-    Gateways(Vertx vertx, Config config, NodeKeys keys, NodeBus bus, Meters meters) {
+    Gateways(Vertx vertx, Config config, NodeKeys keys, NodeBus bus, NodeClocks clocks, Meters meters) {
         this.vertx = vertx;
+        this.clocks = clocks;
         this.http = config.http();
         int connectionsMax =
                 ProcessLimits.current().connectionsMax(config.limits().connections());
         GatewaySettings settings = new GatewaySettings(config, connectionsMax, keys.resumeSecrets());
         TicketSigner tickets = keys.ticketSigner(vertx);
         this.authenticator = keys.authenticator(vertx);
-        this.first = new GatewayVerticle(settings, authenticator, tickets, bus, NodeClocks.SYSTEM, meters);
+        this.first = new GatewayVerticle(settings, authenticator, tickets, bus, clocks, meters);
         all.add(first);
         for (int number = 1; number < http.threadsFor(Runtime.getRuntime().availableProcessors()); number++) {
             all.add(first.another(number));
@@ -111,7 +113,7 @@ final class Gateways {
             if (shards.withoutLeader() == 0) {
                 return gateway.listen(port, service);
             }
-            new AlignedTimers(vertx, NodeClocks.SYSTEM.nanos())
+            new AlignedTimers(vertx, clocks.nanos())
                     .scheduleOnce(CHECK_INTERVAL_MILLIS, () -> listenIfConnected(gateway, port, service));
             return Future.succeededFuture();
         });

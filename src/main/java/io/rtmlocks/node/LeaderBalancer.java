@@ -1,37 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.cluster.Cluster;
-import io.rtmlocks.shard.HostedShards;
+import io.rtmlocks.cluster.ClusterMap;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Spreads the leadership of shards evenly over the nodes that do not drain and whose disk is neither full nor stalled. A draining node
  * transfers it to any such node. Can be called on any context.
+ *
+ * @param isUnfitToLead whether the node of this name should not lead; it may be this node
+ * @param isDraining whether this node drains
  */
-record LeaderBalancer(Vertx vertx, HostedShards shards, Cluster cluster) {
+record LeaderBalancer(
+        NodeParts node, Supplier<ClusterMap> map, Predicate<String> isUnfitToLead, BooleanSupplier isDraining) {
 
+    static final int REBALANCE_INTERVAL_MILLIS = 5_000;
+
+    private static final int HAND_OVER_TIMEOUT_MILLIS = 10_000;
+    private static final int CLIENT_DISCONNECT_MILLIS = 500;
     private static final int RETRY_MILLIS = 100;
 
     /** Starts the transfers that are due, and returns their number. A transfer can fail, so callers repeat the call. */
     Future<Long> rebalance() {
-        Map<Integer, String> transfers = cluster.map().leaderTransfers(node -> !cluster.isUnfitToLead(node));
-        return Future.all(shards.callEach(
+        Map<Integer, String> transfers = map.get().leaderTransfers(isUnfitToLead.negate());
+        return Future.all(node.shards().callEach(
                         shard -> true, shard -> shard.transferLeadershipTo(nextLeaders(shard.shard(), transfers))))
                 .map(CompositeFuture::<Boolean>list)
                 .map(transfersDue ->
                         transfersDue.stream().filter(isDue -> isDue).count());
     }
 
-    /** Marks this node as draining and transfers its shards. Fails if a transfer is still due after the timeout. */
-    Future<Void> drain(long timeoutMillis) {
-        cluster.drain();
-        return handOver(timeoutMillis);
+    /**
+     * Hands over leadership, disconnects the clients, and hands over the shards that this node has started to lead meanwhile. Fails if this
+     * node still leads a shard that another node could lead. Call it once the node is marked as draining.
+     */
+    Future<Void> drain() {
+        return handOver(HAND_OVER_TIMEOUT_MILLIS)
+                .transform(any -> node.gateways().drain())
+                .compose(v -> handOverAfter(CLIENT_DISCONNECT_MILLIS, CLIENT_DISCONNECT_MILLIS));
+    }
+
+    private Future<Void> handOverAfter(long delayMillis, long timeoutMillis) {
+        return node.vertx().timer(delayMillis, TimeUnit.MILLISECONDS).compose(v -> handOver(timeoutMillis));
     }
 
     private Future<Void> handOver(long timeoutMillis) {
@@ -40,17 +57,16 @@ record LeaderBalancer(Vertx vertx, HostedShards shards, Cluster cluster) {
                 return Future.succeededFuture();
             }
             return timeoutMillis > 0
-                    ? vertx.timer(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                            .compose(v -> handOver(timeoutMillis - RETRY_MILLIS))
+                    ? handOverAfter(RETRY_MILLIS, timeoutMillis - RETRY_MILLIS)
                     : Future.failedFuture("the node still leads " + remaining + " shards");
         });
     }
 
     /** The nodes that are to lead the shard instead of this one, the best first. */
     private List<String> nextLeaders(int shard, Map<Integer, String> transfers) {
-        if (cluster.isSelfDraining()) {
-            return cluster.map().votersByLeaders(shard).stream()
-                    .filter(node -> !cluster.isUnfitToLead(node))
+        if (isDraining.getAsBoolean()) {
+            return map.get().votersByLeaders(shard).stream()
+                    .filter(isUnfitToLead.negate())
                     .toList();
         }
         String next = transfers.get(shard);

@@ -15,6 +15,7 @@ import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.webhook.Webhooks;
 import io.vertx.core.Vertx;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record NodeParts(
         NodeThreads threads,
+        NodeClocks clocks,
         Config config,
         Member self,
         @Nullable DataFolder data,
@@ -37,6 +39,19 @@ record NodeParts(
     /** Creates the components without starting them. */
     static NodeParts of(
             NodeThreads threads, Config config, Member self, @Nullable DataFolder data, EarlierGrants earlierGrants) {
+        Function<Meters, Webhooks> webhooks = meters -> Webhooks.of(config.webhooks(), meters);
+        return of(threads, NodeClocks.SYSTEM, config, self, data, earlierGrants, webhooks);
+    }
+
+    /** The same with the clocks and webhooks of a simulation. */
+    static NodeParts of(
+            NodeThreads threads,
+            NodeClocks clocks,
+            Config config,
+            Member self,
+            @Nullable DataFolder data,
+            EarlierGrants earlierGrants,
+            Function<Meters, Webhooks> webhooks) {
         Vertx vertx = threads.vertx();
         PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Meters meters = new Meters(metrics);
@@ -48,12 +63,12 @@ record NodeParts(
                 vertx,
                 bus,
                 config.lockTable(),
-                () -> NodeClocks.SYSTEM.clock(config.session().offlineAfterMs()),
-                new ShardMeters(meters, NodeClocks.SYSTEM.nanos()),
+                () -> clocks.clock(config.session().offlineAfterMs()),
+                new ShardMeters(meters, clocks.nanos()),
                 earlierGrants,
-                Webhooks.of(config.webhooks(), meters));
-        Gateways gateways = new Gateways(threads.gatewayVertx(), config, new NodeKeys(config, data), bus, meters);
-        return new NodeParts(threads, config, self, data, earlierGrants, metrics, bus, shards, gateways);
+                webhooks.apply(meters));
+        Gateways gateways = new Gateways(threads.gatewayVertx(), config, new NodeKeys(config, data), bus, clocks, meters);
+        return new NodeParts(threads, clocks, config, self, data, earlierGrants, metrics, bus, shards, gateways);
     }
 
     Vertx vertx() {
@@ -62,7 +77,7 @@ record NodeParts(
 
     /** Runs a task periodically on the context of the caller. */
     void every(long periodMillis, Runnable task) {
-        new AlignedTimers(vertx(), NodeClocks.SYSTEM.nanos()).schedulePeriodic(periodMillis, task);
+        new AlignedTimers(vertx(), clocks.nanos()).schedulePeriodic(periodMillis, task);
     }
 
     boolean isDiskStalled() {
