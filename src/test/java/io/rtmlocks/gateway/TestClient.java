@@ -10,22 +10,15 @@ import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** A client that sends and receives JSON frames, and keeps the received ones in order. */
 public final class TestClient {
-
-    private static final long TIMEOUT_MILLIS = 30_000;
-
-    /** Keeps a client that polls within the burst of its rate limit for many seconds. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final ClientLink link;
     private final List<JsonObject> inbox = new ArrayList<>();
@@ -39,7 +32,7 @@ public final class TestClient {
     /** The reply to the last login. */
     public JsonObject loginReply;
 
-    TestClient(ClientLink link) {
+    public TestClient(ClientLink link) {
         this.link = link;
         link.open(this::onText, this::onClose);
     }
@@ -214,13 +207,12 @@ public final class TestClient {
 
     /** Repeats getLock until the lock matches. */
     public JsonObject awaitLock(String lockName, Predicate<JsonObject> fits) {
-        return Awaitility.await(lockName)
-                .pollInSameThread()
-                .dontCatchUncaughtExceptions()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(POLL_INTERVAL)
-                .atMost(Duration.ofMillis(TIMEOUT_MILLIS))
-                .until(() -> lockView(lockName), fits);
+        AtomicReference<JsonObject> view = new AtomicReference<>();
+        link.await(lockName, () -> {
+            view.set(lockView(lockName));
+            return fits.test(view.get());
+        });
+        return view.get();
     }
 
     /**
@@ -292,26 +284,25 @@ public final class TestClient {
 
     /** Waits for the first frame that matches, and removes it from the inbox. */
     public synchronized JsonObject take(String what, Predicate<JsonObject> fits) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
-        while (true) {
-            for (Iterator<JsonObject> all = inbox.iterator(); all.hasNext(); ) {
-                JsonObject frame = all.next();
-                if (fits.test(frame)) {
-                    all.remove();
-                    return frame;
-                }
-            }
-            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            if (leftMillis <= 0 || closeCode.isDone()) {
-                throw new AssertionError("no " + what + " came"
-                        + (isClosed() ? " before the end, " + closeCode.join() : "") + "; there is " + inbox);
-            }
-            try {
-                wait(leftMillis);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
+        AtomicReference<JsonObject> taken = new AtomicReference<>();
+        link.awaitArrival(this, () -> {
+            taken.set(removeFirst(fits));
+            return taken.get() != null || isClosed();
+        });
+        if (taken.get() == null) {
+            throw new AssertionError("no " + what + " came" + (isClosed() ? " before the end, " + closeCode.join() : "")
+                    + "; there is " + inbox);
+        }
+        return taken.get();
+    }
+
+    private @Nullable JsonObject removeFirst(Predicate<JsonObject> fits) {
+        for (int i = 0; i < inbox.size(); i++) {
+            if (fits.test(inbox.get(i))) {
+                return inbox.remove(i);
             }
         }
+        return null;
     }
 
     /** The frames in the inbox, without heartbeats. */
@@ -338,12 +329,11 @@ public final class TestClient {
     }
 
     /** Waits for the end of the connection. */
-    public int closeCode() {
-        try {
-            return closeCode.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (Exception e) {
-            throw new AssertionError("the connection was not closed; there is " + received(), e);
+    public synchronized int closeCode() {
+        if (!link.awaitArrival(this, this::isClosed)) {
+            throw new AssertionError("the connection was not closed; there is " + received());
         }
+        return closeCode.join();
     }
 
     public void close(int code) {
