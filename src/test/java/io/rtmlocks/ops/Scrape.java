@@ -36,7 +36,7 @@ public record Scrape(String text, Map<String, String> types, Map<String, Double>
         }
     }
 
-    private static Scrape parse(String text) {
+    public static Scrape parse(String text) {
         Map<String, String> types = new TreeMap<>();
         Map<String, Double> series = new HashMap<>();
         text.lines().forEach(line -> {

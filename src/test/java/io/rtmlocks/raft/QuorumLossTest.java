@@ -3,39 +3,27 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.ShardMap;
-import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.sim.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
-import java.util.List;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * After most replicas have lost a shard's state, the shard starts empty and serves on every node; other shards keep
  * their locks.
  */
-@Tag(Tags.SLOW)
 class QuorumLossTest {
 
     private static final int SHARDS = 2;
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
+    private static final int RECOVERY_MILLIS = 30_000;
     private static final String LOST_SHARD_CHANNEL = channelOf(0);
     private static final String OTHER_SHARD_CHANNEL = channelOf(1);
 
-    private final RunningCluster cluster = RunningCluster.of(3, "cluster.shards", String.valueOf(SHARDS));
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
+    private final SimulatedCluster cluster = SimulatedCluster.of(3, "cluster.shards", String.valueOf(SHARDS));
 
     private static String channelOf(int shard) {
         ShardMap map = new ShardMap(SHARDS);
@@ -50,27 +38,24 @@ class QuorumLossTest {
         return client.call("acquireLock", "channel", channel, "lockName", "l", "create", true);
     }
 
-    /** @return the fencing token of the lock, which is free once the shard has a leader again */
-    private static long acquireEventually(TestClient client, String channel) {
-        return Awaitility.await()
-                .atMost(RECOVERY_TIMEOUT)
-                .pollDelay(Duration.ZERO)
-                .until(() -> acquire(client, channel), reply -> reply.getInteger("errorCode") == 0)
-                .getLong("fencingToken");
+    /** @return the fencing token */
+    private static long acquireFreeLock(TestClient client, String channel) {
+        JsonObject reply = acquire(client, channel);
+        assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
+        return reply.getLong("fencingToken");
     }
 
     @Test
     void majorityOfReplicasRestarted_onlyThatShardIsBootstrappedAgain() {
         TestClient alice = cluster.login(0, "alice");
-        long tokenBefore = acquireEventually(alice, LOST_SHARD_CHANNEL);
-        acquireEventually(cluster.login(0, "carol"), OTHER_SHARD_CHANNEL);
-        List<RestartRequest> restartRequests =
-                List.of(RestartRequest.capture(cluster.node(1), 0), RestartRequest.capture(cluster.node(2), 0));
+        long tokenBefore = acquireFreeLock(alice, LOST_SHARD_CHANNEL);
+        acquireFreeLock(cluster.login(0, "carol"), OTHER_SHARD_CHANNEL);
 
-        restartRequests.forEach(RestartRequest::send);
+        cluster.restartReplicas(0, 1, 2);
+        cluster.runFor(RECOVERY_MILLIS);
 
         TestClient bob = cluster.login(1, "bob");
-        assertThat(acquireEventually(bob, LOST_SHARD_CHANNEL)).isGreaterThan(tokenBefore);
+        assertThat(acquireFreeLock(bob, LOST_SHARD_CHANNEL)).isGreaterThan(tokenBefore);
         assertSessionLost(alice);
         JsonObject refused = acquire(bob, OTHER_SHARD_CHANNEL);
         assertThat(refused.getJsonObject("detail").getString("owner"))
@@ -81,15 +66,15 @@ class QuorumLossTest {
     @Test
     void majorityOfNodesRestarted_clusterServesAgain() {
         TestClient alice = cluster.login(0, "alice");
-        long tokenBefore = acquireEventually(alice, LOST_SHARD_CHANNEL);
+        long tokenBefore = acquireFreeLock(alice, LOST_SHARD_CHANNEL);
         cluster.stop(1);
         cluster.stop(2);
 
-        cluster.restart(1, 2);
+        cluster.start(1, 2);
 
-        assertThat(acquireEventually(cluster.login(0, "bob"), LOST_SHARD_CHANNEL))
+        assertThat(acquireFreeLock(cluster.login(0, "bob"), LOST_SHARD_CHANNEL))
                 .isGreaterThan(tokenBefore);
-        assertThat(acquireEventually(cluster.login(1, "carol"), OTHER_SHARD_CHANNEL))
+        assertThat(acquireFreeLock(cluster.login(1, "carol"), OTHER_SHARD_CHANNEL))
                 .isPositive();
         assertSessionLost(alice);
     }

@@ -3,57 +3,23 @@ package io.rtmlocks.raft;
 
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
-import io.rtmlocks.node.Node;
-import io.vertx.core.eventbus.Message;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 
-/** Sends a replica the restart request of a leader. */
-final class RestartRequest {
+/** The message with which a leader asks a replica to give up its state and start again. */
+public final class RestartRequest {
 
-    private final Node node;
-    private final String address;
-    private final ReplicaMessage message;
+    private RestartRequest() {}
 
-    private RestartRequest(Node node, String address, ReplicaMessage message) {
-        this.node = node;
-        this.address = address;
-        this.message = message;
-    }
-
-    /** Waits for a message to the replica, which names its current endpoint. */
-    static RestartRequest capture(Node node, int shard) {
-        CompletableFuture<RestartRequest> restartRequest = new CompletableFuture<>();
-        node.vertx().eventBus().addInboundInterceptor(delivery -> {
-            Message<?> message = delivery.message();
-            if (!restartRequest.isDone()
-                    && message.address().equals(node.busAddress())
-                    && message.body() instanceof byte[] body) {
-                NodeMessages.decode(body).stream()
-                        .filter(ReplicaMessage.class::isInstance)
-                        .map(ReplicaMessage.class::cast)
-                        .filter(each -> each.shard() == shard)
-                        .findAny()
-                        .ifPresent(each -> restartRequest.complete(replyTo(each, node)));
-            }
-            delivery.next();
-        });
-        return restartRequest.orTimeout(1, TimeUnit.MINUTES).join();
-    }
-
-    private static RestartRequest replyTo(ReplicaMessage message, Node node) {
-        ReplicaEnvelope envelope = Objects.requireNonNull(ReplicaEnvelope.decode(message.bytes()));
-        return new RestartRequest(
-                node,
-                node.busAddress(),
-                new ReplicaMessage(
-                        message.shard(),
-                        new ReplicaEnvelope(envelope.bootstrapId(), envelope.sender(), envelope.receiver(), new byte[0])
-                                .encode()));
-    }
-
-    void send() {
-        node.vertx().eventBus().send(address, NodeMessages.encode(message));
+    /** The request for the replica that gets these messages, which name its current endpoint. Empty if none is for the shard. */
+    public static Optional<byte[]> forReceiverOf(byte[] messages, int shard) {
+        return NodeMessages.decode(messages).stream()
+                .filter(ReplicaMessage.class::isInstance)
+                .map(ReplicaMessage.class::cast)
+                .filter(message -> message.shard() == shard)
+                .findAny()
+                .map(message -> Objects.requireNonNull(ReplicaEnvelope.decode(message.bytes())))
+                .map(seen -> new ReplicaEnvelope(seen.bootstrapId(), seen.sender(), seen.receiver(), new byte[0]))
+                .map(envelope -> NodeMessages.encode(new ReplicaMessage(shard, envelope.encode())));
     }
 }

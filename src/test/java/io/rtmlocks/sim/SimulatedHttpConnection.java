@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +24,14 @@ final class SimulatedHttpConnection implements SimulatedConnection {
     private static final int CUT_MILLIS_MAX = 60;
     private static final int RESEND_MILLIS = 1_500;
 
-    private final Simulation simulation;
     private final VirtualScheduler scheduler;
-    private final SimulatedNode home;
+    private final SimulatedVertx home;
     private final SplittableRandom random;
     private final ClientHandler client;
     private final boolean isStreamed;
-    private final boolean isBalanced;
+
+    /** Chooses the node for each request. */
+    private final Supplier<SimulatedVertx> balancer;
 
     /** The frames that the gateway may lack. */
     private final List<String> outgoing = new ArrayList<>();
@@ -49,14 +51,30 @@ final class SimulatedHttpConnection implements SimulatedConnection {
             SimulatedNode home,
             SplittableRandom random,
             ClientHandler client) {
-        this.simulation = simulation;
         this.scheduler = scheduler;
-        this.home = home;
+        this.home = home.platform();
         this.random = random;
         this.client = client;
         this.isStreamed = random.nextBoolean();
-        this.isBalanced = random.nextBoolean();
+        boolean isBalanced = random.nextBoolean();
+        this.balancer = () -> randomNode(simulation, isBalanced);
         simulation.count("connections over HTTP");
+    }
+
+    /** A connection whose requests go to the running ones of these nodes in turn. */
+    SimulatedHttpConnection(
+            VirtualScheduler scheduler, List<SimulatedVertx> nodes, SplittableRandom random, ClientHandler client) {
+        this.scheduler = scheduler;
+        this.home = nodes.get(0);
+        this.random = random;
+        this.client = client;
+        this.isStreamed = true;
+        Queue<SimulatedVertx> turns = new ArrayDeque<>(nodes);
+        this.balancer = () -> {
+            turns.removeIf(node -> node.process().isDead());
+            turns.add(turns.element());
+            return turns.remove();
+        };
     }
 
     @Override
@@ -102,17 +120,17 @@ final class SimulatedHttpConnection implements SimulatedConnection {
             }
         }
         String body = envelope.encode() + '\n' + String.join("\n", frames);
-        SimulatedNode node = nextNode();
+        SimulatedVertx node = balancer.get();
         scheduler.after(
                 random.nextInt(DELAY_MILLIS_MAX),
-                () -> node.process().run(() -> node.platform().accept(SimulatedPost.of(body, exchange))));
+                () -> node.process().run(() -> node.accept(SimulatedPost.of(body, exchange))));
         return exchange;
     }
 
-    private SimulatedNode nextNode() {
+    private SimulatedVertx randomNode(Simulation simulation, boolean isBalanced) {
         List<String> names = simulation.nodeNames();
         SimulatedNode any = simulation.node(names.get(random.nextInt(names.size())));
-        return isBalanced && connectionId != null && simulation.isRunning(any) ? any : home;
+        return isBalanced && connectionId != null && simulation.isRunning(any) ? any.platform() : home;
     }
 
     private void onLine(String text) {

@@ -10,12 +10,14 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ final class SimulatedMembership {
     private final NodeBus bus;
     private final ToIntFunction<String> versions;
     private final ClusterState cluster;
+    private final BinaryOperator<String> nodeIds;
+    private final boolean mayBootstrap;
 
     /** The last heartbeat of each other node. */
     private final Map<String, Heartbeat> heartbeatsByNode = new TreeMap<>();
@@ -59,6 +63,19 @@ final class SimulatedMembership {
                 Simulation.NODES.size(),
                 storedBootstraps(shards, replicas),
                 () -> "another bootstrap");
+        this.nodeIds = SimulatedMembership::nodeId;
+        this.mayBootstrap = false;
+    }
+
+    /** For a {@link ScriptedNode}, which agrees on the bootstraps with the other nodes. */
+    SimulatedMembership(SimulatedProcess process, Member self, NodeBus bus, ClusterState cluster) {
+        this.process = process;
+        this.self = self;
+        this.bus = bus;
+        this.versions = node -> FormatVersion.CURRENT;
+        this.cluster = cluster;
+        this.nodeIds = (node, incarnation) -> new Member(node, incarnation).id();
+        this.mayBootstrap = true;
     }
 
     /** Every node knows from the start how the cluster began. */
@@ -108,13 +125,13 @@ final class SimulatedMembership {
         Map<String, Integer> versionsByAddress = new TreeMap<>();
         liveIncarnations()
                 .forEach((node, incarnation) -> versionsByAddress.put(
-                        NodeBus.addressOf(nodeId(node, incarnation)),
+                        NodeBus.addressOf(nodeIds.apply(node, incarnation)),
                         Math.min(versions.applyAsInt(self.name()), versions.applyAsInt(node))));
         cluster.onMembers(liveMembers());
         cluster.onTick(process.monotonicMillis(), replicas, true);
         bus.setLiveNodes(
                 new LiveNodes(versionsByAddress, cluster.size() / 2 + 1, versionsByAddress.size() >= cluster.size()));
-        if (!cluster.map().bootstraps().values().stream().allMatch(Simulation.BOOTSTRAP::equals)) {
+        if (!mayBootstrap && !cluster.map().bootstraps().values().stream().allMatch(Simulation.BOOTSTRAP::equals)) {
             throw new InvariantViolation("ShardsKeepTheirState", self.name() + " begins a shard anew");
         }
     }
@@ -147,7 +164,7 @@ final class SimulatedMembership {
     String addressOf(String node, String stateId) {
         return stateId.equals(stateIds().get(node))
                 ? NodeBus.addressOf(
-                        nodeId(node, Objects.requireNonNull(liveIncarnations().get(node))))
+                        nodeIds.apply(node, Objects.requireNonNull(liveIncarnations().get(node))))
                 : null;
     }
 }

@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.raft.RestartRequest;
+import io.rtmlocks.storage.SimulatedDisk;
+import io.rtmlocks.webhook.WebhookEndpoint;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.HostAndPort;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * The nodes n0, n1 and so on of a cluster of up to three, in the thread of a test and in virtual time. There are no faults and no clients
+ * but those of the test. Time passes only while the test or one of its clients waits, and nothing has to be closed.
+ *
+ * <p>The delays of messages come from a fixed seed; {@code -Drtm.seed} chooses another one.
+ */
+public final class SimulatedCluster {
+
+    /** Longer than the longest backoff of a webhook. */
+    private static final long TIMEOUT_MILLIS = 120_000;
+
+    private static final long POLL_INTERVAL_MILLIS = 100;
+
+    /** Login tokens are verified against the machine's clock, so the virtual one starts there. */
+    private final long startUtcMillis = System.currentTimeMillis();
+
+    private final SplittableRandom random = new SplittableRandom(Long.getLong("rtm.seed", 0));
+    private final VirtualScheduler scheduler = new VirtualScheduler();
+    private final Network network = new Network(scheduler, random.split());
+    private final Map<String, String> settings = new HashMap<>();
+    private final Map<String, WebhookEndpoint> webhooks;
+    private final Map<Integer, ScriptedNode> nodes = new TreeMap<>();
+    private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
+    private final Map<String, Handler<Object>> repliers = new HashMap<>();
+    private final List<SimulatedWebSocket> sockets = new ArrayList<>();
+    private BiConsumer<String, byte[]> messageObserver = (address, message) -> {};
+
+    /** @param settings of every node, keys and values in turn; with any {@code data.dir}, each node gets a simulated disk */
+    public static SimulatedCluster of(int size, String... settings) {
+        return withWebhooks(Map.of(), size, settings);
+    }
+
+    /** @param webhooks take the place of the URLs in the settings, by the name of the webhook */
+    public static SimulatedCluster withWebhooks(Map<String, WebhookEndpoint> webhooks, int size, String... settings) {
+        SimulatedCluster cluster = new SimulatedCluster(webhooks, size, settings);
+        cluster.start(IntStream.range(0, size).toArray());
+        return cluster;
+    }
+
+    private SimulatedCluster(Map<String, WebhookEndpoint> webhooks, int size, String... keysAndValues) {
+        this.webhooks = webhooks;
+        settings.putAll(Map.of("cluster.size", "" + size, "cluster.members", "127.0.0.1:5701", "http.threads", "1"));
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            settings.put(keysAndValues[i], keysAndValues[i + 1]);
+        }
+    }
+
+    // --- nodes
+
+    /** Starts stopped nodes with their names and disks, and waits until the cluster has settled. */
+    public void start(int... numbers) {
+        IntStream.of(numbers).forEach(this::launch);
+        settle();
+    }
+
+    /** Starts a stopped node without waiting for it to find the others. */
+    public void launch(int number) {
+        int starts = nodes.containsKey(number) ? nodes.get(number).process().startNumber() : 0;
+        SimulatedProcess process =
+                new SimulatedProcess(scheduler, "n" + number, starts + 1, random.nextInt(1_000_000), startUtcMillis);
+        Map<String, String> own = new HashMap<>(settings);
+        own.put("node.name", process.name());
+        SimulatedDisk disk = disks.compute(number, (key, used) -> used == null ? new SimulatedDisk() : used.afterKill());
+        ScriptedNode node = new ScriptedNode(this, process, Config.of(own), disk, new Random(random.nextLong()));
+        nodes.put(number, node);
+        node.start(network, nodes.values());
+        runFor(0);
+    }
+
+    /** Waits until all running nodes vote and reach every shard, and the leaders are balanced. */
+    public void settle() {
+        await("a settled cluster", () -> nodes.values().stream()
+                .filter(node -> !node.process().isDead())
+                .allMatch(node -> node.isSettled() && resultOf(node.core().shardHealth()).withoutLeader() == 0));
+    }
+
+    public void drain(int number) {
+        resultOf(nodes.get(number).core().drain());
+    }
+
+    /** Shuts a node down without draining it. */
+    public void stop(int number) {
+        nodes.get(number).stopVerticles();
+        runFor(SimulatedConnection.DELAY_MILLIS_MAX);
+        kill(number);
+    }
+
+    /** Ends a node at once. Its WebSockets break. */
+    public void kill(int number) {
+        SimulatedProcess process = nodes.get(number).process();
+        process.kill();
+        sockets.stream().filter(each -> each.isConnectedTo(process)).forEach(SimulatedWebSocket::disconnect);
+    }
+
+    /** Makes the replicas of a shard on these nodes give up their state at the same moment. */
+    public void restartReplicas(int shard, int... numbers) {
+        Map<String, byte[]> requests = new HashMap<>();
+        messageObserver = (address, message) ->
+                RestartRequest.forReceiverOf(message, shard).ifPresent(request -> requests.put(address, request));
+        await("a message to each replica", () -> IntStream.of(numbers).mapToObj(this::addressOf).allMatch(requests::containsKey));
+        messageObserver = (address, message) -> {};
+        for (int number : numbers) {
+            nodes.get(number).platform().receive(addressOf(number), requests.get(addressOf(number)));
+        }
+    }
+
+    private String addressOf(int number) {
+        return nodes.get(number).core().bus().address();
+    }
+
+    // --- clients
+
+    /** A client that is connected to a node, and not logged in. */
+    public TestClient connect(int number) {
+        ScriptedNode node = nodes.get(number);
+        return new TestClient(new SimulatedLink(this, link -> {
+            SimulatedWebSocket socket =
+                    new SimulatedWebSocket(scheduler, node.process(), random.split(), link, "client", Defect.NONE);
+            sockets.add(socket);
+            node.process().run(() -> node.platform().accept(socket.serverSocket()));
+            return socket;
+        }));
+    }
+
+    /** A client over HTTP whose requests go to these nodes in turn, as those behind a load balancer. */
+    public TestClient connectOverHttp(int... numbers) {
+        List<SimulatedVertx> turns = IntStream.of(numbers).mapToObj(number -> nodes.get(number).platform()).toList();
+        return new TestClient(
+                new SimulatedLink(this, link -> new SimulatedHttpConnection(scheduler, turns, random.split(), link)));
+    }
+
+    /** A client that is logged in at a node. */
+    public TestClient login(int number, String userId) {
+        TestClient client = connect(number);
+        client.login(userId);
+        return client;
+    }
+
+    /** A client that has resumed the session of another one, without a login token. */
+    public TestClient resume(int number, TestClient previous) {
+        TestClient client = connect(number);
+        client.continueRequestIdsOf(previous);
+        JsonObject reply = client.login(previous.loginReply.getString("userId"), previous.resumeToken);
+        assertThat(reply.getBoolean("resumed")).as(reply.encode()).isTrue();
+        return client;
+    }
+
+    /** Reads from the HTTP API, and expects success. */
+    public JsonObject api(int number, String path, String query) {
+        return call(nodes.get(number).platform()::accept, HttpMethod.GET, "/v1/" + path, query);
+    }
+
+    /** Calls the administration API without a body, and expects success. */
+    public JsonObject admin(int number, HttpMethod method, String path) {
+        return call(nodes.get(number).core().admin(), method, "/admin/api/v1/" + path, "");
+    }
+
+    private JsonObject call(Handler<HttpServerRequest> server, HttpMethod method, String path, String query) {
+        AtomicInteger status = new AtomicInteger();
+        Promise<String> body = Promise.promise();
+        HttpServerResponse response = new Stub()
+                .run("putHeader", given -> {})
+                .run("endHandler", given -> {})
+                .run("closeHandler", given -> {})
+                .run("setStatusCode", given -> status.set((Integer) given[0]))
+                .answer("closed", none -> false)
+                .answer("ended", none -> body.future().isComplete())
+                .answer("end", given -> {
+                    body.complete(given[0].toString());
+                    return null;
+                })
+                .as(HttpServerResponse.class);
+        server.handle(SimulatedPost.requestWith("", response)
+                .answer("method", none -> method)
+                .answer("path", none -> path)
+                .answer("query", none -> query)
+                .answer("params", none -> MultiMap.caseInsensitiveMultiMap())
+                .answer("authority", none -> HostAndPort.authority("127.0.0.1"))
+                .answer("getHeader", given -> given[0].equals("Content-Type") ? "application/json" : null)
+                .run("exceptionHandler", given -> {})
+                .as(HttpServerRequest.class));
+        String text = resultOf(body.future());
+        assertThat(status).as(text).hasValue(200);
+        return new JsonObject(text);
+    }
+
+    /** The sum of a metric over these nodes. */
+    public double metric(String series, int... numbers) {
+        return IntStream.of(numbers)
+                .mapToDouble(number -> resultOf(nodes.get(number).core().metrics()).value(series))
+                .sum();
+    }
+
+    // --- time
+
+    public void runFor(long millis) {
+        scheduler.runUntil(scheduler.nowMillis() + millis);
+    }
+
+    /** Runs until the condition holds. Fails if it does not within two minutes. */
+    public void await(String what, BooleanSupplier condition) {
+        assertThat(runUntil(condition, POLL_INTERVAL_MILLIS, TIMEOUT_MILLIS)).as(what).isTrue();
+    }
+
+    /** @return whether the condition held in time */
+    boolean runUntil(BooleanSupplier condition, long stepMillis, long timeoutMillis) {
+        long deadlineMillis = scheduler.nowMillis() + timeoutMillis;
+        runFor(0);
+        while (!condition.getAsBoolean()) {
+            if (scheduler.nowMillis() >= deadlineMillis) {
+                return false;
+            }
+            runFor(stepMillis);
+        }
+        return true;
+    }
+
+    private <T> T resultOf(Future<T> future) {
+        runUntil(future::isComplete, 1, TIMEOUT_MILLIS);
+        if (!future.succeeded()) {
+            throw new AssertionError("the call has failed or timed out", future.cause());
+        }
+        return future.result();
+    }
+
+    // --- for the nodes
+
+    void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
+        messageObserver.accept(address, message);
+        for (ScriptedNode node : nodes.values()) {
+            if (node.platform().hasConsumer(address)) {
+                Runnable arrival = () -> node.platform().receive(address, message);
+                network.sendInOrder(sender.process().name(), node.process().name(), () -> node.process().run(arrival));
+            }
+        }
+    }
+
+    Map<String, Handler<Object>> repliers() {
+        return repliers;
+    }
+
+    Map<String, WebhookEndpoint> webhooks() {
+        return webhooks;
+    }
+}
