@@ -2,41 +2,45 @@
 package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Tags;
-import io.rtmlocks.ops.Scrape;
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
+import io.rtmlocks.sim.SimulatedCluster;
 import org.junit.jupiter.api.Test;
 
 /** A draining node hands over all shards that it leads, and leads none until it is started again. */
-@Tag(Tags.SLOW)
 class DrainTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final String LED = "rtm_shards_led";
 
     /** Longer than the cluster takes to balance the leaders. */
-    private static final Duration REBALANCE_PERIOD = Duration.ofSeconds(12);
+    private static final int REBALANCE_SECONDS = 12;
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(3);
 
     @Test
     void drainedNode_leadsNoShardUntilRestart() {
-        try (RunningCluster cluster = RunningCluster.of(3)) {
-            await().atMost(TIMEOUT).until(() -> ledShards(cluster, 1) > 0);
+        assertThat(cluster.metric(LED, 1)).isBetween(5.0, 6.0);
 
-            RunningCluster.await(cluster.node(1).drain());
+        cluster.drain(1);
 
-            assertThat(ledShards(cluster, 1)).isZero();
-            await().during(REBALANCE_PERIOD).atMost(TIMEOUT).until(() -> ledShards(cluster, 1) == 0);
-            assertThat(ledShards(cluster, 0) + ledShards(cluster, 2)).isEqualTo(16);
-
-            cluster.stop(1);
-            cluster.restart(1);
-            await().atMost(TIMEOUT).until(() -> ledShards(cluster, 1) > 0);
+        for (int second = 0; second <= REBALANCE_SECONDS; second++) {
+            assertThat(cluster.metric(LED, 1)).isZero();
+            cluster.runFor(1_000);
         }
+        assertThat(cluster.metric(LED, 0, 2)).isEqualTo(16);
+
+        cluster.stop(1);
+        cluster.start(1);
+        assertThat(cluster.metric(LED, 1)).isBetween(5.0, 6.0);
     }
 
-    private static int ledShards(RunningCluster cluster, int node) {
-        return (int) Scrape.of(cluster.node(node).managementPort()).value("rtm_shards_led");
+    @Test
+    void drainedNode_sendsItsClientsToTheOthers() {
+        TestClient alice = cluster.login(1, "alice");
+        alice.callLock("acquireLock", "l", "create", true);
+
+        cluster.drain(1);
+
+        assertThat(alice.closeCode()).isEqualTo(1001);
+        assertThat(cluster.resume(0, alice).loginReply.getJsonArray("held")).hasSize(1);
     }
 }

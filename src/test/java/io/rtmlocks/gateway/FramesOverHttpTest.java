@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.sim.SimulatedCluster;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -319,28 +319,27 @@ class FramesOverHttpTest {
     /** A load balancer sends each request to another node than the one before. */
     @Test
     void anyNode_takesTheRequestsOfAConnection() {
-        try (RunningCluster cluster = RunningCluster.of(3)) {
-            List<TestClient> clients = new ArrayList<>();
-            for (int i = 0; i < 3; i++) {
-                clients.add(cluster.connectOverHttp(i, (i + 1) % 3, (i + 2) % 3));
-                clients.get(i).login("u" + i);
-                clients.get(i).subscribe();
-            }
-            for (int i = 0; i < 30; i++) {
-                TestClient client = clients.get(i % 3);
-                client.callLock("acquireLock", "l", "create", true, "retry", true);
-                client.callLock("releaseLock", "l");
-            }
-            for (TestClient client : clients) {
-                for (int i = 0; i < 30; i++) {
-                    client.lockEvent("RELEASED");
-                }
-            }
-
-            TestClient throughOthers = cluster.connectOverHttp(0, 1);
-            throughOthers.login("v");
-            cluster.stop(0);
-            Awaitility.await().until(throughOthers::isClosed);
+        SimulatedCluster cluster = SimulatedCluster.of(3);
+        List<TestClient> clients = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            clients.add(cluster.connectOverHttp(i, (i + 1) % 3, (i + 2) % 3));
+            clients.get(i).login("u" + i);
+            clients.get(i).subscribe();
         }
+        for (int i = 0; i < 30; i++) {
+            TestClient client = clients.get(i % 3);
+            client.callLock("acquireLock", "l", "create", true, "retry", true);
+            client.callLock("releaseLock", "l");
+        }
+        for (TestClient client : clients) {
+            for (int i = 0; i < 30; i++) {
+                client.lockEvent("RELEASED");
+            }
+        }
+
+        TestClient throughOthers = cluster.connectOverHttp(0, 1);
+        throughOthers.login("v");
+        cluster.stop(0);
+        cluster.await("the end of the connection", throughOthers::isClosed);
     }
 }

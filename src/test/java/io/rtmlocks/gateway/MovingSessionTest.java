@@ -5,26 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.sim.SimulatedCluster;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client states in its login holds on every node: its attempt, its rights, how it leaves, and that it wants to know its grants. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovingSessionTest {
 
     private static final String SECRET = "a-secret-that-is-long-enough-to-sign-with";
     private static final String ALL = "*=*";
     private static final String NO_REVOKE = "c=acquire,get";
 
-    private final RunningCluster cluster = RunningCluster.of(
+    private final SimulatedCluster cluster = SimulatedCluster.of(
             3,
             "auth.mode",
             "jwt",
@@ -40,11 +38,6 @@ class MovingSessionTest {
             "0");
 
     private final TestClient observer = login(0, "observer");
-
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
 
     private static String token(String userId, String allow) {
         return new TokenBuilder(userId, Instant.now().plusSeconds(3_600))

@@ -3,23 +3,23 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
+import io.rtmlocks.sim.SimulatedCluster;
 import io.rtmlocks.sim.Stub;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients learn the URLs of the nodes that are up, if the operator has set them. */
@@ -90,16 +90,14 @@ class PublicUrlsTest {
     }
 
     @Test
-    @Tag(Tags.SLOW)
-    void nodeOfTheClusterStops_clientsOfTheOthersHearIt() throws Exception {
-        try (RunningCluster cluster = RunningCluster.of(3, "http.publicUrl", URL)) {
-            TestClient alice = cluster.login(0, "alice");
-            awaitNodes(alice, "n0", "n1", "n2");
+    void nodeOfTheClusterStops_clientsOfTheOthersHearIt() {
+        SimulatedCluster cluster = SimulatedCluster.of(3, "http.publicUrl", URL);
+        TestClient alice = cluster.login(0, "alice");
+        awaitNodes(alice, "n0", "n1", "n2");
 
-            cluster.stop(2);
+        cluster.stop(2);
 
-            awaitNodes(alice, "n0", "n1");
-        }
+        awaitNodes(alice, "n0", "n1");
     }
 
     /** Each event has all nodes that are known then. */

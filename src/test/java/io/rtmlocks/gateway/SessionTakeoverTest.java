@@ -2,49 +2,41 @@
 package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.sim.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /** A session moves between nodes: one node has it at a time, and its locks, losses and waits move with it (protocol.md §2). */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SessionTakeoverTest {
     private static final int NODES = 3;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final RunningCluster cluster = RunningCluster.of(
+    private final SimulatedCluster cluster = SimulatedCluster.of(
             NODES, "insecure.anonymous", "true", "session.heartbeatMs", "200", "session.offlineAfterMs", "3000");
-
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
-
-    private TestClient resume(int node, TestClient previous) {
-        TestClient client = cluster.connect(node);
-        client.continueRequestIdsOf(previous);
-        client.login(previous.loginReply.getString("userId"), previous.resumeToken);
-        assertThat(client.loginReply.getBoolean("resumed")).isTrue();
-        return client;
-    }
 
     @Test
     void secondResumeWithOneToken_closesTheFirst() {
         TestClient home = cluster.login(0, "alice");
         home.callLock("acquireLock", "once", "create", true);
-        TestClient first = resume(1, home);
+        TestClient first = cluster.resume(1, home);
 
-        TestClient second = resume(2, home);
+        TestClient second = cluster.resume(2, home);
 
         assertThat(first.closeCode()).isEqualTo(4409);
         assertThat(second.loginReply.getJsonArray("held")).hasSize(1);
         second.callLock("releaseLock", "once");
+    }
+
+    /** No shard knows the session, so only the new node can tell the former one. */
+    @Test
+    void resumeWithoutLocks_closesTheFormerConnection() {
+        TestClient home = cluster.login(0, "alice");
+
+        cluster.resume(1, home);
+
+        assertThat(home.closeCode()).isEqualTo(4409);
     }
 
     /** The reply to the third login is lost, so the client returns with the token of the second. */
@@ -52,12 +44,12 @@ class SessionTakeoverTest {
     void lateLoginWithAnOldToken_doesNotEndTheSessionForItsNode() {
         TestClient home = cluster.login(0, "ines");
         home.callLock("acquireLock", "late", "create", true, "ttl", 300);
-        TestClient second = resume(1, home);
-        resume(2, second);
+        TestClient second = cluster.resume(1, home);
+        cluster.resume(2, second);
         assertThat(cluster.connect(1).login("ines", home.resumeToken).getBoolean("resumed"))
                 .isFalse();
 
-        assertThat(resume(1, second).loginReply.getJsonArray("held")).hasSize(1);
+        assertThat(cluster.resume(1, second).loginReply.getJsonArray("held")).hasSize(1);
     }
 
     @Test
@@ -71,8 +63,8 @@ class SessionTakeoverTest {
             all.forEach(each -> each.send("login", "userId", "bob", "resumeToken", home.resumeToken));
 
             assertThat(home.closeCode()).isEqualTo(4409);
-            await().atMost(TIMEOUT)
-                    .until(() -> all.stream().filter(TestClient::isClosed).count() == NODES - 1);
+            cluster.runFor(2_000);
+            assertThat(all).filteredOn(TestClient::isClosed).hasSize(NODES - 1);
             TestClient here =
                     all.stream().filter(each -> !each.isClosed()).findFirst().orElseThrow();
             here.awaitHeartbeat(1);
@@ -95,7 +87,7 @@ class SessionTakeoverTest {
                 "gone", view -> !view.getJsonArray("queue").getJsonObject(0).getBoolean("online"));
         carol.callLock("removeLock", "gone");
 
-        TestClient resumed = resume(2, dave);
+        TestClient resumed = cluster.resume(2, dave);
 
         assertThat(resumed.loginReply.getJsonArray("waiting")).isEmpty();
         TestClient.assertRefused(-14008, resumed.reply(wait));
@@ -111,7 +103,7 @@ class SessionTakeoverTest {
         hugo.close(1000);
         gina.awaitLock("left", view -> view.getInteger("waiters") == 0);
 
-        TestClient resumed = resume(2, hugo);
+        TestClient resumed = cluster.resume(2, hugo);
 
         assertThat(resumed.loginReply.getJsonArray("waiting")).isEmpty();
         TestClient.assertRefused(-14007, resumed.reply(wait));
@@ -129,7 +121,7 @@ class SessionTakeoverTest {
         erin.awaitHeartbeat(6);
         erin.callLock("acquireLock", "lost");
 
-        TestClient resumed = resume(2, erin);
+        TestClient resumed = cluster.resume(2, erin);
 
         assertThat(resumed.loginReply.getJsonArray("held")).hasSize(1);
         resumed.awaitReplies();

@@ -3,35 +3,27 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.sim.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A session moves to another node while it waits. The reply comes there, also when the client does not repeat the request. */
-@Tag(Tags.SLOW)
 class WaiterTakeoverTest {
     private static final String SECRET = "0123456789012345678901234567890123456789";
 
-    private final RunningCluster cluster =
-            RunningCluster.of(2, "auth.mode", "jwt", "auth.hmacSecret", SECRET, "cluster.shards", "2");
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
+    private final SimulatedCluster cluster =
+            SimulatedCluster.of(2, "auth.mode", "jwt", "auth.hmacSecret", SECRET, "cluster.shards", "2");
 
     @Test
     void waiterResumesElsewhere_isGrantedOrRefusedByItsNewRights() {
         TestClient alice = login(0, "alice", "*=*", null);
         for (String lock : List.of("l", "forbidden")) {
-            alice.callUntilSuccess(10, "acquireLock", "channel", "c", "lockName", lock, "create", true);
+            alice.callLock("acquireLock", lock, "create", true);
         }
         TestClient bob = login(0, "bob", "*=*", null);
         long allowedId = bob.sendLock("acquireLock", "l", "retry", true);
