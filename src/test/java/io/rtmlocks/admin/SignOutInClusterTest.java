@@ -5,71 +5,57 @@ import static io.rtmlocks.admin.SignOutApiTest.SECRET;
 import static io.rtmlocks.admin.SignOutApiTest.signed;
 import static io.rtmlocks.admin.SignOutApiTest.token;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.sim.SimulatedCluster;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.time.Instant;
-import org.junit.jupiter.api.Tag;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A sign-out at one node holds at all others, also at one that starts later without any state. */
-@Tag(Tags.SLOW)
 class SignOutInClusterTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int UNAVAILABLE = -14009;
+    private static final int JOIN_MILLIS = 3_000;
+    private static final int LOGIN_INTERVAL_MILLIS = 100;
+
+    private final String oldToken = signed(token("mallory", 600).claim("iat", Instant.now().getEpochSecond()));
+    private final SimulatedCluster cluster =
+            SimulatedCluster.of(3, "auth.mode", "jwt", "auth.hmacSecret", SECRET, "cluster.shards", "2");
 
     @Test
     void signOut_holdsAtEveryNode() {
-        try (RunningCluster cluster =
-                RunningCluster.of(3, "auth.mode", "jwt", "auth.hmacSecret", SECRET, "cluster.shards", "2")) {
-            String old = signed(token("mallory", 600).claim("iat", Instant.now().getEpochSecond()));
-            TestClient mallory = loginWithFinalReply(cluster, 1, old);
-            assertThat(mallory.loginReply.getInteger("errorCode")).isZero();
-            mallory.callUntilSuccess(
-                    20, "acquireLock", "channel", "c", "lockName", "seat", "create", true, "keepSeconds", 900);
-            AdminClient operator = new AdminClient(cluster.node(0).managementPort());
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(operator.get("users/mallory")
-                                    .getJsonObject("user")
-                                    .getMap())
-                            .containsEntry("sessions", 1)
-                            .containsEntry("locks", 1));
+        TestClient mallory = cluster.connect(1);
+        mallory.callSuccessfully("login", "userId", "mallory", "token", oldToken);
+        mallory.callLock("acquireLock", "seat", "create", true, "keepSeconds", 900);
+        JsonObject user = cluster.admin(0, HttpMethod.GET, "users/mallory").getJsonObject("user");
+        assertThat(user.getMap()).containsEntry("sessions", 1).containsEntry("locks", 1);
 
-            await().atMost(TIMEOUT).untilAsserted(() -> operator.post("users/mallory/sign-out", new JsonObject()));
+        cluster.admin(0, HttpMethod.POST, "users/mallory/sign-out");
 
-            assertThat(mallory.closeCode()).isEqualTo(1000);
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(operator.get("locks/MESSAGE/c/seat")
-                                    .getJsonObject("lock", new JsonObject())
-                                    .getString("owner"))
-                            .isEmpty());
-            for (int node = 0; node < 2; node++) {
-                assertRefused(cluster, node, old);
-            }
-            cluster.stop(2);
-            cluster.restart(2);
-            assertRefused(cluster, 2, old);
+        assertThat(mallory.closeCode()).isEqualTo(1000);
+        JsonObject seat = cluster.admin(0, HttpMethod.GET, "locks/MESSAGE/c/seat").getJsonObject("lock");
+        assertThat(seat.getString("owner")).isEmpty();
+        for (int node = 0; node < 3; node++) {
+            assertThat(login(node).getString("reason")).contains("signed out");
         }
+        cluster.stop(2);
+        cluster.launch(2);
+        List<TestClient> early = new ArrayList<>();
+        for (int millis = 0; millis < JOIN_MILLIS; millis += LOGIN_INTERVAL_MILLIS) {
+            TestClient client = cluster.connect(2);
+            client.send("login", "userId", "mallory", "token", oldToken);
+            early.add(client);
+            cluster.runFor(LOGIN_INTERVAL_MILLIS);
+        }
+        assertThat(early).allSatisfy(client -> assertThat(client.reply(1).getString("reason"))
+                .containsAnyOf("has not reached the cluster", "signed out"));
+        assertThat(login(2).getString("reason")).contains("signed out");
     }
 
-    private static void assertRefused(RunningCluster cluster, int node, String token) {
-        assertThat(loginWithFinalReply(cluster, node, token).loginReply.getString("reason"))
-                .contains("signed out");
-    }
-
-    private static TestClient loginWithFinalReply(RunningCluster cluster, int node, String token) {
-        return await().atMost(TIMEOUT)
-                .until(
-                        () -> {
-                            TestClient client = cluster.connect(node);
-                            client.loginReply = client.call("login", "userId", "mallory", "token", token);
-                            return client;
-                        },
-                        client -> client.loginReply.getInteger("errorCode") != UNAVAILABLE);
+    private JsonObject login(int node) {
+        return cluster.connect(node).call("login", "userId", "mallory", "token", oldToken);
     }
 }
