@@ -346,7 +346,7 @@ final class Login {
         });
         if (session.shards().isPartlyReported()) {
             ShardSender sender = gateway.shardSender();
-            session.delivery().dropSuccesses(channel -> session.shards().isAbsent(sender.shardOf(channel)));
+            session.delivery().dropSuccesses(channel -> session.shards().isUnreported(sender.shardOf(channel)));
         }
         session.delivery().release();
         gateway.publicUrls().sendTo(session);

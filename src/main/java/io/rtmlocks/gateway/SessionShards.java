@@ -150,16 +150,16 @@ final class SessionShards {
      * @return whether the report has locks or waits that the last login reply lacked
      */
     boolean onResumed(int shard, Effect.Resumed resumed, long presentEpoch) {
+        boolean wasUnreported = unreportedShards.get(shard);
         if (resumed.epoch() == presentEpoch) {
             onlineShards.set(shard);
+            unreportedShards.clear(shard);
         }
         hasLostState |= grantingShards.get(shard) && !resumed.wasKnown();
         if (!resumed.heldLocks().isEmpty()) {
             grantingShards.set(shard);
         }
         waitingShards.set(shard, !resumed.queuedRequests().isEmpty());
-        boolean wasUnreported = unreportedShards.get(shard);
-        unreportedShards.clear(shard);
         return wasUnreported
                 && (waitingShards.get(shard) || !resumed.heldLocks().isEmpty());
     }
@@ -170,11 +170,11 @@ final class SessionShards {
     }
 
     /**
-     * Whether the shard was down at the last login, and has had no leader since. It may owe the session a {@code LOCK_LOST}, so the client
+     * Whether the shard was down at the last login, and has not reported the session since. It may owe a {@code LOCK_LOST}, so the client
      * must not learn of a grant there: it would count the ttl from that login.
      */
-    boolean isAbsent(int shard) {
-        return absentShards.get(shard);
+    boolean isUnreported(int shard) {
+        return unreportedShards.get(shard);
     }
 
     void onStateLost() {

@@ -143,10 +143,9 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (gateway.subscriptions().takesReply(session, effect)) {
             return;
         }
-        if (session.shards().isAbsent(currentShard)
+        if (session.shards().isUnreported(currentShard)
                 && effect.stampedReply().reply().rejection() == null) {
-            // A delayed message of the lost leader. The request stays pending, and the next leader repeats the reply
-            // after the losses.
+            // It answers an earlier stream. The request stays pending, and is answered again after the losses.
             return;
         }
         PendingRequest pending = session.requests().complete(effect.requestId());

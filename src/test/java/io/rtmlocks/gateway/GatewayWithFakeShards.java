@@ -234,6 +234,10 @@ final class GatewayWithFakeShards implements AutoCloseable {
         RunningNode.await(gateway.counts());
     }
 
+    <T extends Command> List<T> received(Class<T> type) {
+        return receivedCommands().stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
     @Override
     public void close() {
         RunningNode.await(vertx.close());

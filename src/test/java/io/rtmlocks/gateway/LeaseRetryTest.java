@@ -64,7 +64,7 @@ class LeaseRetryTest {
         try (var unused = backend.sendRaw(method, path, body)) {
             awaitAttempt(1);
         }
-        Awaitility.await().until(() -> !received(Command.SessionOffline.class).isEmpty());
+        Awaitility.await().until(() -> !gateway.received(Command.SessionOffline.class).isEmpty());
         CompletableFuture<Answer> retry = backend.start(method, path, body);
 
         answerInOrder(awaitAttempt(2));
@@ -85,16 +85,9 @@ class LeaseRetryTest {
         assertThat(endOf(retry)).isEqualTo(PRESENT_END);
     }
 
-    private <T extends Command> List<T> received(Class<T> type) {
-        return gateway.receivedCommands().stream()
-                .filter(type::isInstance)
-                .map(type::cast)
-                .toList();
-    }
-
     private Caller awaitAttempt(int number) {
         return Awaitility.await()
-                .until(() -> received(Command.ClientRequest.class), attempts -> attempts.size() >= number)
+                .until(() -> gateway.received(Command.ClientRequest.class), attempts -> attempts.size() >= number)
                 .get(number - 1)
                 .caller();
     }
@@ -102,7 +95,7 @@ class LeaseRetryTest {
     /** Answers the first attempt, what the gateway has sent after it, and the retry. */
     private void answerInOrder(Caller retry) {
         gateway.deliver(1, messages++, reply(retry, STALE_END));
-        for (Command.SessionOffline offline : received(Command.SessionOffline.class)) {
+        for (Command.SessionOffline offline : gateway.received(Command.SessionOffline.class)) {
             gateway.deliver(1, messages++, new Effect.OfflineApplied("", offline.sessionId(), offline.epoch()));
         }
         gateway.deliver(1, messages++, reply(retry, PRESENT_END));

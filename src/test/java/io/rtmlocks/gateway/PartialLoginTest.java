@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import java.util.List;
 import static io.rtmlocks.gateway.GatewayWithFakeShards.CHANNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +34,7 @@ class PartialLoginTest {
         alice.awaitReplies();
         alice.disconnect();
         Awaitility.await()
-                .until(() -> gateway.receivedCommands().stream().anyMatch(Command.SessionOffline.class::isInstance));
+                .until(() -> !gateway.received(Command.SessionOffline.class).isEmpty());
     }
 
     @AfterEach
@@ -48,7 +49,8 @@ class PartialLoginTest {
 
         TestClient resumed = resume();
 
-        assertLossComesFirst(resumed);
+        gateway.announceLeader(2);
+        assertLossComesFirst(resumed, 0);
     }
 
     @Test
@@ -58,7 +60,19 @@ class PartialLoginTest {
 
         gateway.deliver(1, 0, granted());
 
-        assertLossComesFirst(resumed);
+        gateway.announceLeader(2);
+        assertLossComesFirst(resumed, 0);
+    }
+
+    @Test
+    void replyToAnEarlierStream_thatArrivesInTheNextOne_isReportedOnlyAfterTheLoss() {
+        gateway.loseShard();
+        TestClient resumed = resume();
+
+        gateway.announceLeader(2);
+        gateway.deliver(2, 0, granted());
+
+        assertLossComesFirst(resumed, 1);
     }
 
     private TestClient resume() {
@@ -71,15 +85,20 @@ class PartialLoginTest {
         return resumed;
     }
 
-    private void assertLossComesFirst(TestClient resumed) {
-        gateway.announceLeader(2);
+    private void assertLossComesFirst(TestClient resumed, int nextBatch) {
+        long epoch = Awaitility.await().until(this::announcedEpochs, epochs -> epochs.size() == 2).get(1);
         Effect.Loss loss = new Effect.Loss(CHANNEL, "l", TOKEN, LockEvent.Cause.OFFLINE, 2, null);
-        gateway.deliver(2, 0, new Effect.LockLost("node.n", alice.sessionId, loss));
-        gateway.deliver(2, 1, granted());
+        gateway.deliver(2, nextBatch, new Effect.LockLost("node.n", alice.sessionId, loss));
+        gateway.deliver(2, nextBatch + 1, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of()));
+        gateway.deliver(2, nextBatch + 2, granted());
 
         JsonObject first = resumed.take("news of the grant", frame -> frame.containsKey("fencingToken"));
         assertThat(first.getString("type")).as(first.encode()).isEqualTo("LOCK_LOST");
         assertThat(resumed.reply(wait.getLong("id")).getLong("fencingToken")).isEqualTo(TOKEN);
+    }
+
+    private List<Long> announcedEpochs() {
+        return gateway.received(Command.SessionOnline.class).stream().map(Command.SessionOnline::epoch).distinct().toList();
     }
 
     private Effect granted() {

@@ -127,7 +127,7 @@ class SessionEndTest {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(10))
                 .until(() ->
-                        of.receivedCommands().stream().filter(type::isInstance).count() >= count);
+                        of.received(type).size() >= count);
     }
 
     @Test
