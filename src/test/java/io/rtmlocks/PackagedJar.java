@@ -28,15 +28,16 @@ public final class PackagedJar {
         createClassArchive();
         List<String> arguments = new ArrayList<>(List.of(jvmArguments));
         arguments.addAll(List.of("-XX:SharedArchiveFile=" + CLASS_ARCHIVE, "-Xlog:disable", "-Xlog:all=error:stderr"));
-        return javaCommand(arguments);
+        return javaCommand(PATH, arguments);
     }
 
-    private static List<String> javaCommand(List<String> jvmArguments) {
+    /** The command that runs the jar of any release, without a class archive. */
+    public static List<String> javaCommand(Path jar, List<String> jvmArguments) {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(JVM_ARGUMENTS);
         command.addAll(jvmArguments);
-        command.addAll(List.of("-jar", PATH.toString()));
+        command.addAll(List.of("-jar", jar.toString()));
         return command;
     }
 
@@ -50,7 +51,7 @@ public final class PackagedJar {
                 return;
             }
             Files.deleteIfExists(CLASS_ARCHIVE);
-            List<String> command = javaCommand(List.of("-XX:ArchiveClassesAtExit=" + CLASS_ARCHIVE, "-Xlog:disable"));
+            List<String> command = javaCommand(PATH, List.of("-XX:ArchiveClassesAtExit=" + CLASS_ARCHIVE, "-Xlog:disable"));
             command.addAll(List.of("dev", "--nodes", "3", "--port", String.valueOf(FreePorts.firstForDevNodes(3))));
             ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
             builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import org.junit.jupiter.api.Timeout;
+import org.awaitility.Awaitility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,15 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Three processes are upgraded one after another while a client keeps its locks. Nodes of both releases serve every operation and lead
  * shards in turn.
  *
- * <p>The earlier release is this one with an earlier {@link FormatVersion}, or the jar that {@code -Drtm.earlier.jar=FILE} names
- * (releasing.md).
+ * <p>The earlier release is the {@link PreviousRelease}, or the jar that {@code -Drtm.earlier.jar=FILE} names (releasing.md). Without
+ * either, this build imitates it by using the previous {@link FormatVersion}.
  */
 @Tag(Tags.PROCESS)
 class RollingUpgradeIT {
 
     private static final int CHANNELS = 12;
     private static final int ATTEMPTS_MAX = 20;
-    private static final int RETRY_MILLIS = 200;
     private static final int FORMAT_THAT_IS_NOT_PRINTED = 12;
     private static final String OPTIONS = "JAVA_TOOL_OPTIONS";
 
@@ -41,11 +42,16 @@ class RollingUpgradeIT {
     private Path directory;
 
     @Test
-    void nodesUpgradedInTurn_locksAreKept() throws Exception {
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void nodesUpgradedInTurn_locksAreKept(@TempDir Path sources) throws Exception {
         Map<String, String> settings = new TreeMap<>(
                 Map.of("RTM_DATA_DIR", directory.resolve("data").toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
         String earlierJar = System.getProperty("rtm.earlier.jar");
         if (earlierJar == null) {
+            earlierJar = PreviousRelease.jar(sources).map(Path::toString).orElse(null);
+        }
+        if (earlierJar == null) {
+            System.out.println("The Git history lacks " + PreviousRelease.COMMIT + ", so this build imitates it.");
             settings.put(OPTIONS, "-Drtm.format.version=" + formatOf(null));
         } else {
             settings.put(ProcessCluster.JAR, earlierJar);
@@ -104,14 +110,11 @@ class RollingUpgradeIT {
     }
 
     /** Changing a wait is new since version 14. The shards use it within a second after the upgrade. */
-    private static void checkChangeWait(TestClient client, boolean allNodesHaveIt) throws InterruptedException {
-        Object[] fields = {"channel", "held0", "lockName", "l"};
-        JsonObject reply = client.call("changeWait", fields);
-        for (int i = 0; i < ATTEMPTS_MAX && allNodesHaveIt && "UPGRADING".equals(causeOf(reply)); i++) {
-            boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            reply = client.call("changeWait", fields);
-        }
-        assertThat(causeOf(reply)).as(reply.encode()).isEqualTo(allNodesHaveIt ? "NOT_WAITING" : "UPGRADING");
+    private static void checkChangeWait(TestClient client, boolean allNodesHaveIt) {
+        Awaitility.await().untilAsserted(() -> {
+            JsonObject reply = client.call("changeWait", "channel", "held0", "lockName", "l");
+            assertThat(causeOf(reply)).as(reply.encode()).isEqualTo(allNodesHaveIt ? "NOT_WAITING" : "UPGRADING");
+        });
     }
 
     private static String causeOf(JsonObject reply) {

@@ -10,23 +10,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds failed assertions and exceptions of MicroRaft in the log: it catches and logs what its handlers throw.
  *
- * <p>The first one is kept in the context of the logger.
+ * <p>It keeps the first one of each thread, because a simulation has one thread, and other nodes in the process do not concern it.
  */
 public final class ConsensusFailures extends AppenderBase<ILoggingEvent> {
 
-    private static final String KEY = "consensus failure";
-
-    private static Context loggerContext() {
-        return (Context) LoggerFactory.getILoggerFactory();
-    }
+    private static final ThreadLocal<Throwable> FIRST = new ThreadLocal<>();
 
     static void reset() {
-        loggerContext().putObject(KEY, "none");
+        FIRST.remove();
     }
 
     /** @throws InvariantViolation if MicroRaft has logged a failure since the last reset */
     static void check() {
-        if (loggerContext().getObject(KEY) instanceof Throwable failure) {
+        Throwable failure = FIRST.get();
+        if (failure != null) {
             InvariantViolation violation = new InvariantViolation("ConsensusNeverFails", failure.toString());
             violation.initCause(failure);
             throw violation;
@@ -36,8 +33,8 @@ public final class ConsensusFailures extends AppenderBase<ILoggingEvent> {
     @Override
     protected void append(ILoggingEvent event) {
         if (event.getThrowableProxy() instanceof ThrowableProxy proxy
-                && !(getContext().getObject(KEY) instanceof Throwable)) {
-            getContext().putObject(KEY, proxy.getThrowable());
+                && FIRST.get() == null) {
+            FIRST.set(proxy.getThrowable());
         }
     }
 }
