@@ -333,8 +333,14 @@ final class ClientConnection implements ClientSocket.Listener {
 
     @Override
     public void onIdle() {
-        if (session != null && !session.isEnding()) {
+        if (session == null || session.isEnding()) {
+            return;
+        }
+        Login resuming = session.pendingLogin();
+        if (resuming == null) {
             gateway.presence().onIdle(session);
+        } else {
+            resuming.onTimeout(session);
         }
     }
 

@@ -180,10 +180,7 @@ final class Login {
         gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
         gateway.presence().resume(session, connection.socket());
         session.delivery().holdBack();
-        if (formerGateway != null) {
-            gateway.locator().takeOver(session, formerGateway);
-        }
-        gateway.locator().search(session);
+        gateway.locator().locate(session, formerGateway, gateway.config().session().rememberedMs());
         session.shards()
                 .awaitReports(
                         shard -> gateway.shardSender()
@@ -198,7 +195,8 @@ final class Login {
         }
     }
 
-    private void onTimeout(ClientSession session) {
+    /** The shards have not reported in time, or before the connection counts as idle. They report only sessions that are online. */
+    void onTimeout(ClientSession session) {
         gateway.logins().onFinished(this);
         if (session.pendingLogin() != this) {
             return;

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The former gateway names the shards. If the session has moved on from there, the question follows it. If no gateway can tell, the
  * leaders are asked outside their logs, in one search for all sessions that arrive together. Either way, only the shards that know the
- * session write anything. Confined to the gateway's context.
+ * session write anything. A gateway that does not answer may only be cut off, and deliver requests later, so the next logins search
+ * again. Confined to the gateway's context.
  */
 final class SessionLocator {
 
@@ -54,9 +55,23 @@ final class SessionLocator {
         this.timers = timers;
     }
 
-    /** The session comes from this gateway, so any shard may know it. */
-    void takeOver(ClientSession session, String formerGateway) {
-        session.shards().markAllUncertain(shardSender.shardCount());
+    /**
+     * A login resumes the session.
+     *
+     * @param formerGateway null for a session of this gateway
+     * @param rememberedMs how long a gateway remembers a session
+     */
+    void locate(ClientSession session, @Nullable String formerGateway, long rememberedMs) {
+        long nowMillis = timers.monotonicMillis();
+        if (formerGateway != null) {
+            session.shards().onMoved(nowMillis + rememberedMs);
+            takeOver(session, formerGateway);
+        }
+        session.shards().markUncertain(shardSender.shardCount(), nowMillis);
+        search(session);
+    }
+
+    private void takeOver(ClientSession session, String formerGateway) {
         if (!bus.liveNodes().isLive(formerGateway)) {
             return;
         }
@@ -88,6 +103,7 @@ final class SessionLocator {
         } else if (session.logins().isLaterAttemptThan(takeover)) {
             bus.send(takeover.gateway(), takeover.refused(bus.address()));
         } else {
+            session.shards().markUncertain(shardSender.shardCount(), timers.monotonicMillis());
             SessionTakeover.Confirmed confirmed = session.delivery().handOver(takeover, locationOf(session, takeover));
             presence.onTakenOverElsewhere(session, takeover.gateway());
             bus.send(takeover.gateway(), confirmed);
@@ -116,6 +132,7 @@ final class SessionLocator {
         }
         SessionTakeover.Location location = confirmed.location();
         if (location != null) {
+            session.shards().onMoveConfirmed();
             presence.continueAfter(session, location.epoch());
             Set<Integer> stillUncertain = Set.copyOf(location.uncertainShards());
             Set<Integer> used = Set.copyOf(location.shards());
@@ -129,7 +146,7 @@ final class SessionLocator {
     }
 
     /** Asks the shards that may know the session, unless its former gateway is about to name them. */
-    void search(ClientSession session) {
+    private void search(ClientSession session) {
         if (session.shards().uncertain().isEmpty() || awaitingConfirmation.contains(session)) {
             return;
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * -----------+-----------------------------------------------------------+-----------
  * UNUSED     | the session sends it a request                            | REGISTERED
  * any        | the session comes from another gateway                    | UNCERTAIN
+ * UNUSED     | a login or a move soon after an unconfirmed move          | UNCERTAIN
  * UNCERTAIN  | that gateway or the shard says that the session uses it   | REGISTERED
  * UNCERTAIN  | one of them says that it does not                         | UNUSED
  * UNCERTAIN  | the session sends it a request                            | REGISTERED
@@ -48,6 +49,9 @@ final class SessionShards {
     private @Nullable Runnable onAllReplied;
     private boolean hasLostState;
 
+    /** Until then a former gateway, which has not confirmed that the session has left it, may introduce it to any shard. */
+    private long unconfirmedUntilMillis = Long.MIN_VALUE;
+
     /** @return false when the shard knows the session already */
     boolean register(int shard) {
         boolean isNew = !registeredShards.get(shard);
@@ -73,9 +77,21 @@ final class SessionShards {
                 .toList();
     }
 
-    /** Any of this number of shards may know the session. */
-    void markAllUncertain(int shardCount) {
-        uncertainShards.set(0, shardCount);
+    /** The session comes from another gateway, which remembers it until that time. */
+    void onMoved(long rememberedUntilMillis) {
+        unconfirmedUntilMillis = rememberedUntilMillis;
+    }
+
+    void onMoveConfirmed() {
+        unconfirmedUntilMillis = Long.MIN_VALUE;
+    }
+
+    /** While a move is unconfirmed, any shard may know the session, even one that has denied it before. */
+    void markUncertain(int shardCount, long nowMillis) {
+        if (nowMillis <= unconfirmedUntilMillis) {
+            uncertainShards.set(0, shardCount);
+            uncertainShards.andNot(registeredShards);
+        }
     }
 
     boolean isUncertain(int shard) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.ShardMap;
@@ -62,6 +64,38 @@ class SessionShardsInClusterTest {
         assertThat(resumed.loginReply.getJsonArray("held")).hasSize(1);
         assertThat(resumed.loginReply.containsKey("partial")).isFalse();
         assertThat(sessionsByShard()).containsExactly(0, 0, 0, 0, 1, 0, 0, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void requestThatACutOffNodeDeliversLate_isListedAtTheNextLogin(int node) {
+        TestClient first = cluster.login(2, "late");
+        acquire(first, 1);
+        cluster.isolate(2, FAILOVER_MILLIS + 1_000);
+        first.send(first.request("acquireLock", "channel", channelOf(4), "lockName", "l", "create", true, "retry", true));
+        cluster.runFor(FAILOVER_MILLIS);
+        TestClient second = cluster.resume(0, first);
+        assertThat(second.loginReply.getJsonArray("held")).hasSize(1);
+
+        cluster.runFor(FAILOVER_MILLIS);
+
+        assertThat(cluster.resume(node, second).loginReply.getJsonArray("held")).hasSize(2);
+        assertThat(sessionsByShard()).containsExactly(0, 1, 0, 0, 1, 0, 0, 0);
+    }
+
+    @Test
+    void loginThatOutlastsTheIdleTimeout_isRefusedInsteadOfOmittingLocks() {
+        SimulatedCluster impatient = SimulatedCluster.of(
+                3, "cluster.shards", "" + SHARDS, "session.heartbeatMs", "200", "session.offlineAfterMs", "700");
+        TestClient owner = impatient.login(2, "owner");
+        IntStream.range(0, SHARDS).forEach(shard -> acquire(owner, shard));
+        impatient.kill(2);
+
+        JsonObject reply = impatient.connect(0).call("login", "userId", "owner", "resumeToken", owner.resumeToken);
+
+        assertThat(reply.getInteger("errorCode")).as(reply.encode()).isEqualTo(-14009);
+        impatient.runFor(FAILOVER_MILLIS);
+        assertThat(impatient.resume(0, owner).loginReply.getJsonArray("held")).hasSize(SHARDS);
     }
 
     private static String channelOf(int shard) {

@@ -48,7 +48,8 @@ class SessionShardsTest {
 
     @Test
     void unusedShardThatIsDown_neitherDelaysTheLoginNorMakesItPartial() {
-        shards.markAllUncertain(2);
+        shards.onMoved(1);
+        shards.markUncertain(2, 0);
         shards.awaitReports(shard -> shard == 1, completions::incrementAndGet);
 
         shards.onUnused(1);

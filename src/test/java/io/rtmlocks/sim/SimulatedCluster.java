@@ -123,6 +123,11 @@ public final class SimulatedCluster {
         sockets.stream().filter(each -> each.isConnectedTo(process)).forEach(SimulatedWebSocket::disconnect);
     }
 
+    /** Drops the messages between a node and the others for a while. Its clients still reach it. */
+    public void isolate(int number, long millis) {
+        network.partition("n" + number, nodes.keySet().stream().map(each -> "n" + each).toList(), true, true, millis);
+    }
+
     /** Makes the replicas of a shard on these nodes give up their state at the same moment. */
     public void restartReplicas(int shard, int... numbers) {
         Map<String, byte[]> requests = new HashMap<>();
