@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.lock.TableLimits;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /** What sets of busy clients leave behind when they log out: the heap of a node, and the speed for the clients that stay. */
 record LoggedOutClients(String name, int sets) implements Workload {
@@ -31,7 +30,7 @@ record LoggedOutClients(String name, int sets) implements Workload {
         }
         readings.put(Measure.HEAP_MIB_AT_LOGOUT, heapMibPerNode(servers));
         long retentionMillis = TableLimits.STANDARD.replyRetentionMillis();
-        boolean unused = new CountDownLatch(1).await(retentionMillis + MARGIN_MILLIS, TimeUnit.MILLISECONDS);
+        RealTime.sleepMillis(retentionMillis + MARGIN_MILLIS);
         readings.put(Measure.HEAP_MIB_AFTER, heapMibPerNode(servers));
         return seconds -> {
             readings.putAll(staying.measureWindow(seconds));

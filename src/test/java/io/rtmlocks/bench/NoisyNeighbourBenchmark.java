@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
+import io.rtmlocks.RealTime;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -97,7 +98,7 @@ public final class NoisyNeighbourBenchmark {
         try (node;
                 rejectingServer) {
             connectUsers(connectOptions(node));
-            pause(TimeUnit.SECONDS.toMillis(WARM_UP_SECONDS));
+            RealTime.sleepMillis(TimeUnit.SECONDS.toMillis(WARM_UP_SECONDS));
             System.out.printf(
                     "%-16s %8s %8s %9s %6s %6s %8s %8s %9s %6s %6s %9s %7s %12s %12s%n",
                     "offender",
@@ -165,7 +166,7 @@ public final class NoisyNeighbourBenchmark {
         await(load.start());
         measure(statistics, load, millis);
         await(load.stop());
-        pause(RECOVERY_MILLIS);
+        RealTime.sleepMillis(RECOVERY_MILLIS);
     }
 
     private static void report(
@@ -205,15 +206,11 @@ public final class NoisyNeighbourBenchmark {
         users.forEach(WellBehavedUser::resetLatencies);
         long cpuMillisBefore = ProcessStatistics.cpuMillis(node.pids());
         long requestsBefore = load.requestCount();
-        pause(millis);
+        RealTime.sleepMillis(millis);
         statistics.nodeCpuMillis += ProcessStatistics.cpuMillis(node.pids()) - cpuMillisBefore;
         statistics.requests += load.requestCount() - requestsBefore;
         statistics.windows++;
         users.forEach(user -> user.addLatenciesTo(statistics.latencies));
-    }
-
-    private void pause(long millis) throws Exception {
-        await(userVertx.timer(millis, TimeUnit.MILLISECONDS));
     }
 
     private static <T> T await(Future<T> future) throws Exception {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -60,10 +60,6 @@ public final class OverHttpBenchmark {
         vertx.close();
     }
 
-    private static void pause(int seconds) throws InterruptedException {
-        boolean unused = new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
-    }
-
     private static void print(String what, double webSocket, double overHttp) {
         System.out.printf("| %s | %.0f | %.0f | %.1f |%n", what, webSocket, overHttp, overHttp / webSocket);
     }
@@ -87,9 +83,9 @@ public final class OverHttpBenchmark {
             idle.add(connect.get());
             idle.get(i).login("u" + i);
         }
-        pause(SETTLE_SECONDS);
+        RealTime.sleepMillis(TimeUnit.SECONDS.toMillis(SETTLE_SECONDS));
         long before = ProcessStatistics.cpuMillis(servers.pids());
-        pause(IDLE_SECONDS);
+        RealTime.sleepMillis(TimeUnit.SECONDS.toMillis(IDLE_SECONDS));
         double idleMillis = (ProcessStatistics.cpuMillis(servers.pids()) - before) / (double) IDLE_SECONDS;
         idle.forEach(each -> each.call("logout"));
         return new Cost(warm.get(LOCKS / 2) / 1e3, idleMillis);

@@ -3,15 +3,20 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -27,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterIT {
 
     private static final int LOCKS = 12;
-    private static final int LEADERS_SPREAD_SECONDS = 8;
-    private static final int STOPPED_SECONDS = 12;
+    /** Longer than every timeout with which the other nodes detect a failure. */
+    private static final int STOPPED_MILLIS = 12_000;
+
     private static final int ATTEMPTS_MAX = 20;
 
     @TempDir
@@ -40,11 +46,7 @@ class ClusterIT {
     static void start() throws Exception {
         cluster = new ProcessCluster(
                 3, directory, Map.of("RTM_LIMITS_ACQUIRE_PER_SECOND", "0", "RTM_LIMITS_OPS_PER_SECOND", "0"));
-        pause(LEADERS_SPREAD_SECONDS);
-    }
-
-    private static void pause(int seconds) throws InterruptedException {
-        boolean unused = new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
+        ShardLeaders.awaitBalanced(IntStream.range(0, cluster.size()).map(cluster::managementPort));
     }
 
     @AfterAll
@@ -154,19 +156,14 @@ class ClusterIT {
 
     /** Retries the login, which fails while a shard has no leader. */
     private static TestClient resumeEventually(int node, TestClient former) {
-        AssertionError last = new AssertionError("no attempt");
-        for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            TestClient reconnected = cluster.connect(node);
-            reconnected.continueRequestIdsOf(former);
-            try {
-                assertThat(reconnected.login("alice", former.resumeToken).getBoolean("resumed"))
-                        .isTrue();
-                return reconnected;
-            } catch (AssertionError e) {
-                last = e;
-            }
-        }
-        throw last;
+        return retrying().until(() -> resume(node, former), client -> client.loginReply.getBoolean("resumed"));
+    }
+
+    private static TestClient resume(int node, TestClient former) {
+        TestClient reconnected = cluster.connect(node);
+        reconnected.continueRequestIdsOf(former);
+        reconnected.login("alice", former.resumeToken);
+        return reconnected;
     }
 
     @Test
@@ -216,7 +213,7 @@ class ClusterIT {
         TestClient alice = cluster.login(0, "alice");
         acquire(alice, "w");
         cluster.signal(1, "STOP");
-        pause(STOPPED_SECONDS);
+        RealTime.sleepMillis(STOPPED_MILLIS);
         cluster.signal(1, "CONT");
 
         assertThat(ownerEventually(1, "w")).isEqualTo("alice");
@@ -250,16 +247,20 @@ class ClusterIT {
     }
 
     /** Retries until the node has joined the other nodes again. */
-    private static String ownerEventually(int node, String channel) throws InterruptedException {
-        AssertionError last = new AssertionError("no attempt");
-        for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            try {
-                return owner(cluster.login(node, "reader"), channel);
-            } catch (AssertionError e) {
-                last = e;
-                pause(1);
-            }
+    private static String ownerEventually(int node, String channel) {
+        try {
+            return retrying().until(() -> owner(cluster.login(node, "reader"), channel), Objects::nonNull);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("node " + node + "; its log: " + cluster.logText(node), e);
         }
-        throw new AssertionError("node " + node + "; its log: " + cluster.logText(node), last);
+    }
+
+    private static ConditionFactory retrying() {
+        return Awaitility.await()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500))
+                .atMost(Duration.ofMinutes(3))
+                .ignoreExceptionsInstanceOf(AssertionError.class);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.history.ClientOperation.Kind;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -38,7 +39,7 @@ final class CounterClient {
         while (!recorder.isStopping) {
             incrementCounter(channel(random.nextInt(COUNTERS)));
             recorder.additions.incrementAndGet();
-            LoadClient.pause(random.nextInt(IDLE_MILLIS_MAX));
+            RealTime.sleepMillis(random.nextInt(IDLE_MILLIS_MAX));
         }
         client.close();
     }
@@ -67,7 +68,7 @@ final class CounterClient {
         JsonObject metadata =
                 client.requestUntilDecided(recorder.countOnly(), "getChannelMetadata", "channel", channel);
         expect(metadata, 0);
-        LoadClient.pause(random.nextInt(HOLD_MILLIS_MAX));
+        RealTime.sleepMillis(random.nextInt(HOLD_MILLIS_MAX));
         JsonArray data = new JsonArray()
                 .add(new JsonObject().put("key", "n").put("value", String.valueOf(counter(metadata) + 1)));
         JsonObject write = client.requestUntilDecided(

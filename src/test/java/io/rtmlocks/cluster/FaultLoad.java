@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,7 @@ final class FaultLoad {
                             .formatted(channel, subscriber.lastSeqByChannel(channel), seq));
                     return;
                 }
-                LoadClient.pause(POLL_MILLIS);
+                RealTime.sleepMillis(POLL_MILLIS);
             }
         }
     }

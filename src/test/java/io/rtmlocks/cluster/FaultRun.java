@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
@@ -116,13 +117,13 @@ final class FaultRun implements AutoCloseable {
         int next = 0;
         for (FaultPlan.Fault fault : plan.faults()) {
             probes.clear();
-            LoadClient.pause(RECOVERY_MILLIS);
+            RealTime.sleepMillis(RECOVERY_MILLIS);
             int node = next++ % NODES;
             System.out.printf("%4d s: %s n%d%n", elapsedSeconds(), fault, node);
             inject(fault, node);
             awaitServing(allNodes(), notServing, "after " + fault + " of n" + node);
         }
-        LoadClient.pause(RECOVERY_MILLIS);
+        RealTime.sleepMillis(RECOVERY_MILLIS);
         probers.forEach(Prober::stop);
         load.stop();
         checkHistory(notServing);
@@ -178,7 +179,7 @@ final class FaultRun implements AutoCloseable {
             case KILL_ALL -> killAll();
             case PAUSE -> {
                 cluster.signal(node, "STOP");
-                LoadClient.pause(PAUSE_MILLIS);
+                RealTime.sleepMillis(PAUSE_MILLIS);
                 cluster.signal(node, "CONT");
             }
             case FULL_PARTITION -> partitionAndMeasure(node, () -> namespaces.partition(node));
@@ -195,7 +196,7 @@ final class FaultRun implements AutoCloseable {
         long faultNanos = System.nanoTime();
         cluster.kill(node);
         awaitServing(allNodesExcept(node), new ArrayList<>(), "");
-        LoadClient.pause(RECOVERY_MILLIS);
+        RealTime.sleepMillis(RECOVERY_MILLIS);
         report.failoverMillis.addAll(new Outage(probes, faultNanos).stallsMillis(allNodesExcept(node)));
         cluster.restart(node);
         cluster.awaitReady(node);
@@ -222,7 +223,7 @@ final class FaultRun implements AutoCloseable {
                         .refusesAfterMillis(Set.of(node), SHARDS)
                         .isPresent());
         long remainingMillis = PARTITION_MILLIS_MIN - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - faultNanos);
-        LoadClient.pause(Math.max(0, remainingMillis));
+        RealTime.sleepMillis(Math.max(0, remainingMillis));
         namespaces.heal(node);
         long timeoutMillis = TimeUnit.SECONDS.toMillis(SERVES_SECONDS_MAX);
         report.majorityServesAfterMillis.add(
@@ -237,7 +238,7 @@ final class FaultRun implements AutoCloseable {
 
     private void partitionTemporarily(int node, Runnable partition) throws InterruptedException {
         partition.run();
-        LoadClient.pause(PARTITION_MILLIS_MIN);
+        RealTime.sleepMillis(PARTITION_MILLIS_MIN);
         namespaces.heal(node);
     }
 
@@ -273,7 +274,7 @@ final class FaultRun implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 return false;
             }
-            LoadClient.pause(POLL_MILLIS);
+            RealTime.sleepMillis(POLL_MILLIS);
         }
         return true;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.history.History;
 import io.rtmlocks.history.PossibleExpiry;
 import io.vertx.core.json.JsonObject;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -100,7 +100,7 @@ final class LoadClient {
             } catch (Exception e) {
                 last = e;
                 node = (node + 1) % network.size();
-                pause(PAUSE_MILLIS);
+                RealTime.sleepMillis(PAUSE_MILLIS);
             }
         }
         throw new IllegalStateException(user + " could not log in at any node", last);
@@ -234,9 +234,5 @@ final class LoadClient {
         if (connection != null) {
             connection.close();
         }
-    }
-
-    static void pause(long millis) throws InterruptedException {
-        boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
     }
 }

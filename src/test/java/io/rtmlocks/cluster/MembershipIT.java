@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
+import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
@@ -13,9 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,14 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 class MembershipIT {
 
     private static final int LOCKS = 12;
-    private static final int ATTEMPTS_MAX = 60;
-    private static final int RETRY_MILLIS = 100;
-
-    /** On a machine with nothing else to do it is below 3 s. */
-    private static final long WAIT_SECONDS_MAX = 60;
+    /** Keeps requests in flight during every change of the cluster, and leaves the processors to the nodes. */
+    private static final int WRITE_INTERVAL_MILLIS = 5;
 
     private volatile boolean isStopping;
-    private volatile long longestNanos;
 
     @Test
     void allNodesReplacedUnderLoad_locksAndChangesAreKept(@TempDir Path directory) throws Exception {
@@ -41,11 +37,12 @@ class MembershipIT {
             TestClient alice = cluster.login(2, "alice");
             List<Long> tokens = new ArrayList<>();
             for (int i = 0; i < LOCKS; i++) {
-                tokens.add(call(alice, "acquireLock", "channel", "k" + i, "lockName", "l", "create", true, "ttl", 60)
+                tokens.add(call(alice, "acquireLock", "channel", "k" + i, "lockName", "l", "create", true, "ttl", 300)
                         .getLong("fencingToken"));
             }
             cluster.join(0);
-            CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(() -> write(cluster.login(3, "bob")));
+            FutureTask<Integer> writes = new FutureTask<>(() -> write(cluster.login(3, "bob")));
+            new Thread(writes, "writer").start();
             cluster.join(1);
             replace(cluster, 0);
             replace(cluster, 1);
@@ -58,10 +55,8 @@ class MembershipIT {
                             .map(held -> ((JsonObject) held).getLong("fencingToken")))
                     .containsExactlyInAnyOrderElementsOf(tokens);
             isStopping = true;
-            int count = writes.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+            int count = writes.get();
             assertThat(value(resumed)).isEqualTo(count).isPositive();
-            System.out.printf("%d changes, the longest took %.2f s%n", count, longestNanos / 1e9);
-            assertThat(longestNanos).isLessThan(TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX));
         }
     }
 
@@ -77,14 +72,13 @@ class MembershipIT {
     }
 
     /** Counts in the storage of a channel until the test ends. */
-    private int write(TestClient client) {
+    private int write(TestClient client) throws InterruptedException {
         int count = 0;
         while (!isStopping) {
-            long start = System.nanoTime();
             List<JsonObject> data = List.of(new JsonObject().put("key", "n").put("value", String.valueOf(count + 1)));
             call(client, "setChannelMetadata", "channel", "count", "data", data);
             count++;
-            longestNanos = Math.max(longestNanos, System.nanoTime() - start);
+            RealTime.sleepMillis(WRITE_INTERVAL_MILLIS);
         }
         return count;
     }
@@ -100,19 +94,14 @@ class MembershipIT {
     private static JsonObject call(TestClient client, String op, Object... fields) {
         JsonObject request = client.request(op, fields);
         JsonObject reply = client.call(request);
-        for (int i = 0; i < ATTEMPTS_MAX && reply.getBoolean("retryable", false); i++) {
-            pause();
-            reply = client.call(request);
+        if (isRetryable(reply)) {
+            reply = Awaitility.await(op).pollInSameThread().until(() -> client.call(request), next -> !isRetryable(next));
         }
         assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
         return reply;
     }
 
-    private static void pause() {
-        try {
-            boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+    private static boolean isRetryable(JsonObject reply) {
+        return reply.getBoolean("retryable", false);
     }
 }

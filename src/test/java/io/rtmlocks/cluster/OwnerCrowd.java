@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.client.Frame;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.js.NodeRuntime;
@@ -49,7 +50,7 @@ final class OwnerCrowd implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 throw new IllegalStateException("only %d of %d owners are online".formatted(now.size(), SIZE));
             }
-            LoadClient.pause(POLL_MS);
+            RealTime.sleepMillis(POLL_MS);
             now = tokensOfOnlineOwners(observer);
         }
         Map<String, Long> before = tokens;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.history.ClientOperation.Kind;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class RandomClient {
     void run() throws Exception {
         while (!recorder.isStopping) {
             performRandomOperation(channel(number + random.nextInt(2)), LOCKS.get(random.nextInt(LOCKS.size())));
-            LoadClient.pause(random.nextInt(IDLE_MILLIS_MAX));
+            RealTime.sleepMillis(random.nextInt(IDLE_MILLIS_MAX));
         }
         client.close();
     }
@@ -73,7 +74,7 @@ final class RandomClient {
         if (grant.getInteger("errorCode") != 0) {
             return;
         }
-        LoadClient.pause(random.nextInt(HOLD_MILLIS_MAX));
+        RealTime.sleepMillis(random.nextInt(HOLD_MILLIS_MAX));
         if (random.nextInt(10) == 0) {
             grant = request(Kind.ACQUIRE, "acquireLock", channel, lock, 0);
         }

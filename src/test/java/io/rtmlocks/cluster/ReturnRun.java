@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.browser.lifecycle.AppSite;
 import io.rtmlocks.browser.lifecycle.BrowserUser;
 import io.rtmlocks.browser.lifecycle.TripReport;
@@ -132,7 +133,7 @@ final class ReturnRun implements AutoCloseable {
             }));
         }
         while (System.nanoTime() < endNanos) {
-            LoadClient.pause((long) (random.nextDouble() * BETWEEN_FAULTS_MS_MAX));
+            RealTime.sleepMillis((long) (random.nextDouble() * BETWEEN_FAULTS_MS_MAX));
             int node = random.nextInt(addresses.size());
             if (addresses.size() > 1 && random.nextBoolean()) {
                 cutOff(node);
@@ -157,7 +158,7 @@ final class ReturnRun implements AutoCloseable {
         } else {
             cluster.drain(node);
         }
-        LoadClient.pause(Math.max(0, awayMs - START_MS - millisSince(startNanos)));
+        RealTime.sleepMillis(Math.max(0, awayMs - START_MS - millisSince(startNanos)));
         cluster.restart(node);
         cluster.awaitReady(node);
         long readyNanos = System.nanoTime();
@@ -179,11 +180,11 @@ final class ReturnRun implements AutoCloseable {
         long startNanos = System.nanoTime();
         namespaces.partition(node);
         LocksClient observer = observers.get((node + 1) % addresses.size());
-        LoadClient.pause(AWAY_MS_MIN);
+        RealTime.sleepMillis(AWAY_MS_MIN);
         int lost = owners.awaitAllOnline(observer, ONLINE_MS_MAX);
         report.onReturn(kind, OwnerCrowd.SIZE, lost);
         report.onWait(kind + ": all back", millisSince(startNanos), 0);
-        LoadClient.pause(Math.max(0, CUT_OFF_MS - millisSince(startNanos)));
+        RealTime.sleepMillis(Math.max(0, CUT_OFF_MS - millisSince(startNanos)));
         namespaces.heal(node);
         lost = owners.awaitAllOnline(observer, ONLINE_MS_MAX);
         report.onReturn(kind + ", then back", OwnerCrowd.SIZE, lost);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.history.History;
 import io.rtmlocks.history.ObservedEvent;
 import io.vertx.core.json.JsonObject;
@@ -71,7 +72,7 @@ final class Subscriber {
                             (from, to, reply) -> {}, "subscribe", "channel", channel, "channelType", 1);
                 }
             }
-            LoadClient.pause(POLL_MILLIS);
+            RealTime.sleepMillis(POLL_MILLIS);
         }
         client.close();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser.lifecycle;
 
+import io.rtmlocks.RealTime;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.Grant;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -158,7 +158,7 @@ public final class BrowserUser {
             if (millisSince(startNanos) > STEP_MS_MAX) {
                 throw new TimeoutException("the page shows: " + state() + describe(situation.get(), ""));
             }
-            pause(POLL_MS);
+            RealTime.sleepMillis(POLL_MS);
         }
         return state();
     }
@@ -196,7 +196,7 @@ public final class BrowserUser {
             if (!state().equals(state)) {
                 sameSinceNanos = System.nanoTime();
             }
-            pause(POLL_MS);
+            RealTime.sleepMillis(POLL_MS);
         }
         return true;
     }
@@ -245,9 +245,5 @@ public final class BrowserUser {
         String trouble = describe(situationBefore, situation.get());
         report.onWait(
                 kind + trouble, waitMs, trouble.isEmpty() ? Math.max(LEAVE_MS, (long) (SLOWER_LOAD * openMs)) : 0);
-    }
-
-    private static void pause(long ms) throws InterruptedException {
-        boolean unused = new CountDownLatch(1).await(ms, TimeUnit.MILLISECONDS);
     }
 }
