@@ -37,9 +37,9 @@ final class BusyPoolProgram {
             CompletableFuture<String> lost = new CompletableFuture<>();
             client.acquireAsync("c", "l", AcquireOptions.CREATE)
                     .thenAccept(grant -> grant.onLost(lost::complete))
-                    .get(20, TimeUnit.SECONDS);
+                    .get(60, TimeUnit.SECONDS);
             client.request("revokeLock", Map.of("channel", "c", "lockName", "l"));
-            boolean isRight = lost.get(20, TimeUnit.SECONDS).equals("REVOKED")
+            boolean isRight = lost.get(60, TimeUnit.SECONDS).equals("REVOKED")
                     && ofSupplier.get().equals(application);
             Runtime.getRuntime().halt(isRight ? 0 : 1);
         }

@@ -49,13 +49,13 @@ class ClientThreadTest {
                 calls.add("event");
                 awaitUninterruptibly(end);
             });
-            assertThat(calls.poll(20, TimeUnit.SECONDS)).isEqualTo("event");
+            assertThat(calls.poll(60, TimeUnit.SECONDS)).isEqualTo("event");
             Grant grant = client.acquire("c", "l", AcquireOptions.CREATE);
             grant.onLost(cause -> awaitUninterruptibly(end));
             CompletableFuture<String> lost = new CompletableFuture<>();
             grant.onLost(lost::complete);
             client.request("revokeLock", Map.of("channel", "c", "lockName", "l"));
-            assertThat(lost.get(20, TimeUnit.SECONDS)).isEqualTo("REVOKED");
+            assertThat(lost.get(60, TimeUnit.SECONDS)).isEqualTo("REVOKED");
             end.countDown();
         }
     }

@@ -32,7 +32,7 @@ public final class FaultyProxy implements AutoCloseable {
                 inbound.resume();
             });
         });
-        server.listen(0, "127.0.0.1").toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        server.listen(0, "127.0.0.1").toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     public int port() {

@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Stopwatch;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.gateway.RunningNode;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 /** What a lock is worth beyond its client, and how many of them the login token of a user allows. */
 class KeptLockTest {
     private static final String SECRET = "the secret of the nodes and of the app";
-    private static final Duration MINUTE = Duration.ofMinutes(1);
+    /** Longer than a test may run. */
+    private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
 
     private static RunningNode node;
 
@@ -33,7 +35,7 @@ class KeptLockTest {
     }
 
     private static LocksClient connect(String userId, String... atMost) {
-        TokenBuilder token = new TokenBuilder(userId, Instant.now().plus(MINUTE));
+        TokenBuilder token = new TokenBuilder(userId, Instant.now().plus(TEN_MINUTES));
         if (atMost.length > 0) {
             token.atMost(List.of(atMost));
         }
@@ -54,10 +56,11 @@ class KeptLockTest {
     @Test
     void lockOfAClosedClient_goesToTheNextClientOfTheUser() {
         long firstToken;
+        Stopwatch stopwatch = new Stopwatch();
         try (LocksClient alice = connect("alice")) {
-            Grant grant = acquire(alice, "kept", "seat", AcquireOptions.CREATE.keep(MINUTE));
+            Grant grant = acquire(alice, "kept", "seat", AcquireOptions.CREATE.keep(TEN_MINUTES));
             firstToken = grant.token();
-            assertThat(grant.keptFor()).isBetween(Duration.ofSeconds(30), MINUTE);
+            assertKeptSince(stopwatch, grant);
         }
         try (LocksClient bob = connect("bob");
                 LocksClient alice = connect("alice")) {
@@ -66,7 +69,7 @@ class KeptLockTest {
             Grant grant = acquire(alice, "kept", "seat", AcquireOptions.CREATE);
 
             assertThat(grant.token()).isGreaterThan(firstToken);
-            assertThat(grant.keptFor()).isBetween(Duration.ofSeconds(1), MINUTE);
+            assertKeptSince(stopwatch, grant);
             grant.close();
             acquire(bob, "kept", "seat", AcquireOptions.CREATE);
         }
@@ -76,7 +79,7 @@ class KeptLockTest {
     void commit_writesAndEndsAKeptLock_onlyForItsOwner() {
         try (LocksClient alice = connect("alice");
                 LocksClient bob = connect("bob")) {
-            Grant first = acquire(alice, "sale", "seat", AcquireOptions.CREATE.keep(MINUTE));
+            Grant first = acquire(alice, "sale", "seat", AcquireOptions.CREATE.keep(TEN_MINUTES));
             first.commit(Map.of("seen", "alice"));
             Grant second = acquire(bob, "sale", "seat", AcquireOptions.CREATE);
 
@@ -91,7 +94,7 @@ class KeptLockTest {
     void lockReleasedBeforeItsShortestHold_isFreeForNobody() {
         try (LocksClient alice = connect("alice");
                 LocksClient bob = connect("bob")) {
-            acquire(alice, "jobs", "backup", AcquireOptions.CREATE.minHold(MINUTE))
+            acquire(alice, "jobs", "backup", AcquireOptions.CREATE.minHold(TEN_MINUTES))
                     .close();
 
             assertRefused(bob, "jobs", "backup", "minimum hold time has not passed");
@@ -111,5 +114,11 @@ class KeptLockTest {
             first.close();
             acquire(laptop, "hall-1", "seat-3", AcquireOptions.CREATE);
         }
+    }
+
+    /** The client deducts a margin for clock drift, and the time that has passed. */
+    private static void assertKeptSince(Stopwatch stopwatch, Grant grant) {
+        Duration margin = TEN_MINUTES.dividedBy(20);
+        assertThat(grant.keptFor()).isBetween(TEN_MINUTES.minus(margin).minusMillis(stopwatch.elapsedMillis()), TEN_MINUTES);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Stopwatch;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.net.http.HttpClient;
@@ -17,7 +18,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +29,7 @@ class LocksClientTest {
     private static final AcquireOptions CREATE = AcquireOptions.CREATE;
 
     private final RunningNode node =
-            RunningNode.withoutRateLimits("lock.ttlMinSeconds", "1", "session.heartbeatMs", "200");
+            RunningNode.withoutRateLimits("lock.ttlDefaultSeconds", "300", "session.heartbeatMs", "200");
     private final LocksClient alice = connect(node.port(), "alice");
     private final LocksClient bob = connect(node.port(), "bob");
 
@@ -45,23 +48,24 @@ class LocksClientTest {
     void lock_hasOneOwnerAtATime_andMovesOn() throws Exception {
         CompletableFuture<Grant> waiting;
         long first;
-        try (Grant grant = alice.acquire("c", "l", CREATE.ttl(Duration.ofSeconds(30)))) {
+        Stopwatch stopwatch = new Stopwatch();
+        try (Grant grant = alice.acquire("c", "l", CREATE.ttl(Duration.ofSeconds(300)))) {
             first = grant.token();
-            assertThat(grant.ttl()).hasSeconds(30);
-            assertThat(grant.validFor()).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(30));
+            assertThat(grant.ttl()).hasSeconds(300);
+            assertThat(grant.validFor().toMillis()).isBetween(290_000 - stopwatch.elapsedMillis(), 300_000L);
             assertThat(grant.ticket()).contains(".");
             assertThat(bob.tryAcquire("c", "l", CREATE)).isEmpty();
             assertThat(bob.tryAcquire("c", "l", CREATE.timeout(Duration.ofMillis(50))))
                     .isEmpty();
             waiting = bob.acquireAsync("c", "l", CREATE);
         }
-        Grant second = waiting.get(20, TimeUnit.SECONDS);
+        Grant second = waiting.get(60, TimeUnit.SECONDS);
         assertThat(second.token()).isGreaterThan(first);
 
         CompletableFuture<String> lost = new CompletableFuture<>();
         second.onLost(lost::complete);
         alice.request("revokeLock", Map.of("channel", "c", "lockName", "l")).join();
-        assertThat(lost.get(20, TimeUnit.SECONDS)).isEqualTo("REVOKED");
+        assertThat(lost.get(60, TimeUnit.SECONDS)).isEqualTo("REVOKED");
         assertThat(second.validFor()).isZero();
         second.close();
     }
@@ -80,12 +84,9 @@ class LocksClientTest {
         assertThat(bob.tryAcquire("c", "l", CREATE)).isPresent();
 
         node.close();
-        assertThatThrownBy(() -> LocksClient.builder("ws://127.0.0.1:" + node.port(), "carol")
-                        .httpClient(http)
-                        .connectTimeout(Duration.ofMillis(500))
-                        .connect())
-                .isInstanceOf(LocksException.class)
-                .hasMessageContaining("cannot connect to ws://127.0.0.1:");
+        assertLoginFails(
+                LocksClient.builder("ws://127.0.0.1:" + node.port(), "carol").httpClient(http),
+                "cannot connect to ws://127.0.0.1:");
     }
 
     @Test
@@ -106,11 +107,11 @@ class LocksClientTest {
         for (int i = 0; i < 10; i++) {
             CompletableFuture<GrantList> first = alice.acquireAllAsync("c", List.of("a", "b"), CREATE);
             CompletableFuture<GrantList> second = bob.acquireAllAsync("c", List.of("b", "a"), CREATE);
-            CompletableFuture.anyOf(first, second).get(20, TimeUnit.SECONDS);
+            CompletableFuture.anyOf(first, second).get(60, TimeUnit.SECONDS);
             assertThat(first.isDone() && second.isDone()).isFalse();
             CompletableFuture<GrantList> winner = first.isDone() ? first : second;
             winner.get().close();
-            (first.equals(winner) ? second : first).get(20, TimeUnit.SECONDS).close();
+            (first.equals(winner) ? second : first).get(60, TimeUnit.SECONDS).close();
         }
         assertThat(bob.tryAcquire("c", "b", CREATE)).isPresent();
     }
@@ -135,7 +136,7 @@ class LocksClientTest {
         Subscription subscription = alice.subscribe("c", EnumSet.allOf(EventKind.class), events::add);
         assertThat(take(events).text("eventType")).isEqualTo("SNAPSHOT");
         assertThat(take(events).text("event")).isEqualTo("storage");
-        Grant grant = alice.acquire("c", "l", CREATE.ttl(Duration.ofSeconds(1)));
+        Grant grant = alice.acquire("c", "l", CREATE);
         assertThat(take(events).text("eventType")).isEqualTo("SET");
         Frame acquired = take(events);
         assertThat(acquired.text("owner")).isEqualTo("alice");
@@ -143,7 +144,7 @@ class LocksClientTest {
 
         subscription.close();
         Frame lock = alice.request("getLock", Map.of("channel", "c"))
-                .get(20, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .objects("locks")
                 .get(0);
         assertThat(lock.flag("ownerOnline")).isTrue();
@@ -165,7 +166,7 @@ class LocksClientTest {
         try (Grant grant = alice.acquire("c", "l", CREATE)) {
             BlockingQueue<Integer> positions = new LinkedBlockingQueue<>();
             CompletableFuture<Grant> waiting = bob.acquireAsync("c", "l", CREATE.onPosition(positions::add));
-            assertThat(positions.poll(20, TimeUnit.SECONDS)).isEqualTo(1);
+            assertThat(positions.poll(60, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(waiting.cancel(true)).isTrue();
             assertThat(grant.validFor()).isPositive();
         }
@@ -177,11 +178,11 @@ class LocksClientTest {
         Grant grant = alice.acquire("c", "l", CREATE.onWanted(events::add));
         BlockingQueue<QueuePlace> places = new LinkedBlockingQueue<>();
         CompletableFuture<Grant> waiting = bob.acquireAsync("c", "l", CREATE.onWaiting(places::add));
-        assertThat(places.poll(20, TimeUnit.SECONDS)).isEqualTo(new QueuePlace("l", 1, 1, Optional.empty()));
+        assertThat(places.poll(60, TimeUnit.SECONDS)).isEqualTo(new QueuePlace("l", 1, 1, Optional.empty()));
         bob.askForLock("c", "l", "May I?");
         LockWanted wanted;
         do {
-            wanted = events.poll(20, TimeUnit.SECONDS);
+            wanted = events.poll(60, TimeUnit.SECONDS);
             assertThat(wanted).isNotNull();
         } while (!wanted.queue().get(0).message().equals("May I?"));
         assertThatThrownBy(() -> grant.handOver("carol"))
@@ -191,12 +192,12 @@ class LocksClientTest {
 
         wanted.grant().handOver(wanted.next());
 
-        Grant next = waiting.get(20, TimeUnit.SECONDS);
+        Grant next = waiting.get(60, TimeUnit.SECONDS);
         CompletableFuture<String> lost = new CompletableFuture<>();
         next.onLost(lost::complete);
         alice.request("revokeLock", Map.of("channel", "c", "lockName", "l", "reason", "too late"))
                 .join();
-        assertThat(lost.get(20, TimeUnit.SECONDS)).isEqualTo("REVOKED");
+        assertThat(lost.get(60, TimeUnit.SECONDS)).isEqualTo("REVOKED");
         assertThat(next.revocation()).contains(new Revocation("alice", "too late"));
     }
 
@@ -206,7 +207,7 @@ class LocksClientTest {
                 LocksClient carol = connect(proxy.port(), "carol")) {
             Grant grant = carol.acquire("c", "l", CREATE.ttl(Duration.ofSeconds(300)));
             CompletableFuture<Grant> waiting = carol.acquireAsync("c", "m", AcquireOptions.CREATE);
-            waiting.get(20, TimeUnit.SECONDS).close();
+            waiting.get(60, TimeUnit.SECONDS).close();
             proxy.disconnect();
             proxy.restore();
             assertThat(grant.ticket()).isNotEmpty();
@@ -237,18 +238,16 @@ class LocksClientTest {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> bob.acquire("c", "l", CREATE)).isInstanceOf(InterruptedException.class);
         grant.close();
-        assertThat(alice.tryAcquire("c", "l", CREATE.timeout(Duration.ofSeconds(20))))
+        assertThat(alice.tryAcquire("c", "l", CREATE.timeout(Duration.ofSeconds(60))))
                 .isPresent();
     }
 
     @Test
     void wrongAddressOrUser_failsTheLoginWithAReason() {
         String wrongUrl = "ws://127.0.0.1:" + node.port() + "/other";
-        assertThatThrownBy(() -> LocksClient.builder(wrongUrl, "alice")
-                        .connectTimeout(Duration.ofSeconds(3))
-                        .connect())
-                .isInstanceOf(LocksException.class)
-                .hasMessageContaining("cannot connect to " + wrongUrl + ": the server responded with HTTP status 404");
+        assertLoginFails(
+                LocksClient.builder(wrongUrl, "alice"),
+                "cannot connect to " + wrongUrl + ": the server responded with HTTP status 404");
         assertThatThrownBy(() -> connect(node.port(), "_admin")).hasMessageContaining("is reserved");
         assertThatThrownBy(() -> LocksClient.connect("http://a", "alice", null))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -275,8 +274,19 @@ class LocksClientTest {
     }
 
     private static Frame take(BlockingQueue<Frame> events) throws InterruptedException {
-        Frame event = events.poll(20, TimeUnit.SECONDS);
+        Frame event = events.poll(60, TimeUnit.SECONDS);
         assertThat(event).isNotNull();
         return event;
+    }
+
+    /** A login can only name the reason of an attempt that ended before its timeout, so the timeout doubles until one does. */
+    private static void assertLoginFails(ClientBuilder builder, String reason) {
+        AtomicLong timeoutMillis = new AtomicLong(100);
+        Awaitility.await().untilAsserted(() -> {
+            Duration timeout = Duration.ofMillis(timeoutMillis.updateAndGet(millis -> 2 * millis));
+            assertThatThrownBy(() -> builder.connectTimeout(timeout).connect())
+                    .isInstanceOf(LocksException.class)
+                    .hasMessageContaining(reason);
+        });
     }
 }

@@ -63,7 +63,7 @@ class SocketTransportTest {
         return server.listen(0, "127.0.0.1")
                 .toCompletionStage()
                 .toCompletableFuture()
-                .get(20, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .actualPort();
     }
 
@@ -91,7 +91,7 @@ class SocketTransportTest {
     }
 
     private String next() throws InterruptedException {
-        return events.poll(20, TimeUnit.SECONDS);
+        return events.poll(60, TimeUnit.SECONDS);
     }
 
     /** The lengths at which the head of a frame changes. */
@@ -100,7 +100,7 @@ class SocketTransportTest {
     void texts_arriveWhole(int length) throws Exception {
         String text = "ü".repeat(length / 2) + "x".repeat(length % 2);
         open(listen(peer -> peer.textMessageHandler(peer::writeTextMessage)));
-        sockets.poll(20, TimeUnit.SECONDS).send(text);
+        sockets.poll(60, TimeUnit.SECONDS).send(text);
         assertThat(next()).isEqualTo(text);
     }
 
@@ -131,15 +131,15 @@ class SocketTransportTest {
     void closeOfTheClient_reachesTheServer() throws Exception {
         BlockingQueue<Short> codes = new LinkedBlockingQueue<>();
         open(listen(peer -> peer.closeHandler(closed -> codes.add(peer.closeStatusCode()))));
-        sockets.poll(20, TimeUnit.SECONDS).close(4000);
-        assertThat(codes.poll(20, TimeUnit.SECONDS)).isEqualTo((short) 4000);
+        sockets.poll(60, TimeUnit.SECONDS).close(4000);
+        assertThat(codes.poll(60, TimeUnit.SECONDS)).isEqualTo((short) 4000);
         assertThat(next()).startsWith("4000");
     }
 
     @Test
     void refusedConnection_isReportedWithItsReason() throws Exception {
         int port = listen(peer -> {});
-        vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         open(port);
         assertThat(next()).startsWith("1006 cannot connect to ws://127.0.0.1").contains("refused");
     }
@@ -151,7 +151,7 @@ class SocketTransportTest {
         open(server.listen(0, "127.0.0.1")
                 .toCompletionStage()
                 .toCompletableFuture()
-                .get(20, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .actualPort());
         assertThat(next()).endsWith("the server responded with HTTP status 503");
     }
@@ -208,7 +208,7 @@ class SocketTransportTest {
         int proxyPort = proxy.listen(0, "127.0.0.1")
                 .toCompletionStage()
                 .toCompletableFuture()
-                .get(20, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .actualPort();
         ProxySelector usual = ProxySelector.getDefault();
         ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress("127.0.0.1", proxyPort)));

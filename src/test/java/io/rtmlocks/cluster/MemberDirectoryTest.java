@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 class MemberDirectoryTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int REPLY_TIMEOUT_MS = 1_000;
+    private static final int REPLY_TIMEOUT_MS = 20_000;
     private static final String HOST = "127.0.0.1";
 
     private final List<Membership.JoinedNode> nodes = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Stopwatch;
 import io.rtmlocks.lock.Times;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
@@ -32,10 +33,12 @@ class PageReloadTest {
 
     @Test
     void slowPageLeaves_itsLocksWaitForItLongerThanTheTtlButNotForEver() {
+        Stopwatch stopwatch = new Stopwatch();
         owner(60_000).close(PAGE_LEFT);
 
         JsonObject lock = bob.awaitLock("l", view -> !view.getBoolean("ownerOnline"));
-        assertThat(lock.getLong("expiresInMs")).isBetween(10_001L, Times.RELOAD_MILLIS_MAX + 1_000L);
+        assertThat(lock.getLong("expiresInMs"))
+                .isBetween(Times.RELOAD_MILLIS_MAX - stopwatch.elapsedMillis(), Times.RELOAD_MILLIS_MAX + 1_000L);
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.vertx.core.json.JsonObject;
-import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,14 +75,11 @@ class SessionCleanupTest {
         }
     }
 
-    /** The counts with one client left, or those after the timeout. */
+    /** The counts when only one client is left. */
     private GatewayVerticle.Counts awaitOneSession() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        GatewayVerticle.Counts counts = RunningNode.await(node.node().counts());
-        while (System.nanoTime() < deadline
-                && (counts.sessions() > 1 || counts.connections() > 1 || counts.trackedRequests() > 0)) {
-            counts = RunningNode.await(node.node().counts());
-        }
-        return counts;
+        return Awaitility.await()
+                .until(
+                        () -> RunningNode.await(node.node().counts()),
+                        counts -> counts.sessions() <= 1 && counts.connections() <= 1 && counts.trackedRequests() <= 0);
     }
 }

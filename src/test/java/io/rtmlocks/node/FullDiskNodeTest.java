@@ -16,7 +16,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,11 +125,9 @@ class FullDiskNodeTest {
         fillDisk();
         disk.setFull(false);
 
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        JsonObject reply = alice.call(alice.lockRequest("setLock", "l"));
-        while (reply.getInteger("errorCode") != 0 && System.nanoTime() < deadline) {
-            reply = alice.call(alice.lockRequest("setLock", "l"));
-        }
-        assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
+        Awaitility.await().pollInSameThread().untilAsserted(() -> {
+            JsonObject reply = alice.call(alice.lockRequest("setLock", "l"));
+            assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
+        });
     }
 }

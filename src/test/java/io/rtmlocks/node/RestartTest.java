@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Stopwatch;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.lock.Times;
@@ -102,14 +103,16 @@ class RestartTest {
         alice.callLock("acquireLock", "short", "create", true, "ttl", 10);
         alice.callLock("acquireLock", "long", "create", true, "ttl", 60);
 
+        Stopwatch stopwatch = new Stopwatch();
         RunningNode.await(node.node().drain());
         assertThat(alice.closeCode()).isEqualTo(1001);
         restart();
 
         assertThat(alice.lastHeartbeat().getInteger("returnMs")).isEqualTo(Times.RETURN_MILLIS);
         TestClient bob = node.login("bob");
-        assertThat(bob.lockView("short").getLong("expiresInMs")).isBetween(10_001L, (long) Times.RETURN_MILLIS);
-        assertThat(bob.lockView("long").getLong("expiresInMs")).isBetween(30_001L, 60_000L);
+        assertThat(bob.lockView("short").getLong("expiresInMs"))
+                .isBetween(Times.RETURN_MILLIS - stopwatch.elapsedMillis(), (long) Times.RETURN_MILLIS);
+        assertThat(bob.lockView("long").getLong("expiresInMs")).isBetween(60_000 - stopwatch.elapsedMillis(), 60_000L);
     }
 
     @Test

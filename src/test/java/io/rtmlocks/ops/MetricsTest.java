@@ -3,6 +3,7 @@ package io.rtmlocks.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Stopwatch;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonArray;
@@ -165,6 +166,7 @@ class MetricsTest {
 
     @Test
     void waitHandOffAndHold_areMeasured() {
+        Stopwatch stopwatch = new Stopwatch();
         start("session.leaveGraceMs", "0");
         TestClient alice = node.login("alice");
         TestClient bob = node.login("bob");
@@ -184,7 +186,8 @@ class MetricsTest {
         expectChange("rtm_wait_seconds_count", 1);
         expectChange("rtm_wait_seconds_sum", waitedMs / 1_000);
         expectChange("rtm_hold_seconds_count", 1);
-        assertThat(scrape().increaseSince(before, "rtm_hold_seconds_sum")).isBetween(waitedMs / 1_000, 30.0);
+        assertThat(scrape().increaseSince(before, "rtm_hold_seconds_sum"))
+                .isBetween(waitedMs / 1_000, stopwatch.elapsedMillis() / 1e3);
         expectChange("rtm_waiters", 0);
         expectChange("rtm_queued_commands", 0);
 

@@ -3,6 +3,7 @@ package io.rtmlocks.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Stopwatch;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -60,9 +61,10 @@ class BootClockTest {
 
     @Test
     void systemClock_advancesWithNanoTime() {
+        Stopwatch stopwatch = new Stopwatch();
         long difference = BootClock.SYSTEM.getAsLong() - System.nanoTime();
-        assertThat(BootClock.SYSTEM.getAsLong() - System.nanoTime() - difference)
-                .isBetween(-1_000_000_000L, 1_000_000_000L);
+        long driftNanos = Math.abs(BootClock.SYSTEM.getAsLong() - System.nanoTime() - difference);
+        assertThat(driftNanos / 1_000_000).isLessThan(1_000 + stopwatch.elapsedMillis());
     }
 
     /** The client reads the clock on threads of the program, which may be interrupted at any time. */

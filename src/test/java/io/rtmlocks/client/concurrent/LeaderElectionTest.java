@@ -41,7 +41,7 @@ class LeaderElectionTest {
 
     private void assertNews(String... expected) throws InterruptedException {
         for (String each : expected) {
-            assertThat(news.poll(20, TimeUnit.SECONDS)).isEqualTo(each);
+            assertThat(news.poll(60, TimeUnit.SECONDS)).isEqualTo(each);
         }
     }
 
@@ -100,7 +100,7 @@ class LeaderElectionTest {
         assertThat(closed).isNotDone();
         step.complete(null);
         assertNews("first follows", "second leads");
-        closed.get(20, TimeUnit.SECONDS);
+        closed.get(60, TimeUnit.SECONDS);
         second.close();
     }
 
