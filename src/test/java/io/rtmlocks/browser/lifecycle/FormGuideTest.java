@@ -194,6 +194,8 @@ class FormGuideTest {
             browser.switchTo().window(handle);
             Awaitility.await(condition)
                     .atMost(STEP_MAX)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(WebBrowser.POLL_INTERVAL)
                     .pollInSameThread()
                     .ignoreExceptions()
                     .until(() -> Boolean.TRUE.equals(browser.executeScript("return " + condition)));

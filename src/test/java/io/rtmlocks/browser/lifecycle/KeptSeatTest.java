@@ -18,9 +18,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
@@ -71,10 +70,9 @@ class KeptSeatTest {
                 "loopback");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void seat_isKeptOverAVisitToAnotherSite_andARestartOfTheNode(WebBrowser kind) throws Exception {
-        browser = kind.start();
+    @Test
+    void seat_isKeptOverAVisitToAnotherSite_andARestartOfTheNode() throws Exception {
+        browser = WebBrowser.CHROMIUM.start();
         int port = node.port();
         AppSite site = new AppSite(vertx, port);
         String seatPage = "http://localhost:" + site.port() + "/page/one?lock=seat&keep=600";

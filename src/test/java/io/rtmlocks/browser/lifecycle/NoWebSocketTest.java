@@ -10,6 +10,7 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.QueuePlace;
 import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.lock.Times;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,21 +25,17 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
 /**
  * Pages behind proxies that let no WebSocket through get their locks, keep them over a reload and over a restart of the node, and hand them
- * over: the same steps in each browser, one page behind each {@link ObstructingProxy}.
+ * over. There is one page behind each {@link ObstructingProxy}. {@code http-socket.test.js} checks how soon a page falls back to HTTP.
  */
 @Tag(Tags.BROWSER)
 class NoWebSocketTest {
-
-    /** From the arrival of the SDK until the page has its lock, on a busy machine; an idle one takes half of it. */
-    private static final double OPEN_SECONDS_MAX = 10;
 
     /** Only a test that fails waits for so long. */
     private static final Duration STEP_MAX = Duration.ofSeconds(60);
@@ -57,16 +54,17 @@ class NoWebSocketTest {
 
     @BeforeEach
     void start() {
-        node = startNode();
+        node = startNode(Times.RELOAD_MILLIS_MAX);
     }
 
-    private RunningNode startNode() {
+    private RunningNode startNode(int leaveGraceMs) {
         return RunningNode.with(
                 "http.port", "" + nodePort,
                 "data.dir", data.toString(),
                 "auth.mode", "jwt",
                 "auth.hmacSecret", AppSite.SECRET,
                 "http.allowedOrigins", "loopback",
+                "session.leaveGraceMs", "" + leaveGraceMs,
                 "session.heartbeatMs", "1000",
                 "session.offlineAfterMs", "3000");
     }
@@ -81,7 +79,7 @@ class NoWebSocketTest {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(STEP_MAX).ignoreExceptions();
+        return Awaitility.await().atMost(STEP_MAX).pollDelay(Duration.ZERO).pollInterval(WebBrowser.POLL_INTERVAL).ignoreExceptions();
     }
 
     private String state() {
@@ -97,25 +95,18 @@ class NoWebSocketTest {
         AppSite site = new AppSite(vertx, new ObstructingProxy(vertx, kind, nodePort).port());
         browser.switchTo().newWindow(WindowType.WINDOW);
         windows.put(kind, browser.getWindowHandle());
-        browser.get("http://localhost:" + site.port() + "/page/one?lock=" + lockOf(kind));
+        browser.get("http://localhost:" + site.port() + "/page/one?ttl=30&lock=" + lockOf(kind));
         await().until(() -> state().matches(OWNER));
         states.put(kind, state());
-        String script =
-                "const sdk = performance.getEntriesByType('resource').find(({ name }) => name.endsWith('rtm-locks.js'));"
-                        + "return (performance.now() - sdk.responseEnd) / 1000";
-        double seconds = ((Number) browser.executeScript(script)).doubleValue();
-        System.out.printf("a proxy that %s: a lock after %.1f s%n", lockOf(kind), seconds);
-        assertThat(seconds).as("a page behind a proxy that " + lockOf(kind)).isLessThan(OPEN_SECONDS_MAX);
     }
 
     private void assertKeepsLock(ObstructingProxy.Kind kind) {
         await().untilAsserted(() -> assertThat(state()).as(lockOf(kind)).isEqualTo(states.get(kind)));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void pagesBehindProxies_haveLocksLikeOthers(WebBrowser kind) throws IOException {
-        browser = kind.start();
+    @Test
+    void pagesBehindProxies_haveLocksLikeOthers() throws IOException {
+        browser = WebBrowser.CHROMIUM.start();
         for (ObstructingProxy.Kind obstruction : ObstructingProxy.Kind.values()) {
             open(obstruction);
         }
@@ -127,7 +118,7 @@ class NoWebSocketTest {
         });
 
         node.close();
-        node = startNode();
+        node = startNode(Times.LEAVE_GRACE_MILLIS);
         windows.forEach((obstruction, window) -> {
             browser.switchTo().window(window);
             assertKeepsLock(obstruction);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser.lifecycle;
 
-class ReturningPageInChromiumTest extends ReturningPageTests {
+class ReturningPageInChromiumTest extends SingleBrowserPageTests {
 
     ReturningPageInChromiumTest() {
         super(WebBrowser.CHROMIUM);

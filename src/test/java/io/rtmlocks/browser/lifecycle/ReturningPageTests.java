@@ -11,7 +11,9 @@ import io.rtmlocks.client.QueuePlace;
 import io.rtmlocks.gateway.RunningNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -22,7 +24,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
@@ -39,26 +40,28 @@ abstract class ReturningPageTests {
     /** Only a test that fails waits for so long. */
     private static final Duration STEP_MAX = Duration.ofSeconds(60);
 
-    /** Longer than the service waits for a page that left. */
-    private static final Duration LEAVE_GRACE = Duration.ofSeconds(3);
+    /** For how long a page that is back is watched: what the previous page sent as it left may still be under way. */
+    private static final Duration WATCH_TIME = Duration.ofSeconds(3);
 
     /** For locks that wait longer than {@link #STEP_MAX} for an owner that is offline, and not for one that left. */
-    private static final String LONG_TTL = "&ttl=200";
+    static final String LONG_TTL = "&ttl=200";
+
+    /** The longest grace period, for tests in which it does not matter how fast the next page loads. */
+    private static final String[] LONG_GRACE = {"session.leaveGraceMs", "30000"};
 
     private static final String CHANNEL = "room";
     private static final String LOCK_OF_FRAME = "seat";
 
     private final WebBrowser kind;
-    private RemoteWebDriver browser;
+    RemoteWebDriver browser;
     private String firstWindow;
-    private RunningNode node;
-    private int port;
-    private AppSite site;
+    RunningNode node;
+    int port;
+    AppSite site;
     private LocksClient bob;
     private CompletableFuture<Grant> bobsWait;
 
-    /** Each test has its own: a lock keeps the ttl with which a page has made it. */
-    private String lock;
+    String lock;
 
     ReturningPageTests(WebBrowser kind) {
         this.kind = kind;
@@ -73,14 +76,6 @@ abstract class ReturningPageTests {
     void start() throws IOException {
         browser = kind.start();
         firstWindow = browser.getWindowHandle();
-        node = RunningNode.with(
-                "auth.mode", "jwt",
-                "auth.hmacSecret", AppSite.SECRET,
-                "http.allowedOrigins", "loopback",
-                "session.heartbeatMs", "1000",
-                "session.offlineAfterMs", "3000");
-        port = portForPages(node);
-        site = new AppSite(node.vertx(), port);
     }
 
     @AfterAll
@@ -88,39 +83,51 @@ abstract class ReturningPageTests {
         if (browser != null) {
             browser.quit();
         }
-        if (node != null) {
-            node.close();
+    }
+
+    /** Windows are expensive, so one is used until a test closes it. A tab would not do: it may be in the background. */
+    @BeforeEach
+    void openWindow() {
+        lock = "desk";
+        if (browser.getWindowHandles().size() == 1) {
+            browser.switchTo().window(firstWindow).switchTo().newWindow(WindowType.WINDOW);
         }
     }
 
-    /** A new tab may be in the background, where the user does not see its page. */
-    @BeforeEach
-    void openWindow(TestInfo test) {
-        lock = test.getTestMethod().orElseThrow().getName();
-        browser.switchTo().newWindow(WindowType.WINDOW);
+    /** Each test has its own node and site, so its pages have a new origin with empty storage. */
+    void startService(String... settings) {
+        List<String> all = new ArrayList<>(List.of(
+                "auth.mode", "jwt",
+                "auth.hmacSecret", AppSite.SECRET,
+                "http.allowedOrigins", "loopback",
+                "session.heartbeatMs", "1000"));
+        all.addAll(List.of(settings));
+        node = RunningNode.with(all.toArray(String[]::new));
+        port = portForPages(node);
+        site = new AppSite(node.vertx(), port);
         bob = LocksClient.connect("ws://127.0.0.1:" + node.port(), "bob", AppSite.loginToken("bob"));
     }
 
     @AfterEach
-    void closeWindow() {
-        site.setLoadMs(0);
-        bob.close();
-        for (String window : browser.getWindowHandles()) {
-            if (!window.equals(firstWindow)) {
-                browser.switchTo().window(window).close();
+    void stopService() {
+        try {
+            if (browser.getWindowHandles().size() > 1) {
+                browser.get("about:blank");
             }
+        } finally {
+            bob.close();
+            node.close();
         }
-        browser.switchTo().window(firstWindow);
     }
 
     // What Alice's page shows, and Bob gets
 
-    private String urlOf(int sitePort, String parameters) {
+    String urlOf(int sitePort, String parameters) {
         return "http://localhost:" + sitePort + "/page/one?lock=" + lock + parameters;
     }
 
     /** Opens Alice's page, and lets Bob wait for its lock. Returns what the page shows. */
-    private String openOwner(String url) {
+    String openOwner(String url) {
         browser.get(url);
         return awaitLockAndRival();
     }
@@ -138,24 +145,38 @@ abstract class ReturningPageTests {
         CompletableFuture.anyOf(place, bobsWait).join();
     }
 
-    private static ConditionFactory await() {
-        return Awaitility.await().atMost(STEP_MAX).ignoreExceptions();
+    static ConditionFactory await() {
+        return Awaitility.await().atMost(STEP_MAX).pollDelay(Duration.ZERO).pollInterval(WebBrowser.POLL_INTERVAL).ignoreExceptions();
     }
 
     /** The fencing token and the state of the connection, as the page with this name shows them. */
-    private String stateOf(String page) {
+    String stateOf(String page) {
         String script = "return document.getElementById(arguments[0]).textContent + ' ' + rtm.linkState";
         return String.valueOf(browser.executeScript(script, page));
     }
 
-    /** The page shows the same fencing token, also when the service has stopped to wait for a page that left. Bob never gets one. */
+    /** The page shows the same fencing token, the service no longer waits for it to return, and Bob does not get the lock. */
     private void assertKeepsLock(String page, String state) {
+        awaitState(page, state);
+        await().during(WATCH_TIME).until(() -> !bobsWait.isDone());
+        await().until(this::isOwnerOnline);
+        awaitState(page, state);
+    }
+
+    private void awaitState(String page, String state) {
         await().failFast("Bob has the lock of page " + page, () -> bobsWait.isDone())
-                .during(LEAVE_GRACE)
                 .untilAsserted(() -> assertThat(stateOf(page)).isEqualTo(state));
     }
 
-    private void assertGivesLockUp() throws Exception {
+    private boolean isOwnerOnline() {
+        return bob.request("getLock", Map.of("channel", CHANNEL, "only", lock))
+                .join()
+                .objects("locks")
+                .get(0)
+                .flag("ownerOnline");
+    }
+
+    void assertGivesLockUp() throws Exception {
         assertThat(bobsWait.get(STEP_MAX.toMillis(), TimeUnit.MILLISECONDS).lockName())
                 .isEqualTo(lock);
     }
@@ -164,6 +185,7 @@ abstract class ReturningPageTests {
 
     @Test
     void reload_keepsLock() {
+        startService(LONG_GRACE);
         String state = openOwner(urlOf(site.port(), ""));
 
         browser.navigate().refresh();
@@ -173,6 +195,7 @@ abstract class ReturningPageTests {
 
     @Test
     void reloadOnSlowLine_keepsLock() {
+        startService();
         NetworkLine lineToNode = NetworkLine.to(port, node.vertx(), 400).open();
         AppSite distantSite = new AppSite(node.vertx(), lineToNode.port());
         NetworkLine lineToSite =
@@ -186,8 +209,11 @@ abstract class ReturningPageTests {
 
     @Test
     void reloadOfSlowPage_keepsLock() {
-        site.setLoadMs(5000);
+        startService();
+        site.setLoadMs(8000);
         String state = openOwner(urlOf(site.port(), ""));
+        // Longer than the default grace period, and far shorter than the one that the first load earns.
+        site.setLoadMs(3000);
 
         browser.navigate().refresh();
 
@@ -196,6 +222,7 @@ abstract class ReturningPageTests {
 
     @Test
     void linkBackAndForward_keepLock() {
+        startService(LONG_GRACE);
         String state = openOwner(urlOf(site.port(), ""));
 
         browser.findElement(By.id("same")).click();
@@ -207,7 +234,23 @@ abstract class ReturningPageTests {
     }
 
     @Test
+    void reloadWithoutWebSocket_keepsLock() {
+        startService(LONG_GRACE);
+        String state = openOwner(urlOf(siteWithoutWebSocket().port(), ""));
+
+        browser.navigate().refresh();
+
+        assertKeepsLock("one", state);
+    }
+
+    private AppSite siteWithoutWebSocket() {
+        ObstructingProxy proxy = new ObstructingProxy(node.vertx(), ObstructingProxy.Kind.REFUSES, node.port());
+        return new AppSite(node.vertx(), proxy.port());
+    }
+
+    @Test
     void reloadInFrameOfOtherSite_keepsLock() {
+        startService(LONG_GRACE);
         lock = LOCK_OF_FRAME;
         browser.get("http://127.0.0.1:" + site.port() + "/frame");
         browser.switchTo().frame(0);
@@ -222,6 +265,7 @@ abstract class ReturningPageTests {
     /** Over HTTP, WebKit needs the longer ttl that lock-lifetime.md advises. */
     @Test
     void openDialog_keepsLock() throws Exception {
+        startService("session.offlineAfterMs", "3000");
         boolean sendsNoPongs = kind == WebBrowser.WEBKIT && port != node.port();
         String state = openOwner(urlOf(site.port(), sendsNoPongs ? LONG_TTL : ""));
         bobsWait.cancel(true);
@@ -249,6 +293,7 @@ abstract class ReturningPageTests {
 
     @Test
     void closedTab_givesLockUp() throws Exception {
+        startService();
         openOwner(urlOf(site.port(), LONG_TTL));
 
         browser.close();
@@ -257,42 +302,22 @@ abstract class ReturningPageTests {
     }
 
     @Test
+    void closedTabWithoutWebSocket_givesLockUp() throws Exception {
+        startService();
+        openOwner(urlOf(siteWithoutWebSocket().port(), ""));
+
+        browser.close();
+
+        assertGivesLockUp();
+    }
+
+    @Test
     void linkToOtherSite_givesLockUp() throws Exception {
+        startService();
         openOwner(urlOf(site.port(), LONG_TTL));
 
         browser.executeScript("location.href = arguments[0]", "http://127.0.0.1:" + site.port() + "/frame");
 
         assertGivesLockUp();
-    }
-
-    @Test
-    void pageReplacedByScript_givesLockUp() throws Exception {
-        openOwner(urlOf(site.port(), LONG_TTL + "&script=turbo.js"));
-
-        browser.findElement(By.id("other")).click();
-        await().untilAsserted(() -> assertThat(stateOf("two")).startsWith("owner"));
-
-        assertGivesLockUp();
-    }
-
-    // What fails for a while
-
-    @Test
-    void tokenEndpointFailingForSeconds_delaysLock() {
-        site.failTokenRequestsFor(5000);
-
-        openOwner(urlOf(site.port(), ""));
-    }
-
-    @Test
-    void pageOpenedBeforeNode_getsLock() {
-        NetworkLine line = NetworkLine.to(port, node.vertx(), 0);
-        AppSite earlySite = AppSite.withOwnSdk(node.vertx(), List.of(line.port()));
-        line.openAfter(12_000);
-
-        openOwner(urlOf(earlySite.port(), ""));
-
-        await().untilAsserted(() ->
-                assertThat(browser.findElement(By.id("owners")).getText()).contains("\"" + lock + "\":\"alice\""));
     }
 }

@@ -21,7 +21,6 @@ public enum WebBrowser {
             "chromedriver",
             Map.of("browserName", "chrome", "goog:chromeOptions", Map.of("args", Browsers.headlessArguments()))),
 
-    /** It asks no name server, and starts no spare processes. */
     FIREFOX(
             "geckodriver",
             Map.of(
@@ -32,18 +31,13 @@ public enum WebBrowser {
                             "args",
                             List.of("-headless", "-width=500", "-height=400"),
                             "prefs",
-                            Map.of(
-                                    "network.dns.forceResolve",
-                                    "127.0.0.1",
-                                    // Otherwise it depends on the machine's load whether a pagehide listener runs to
-                                    // its end.
-                                    "dom.abort_script_on_child_shutdown",
-                                    false,
-                                    "dom.ipc.processPrelaunch.enabled",
-                                    false)))),
+                            firefoxPreferences()))),
 
     /** The browser that comes with WebKitGTK. */
     WEBKIT("WebKitWebDriver", Map.of("browserName", "MiniBrowser"));
+
+    /** Every look at a page costs processor time in the test, the driver and the browser. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     private static final Duration START_MAX = Duration.ofSeconds(60);
 
@@ -53,6 +47,27 @@ public enum WebBrowser {
     WebBrowser(String driverName, Map<String, Object> capabilities) {
         this.driverName = driverName;
         this.capabilities = capabilities;
+    }
+
+    private static Map<String, Object> firefoxPreferences() {
+        return Map.ofEntries(
+                Map.entry("network.dns.forceResolve", "127.0.0.1"),
+                // Otherwise it depends on the machine's load whether a pagehide listener runs to its end.
+                Map.entry("dom.abort_script_on_child_shutdown", false),
+                // The rest saves processor time: no spare processes, no animations, and no background services.
+                Map.entry("dom.ipc.processPrelaunch.enabled", false),
+                Map.entry("browser.newtab.preload", false),
+                Map.entry("browser.tabs.remote.separatePrivilegedContentProcess", false),
+                Map.entry("extensions.webextensions.remote", false),
+                Map.entry("network.process.enabled", false),
+                Map.entry("media.rdd-process.enabled", false),
+                Map.entry("media.utility-process.enabled", false),
+                Map.entry("ui.prefersReducedMotion", 1),
+                Map.entry("ui.caretBlinkTime", 0),
+                Map.entry("layout.frame_rate", 10),
+                Map.entry("browser.pagethumbnails.capturing_disabled", true),
+                Map.entry("browser.translations.enable", false),
+                Map.entry("places.history.enabled", false));
     }
 
     /** Starts the browser and its driver; both end with {@link RemoteWebDriver#quit} and this JVM. */
@@ -66,6 +81,8 @@ public enum WebBrowser {
             builder.environment().put("DISPLAY", VirtualDisplay.start());
             // Without a graphics card, compositing takes most of its processor time.
             builder.environment().put("WEBKIT_DISABLE_COMPOSITING_MODE", "1");
+            builder.environment().put("WEBKIT_DISABLE_DMABUF_RENDERER", "1");
+            builder.environment().put("WEBKIT_SKIA_ENABLE_CPU_RENDERING", "1");
         }
         Process process = builder.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
