@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Operators find a lock, read its history, and act on it, in both themes, by keyboard and on a phone. The page says
@@ -155,19 +154,21 @@ class AdminPageTest {
         assertThat(tables.nth(1).locator("tbody tr")).hasCount(50);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"lock/%E0%A4%A", "lock/MESSAGE", "lock/MESSAGE/c/", "channel/MESSAGE", "locks/MESSAGE/c/l"})
-    void invalidAddress_isExplained(String address) {
+    @Test
+    void invalidAddress_isExplained() {
         RunningNode node = withLocks(startNode());
         Page page = open(node, new NewContextOptions());
-        page.navigate(url(node) + "#/" + address);
-        assertThat(page.locator("#wrong-address")).containsText("The address of this page is invalid");
-        assertThat(page.locator("#link")).hasText("Up to date");
-        assertThat(page.locator("#locks tbody tr")).hasCount(3);
-        openLock(page);
-        page.getByText("← All locks").click();
-        assertThat(page.locator("#overview")).isVisible();
-        assertThat(page.locator("#wrong-address")).isHidden();
+
+        for (String address : List.of("lock/%E0%A4%A", "lock/MESSAGE", "lock/MESSAGE/c/", "channel/MESSAGE", "locks/MESSAGE/c/l")) {
+            page.navigate(url(node) + "#/" + address);
+            assertThat(page.locator("#wrong-address")).containsText("The address of this page is invalid");
+            assertThat(page.locator("#link")).hasText("Up to date");
+            assertThat(page.locator("#locks tbody tr")).hasCount(3);
+            openLock(page);
+            page.getByText("← All locks").click();
+            assertThat(page.locator("#overview")).isVisible();
+            assertThat(page.locator("#wrong-address")).isHidden();
+        }
     }
 
     @Test

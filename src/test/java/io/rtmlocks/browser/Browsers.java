@@ -26,6 +26,7 @@ public final class Browsers {
     private static final List<String> LAUNCH_ARGUMENTS = List.of(
             "--no-sandbox",
             "--disable-gpu",
+            "--disable-software-rasterizer",
             "--disable-quic",
             "--no-first-run",
             "--disable-background-networking",
@@ -48,6 +49,7 @@ public final class Browsers {
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
     }
 
+    private static @Nullable Playwright playwright;
     private static @Nullable Browser chromium;
 
     private Browsers() {}
@@ -59,8 +61,8 @@ public final class Browsers {
         return chromium;
     }
 
-    /** A browser with a back/forward cache, as users have it; the shared one has none. Closed with the JVM. */
-    static Browser newChromiumWithPageCache() {
+    /** A browser with a back/forward cache, as users have it; the shared one has none. The caller closes it. */
+    static synchronized Browser newChromiumWithPageCache() {
         return start(wholeChromium(), "--disable-back-forward-cache");
     }
 
@@ -69,9 +71,11 @@ public final class Browsers {
     }
 
     private static Browser start(Path executable, String... ignoredDefaultArguments) {
-        Playwright playwright = Playwright.create(
-                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-        Runtime.getRuntime().addShutdownHook(new Thread(playwright::close));
+        if (playwright == null) {
+            playwright = Playwright.create(
+                    new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+            Runtime.getRuntime().addShutdownHook(new Thread(playwright::close));
+        }
         return playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
@@ -96,7 +100,8 @@ public final class Browsers {
     /** The arguments of a whole Chromium without a window. */
     public static List<String> headlessArguments() {
         String unused = "--disable-features=" + String.join(",", UNUSED_FEATURES);
-        return Stream.concat(Stream.of("--headless=new", "--window-size=500,400", unused), LAUNCH_ARGUMENTS.stream())
+        return Stream.concat(Stream.of("--headless=new", "--window-size=500,400", "--force-prefers-reduced-motion", unused),
+                LAUNCH_ARGUMENTS.stream())
                 .toList();
     }
 }

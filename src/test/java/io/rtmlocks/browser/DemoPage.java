@@ -6,8 +6,6 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
-import java.time.Duration;
-import org.awaitility.Awaitility;
 
 /** The demo page in one window. Tests find elements by role, label and text, as users do. */
 record DemoPage(Page page) {
@@ -54,31 +52,10 @@ record DemoPage(Page page) {
         assertThat(userPane(user)).containsText(text);
     }
 
-    /**
-     * Waits until the user is online at the node. On a busy machine a node can be too slow for a login, so that the tab gives up or ends
-     * up at another node. This then does what a person would do: it opens the tab again, or moves on.
-     */
-    void reachNode(String user, String node) {
-        reachNode(user, node, () -> click(user, MOVE_BUTTON));
-    }
-
-    /** @param move presses {@link #MOVE_BUTTON} */
-    void reachNode(String user, String node, Runnable move) {
-        Awaitility.await(user + " online at " + node)
-                .pollInSameThread()
-                .atMost(Duration.ofMillis((long) Browsers.TIMEOUT_MS))
-                .until(() -> {
-                    String link = userPane(user).locator(".link").textContent();
-                    if (link.contains("online at " + node)) {
-                        return true;
-                    }
-                    if (link.contains("online at ")) {
-                        move.run();
-                    } else if (button(user, "Open tab").isVisible()) {
-                        click(user, "Open tab");
-                    }
-                    return false;
-                });
+    /** Moves the user to another node, which must be the given one. */
+    void move(String user, String expectedNode) {
+        click(user, MOVE_BUTTON);
+        expectText(user, "online at " + expectedNode);
     }
 
     /** The timeline of the user's tab, latest entry first. */
@@ -94,5 +71,31 @@ record DemoPage(Page page) {
     /** Waits until the lock's card shows the text. */
     void expectLockText(String lock, String text) {
         assertThat(lockCard(lock)).containsText(text);
+    }
+
+    /** A lock with a queue, one kept for an offline owner, a free one, a refusal, and open code. */
+    void showEveryLockState() {
+        click("alice", "Acquire");
+        expectText("alice", "Holds document");
+        click("bob", "Wait in line");
+        expectText("bob", "1st of 1 in line");
+        page.getByLabel("Buttons act on").fill("printer");
+        click("carol", "Set");
+        click("carol", "Acquire");
+        expectText("carol", "Holds printer");
+        click("alice", "Acquire");
+        expectText("alice", "(-14007)");
+        click("carol", "Pull the plug");
+        expectLockText("printer", "Offline: kept");
+    }
+
+    void tabTo(String text) {
+        for (int i = 0; i < 60; i++) {
+            page.keyboard().press("Tab");
+            if (text.equals(page.evaluate("document.activeElement.textContent"))) {
+                return;
+            }
+        }
+        throw new AssertionError(text + " is not reached by Tab");
     }
 }

@@ -4,6 +4,7 @@ package io.rtmlocks.browser;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ReducedMotion;
 import io.rtmlocks.DevCluster;
 import io.rtmlocks.gateway.RunningNode;
 import java.util.ArrayList;
@@ -61,6 +62,10 @@ final class DemoPages implements AutoCloseable {
     }
 
     BrowserContext newWindow(Browser.NewContextOptions options) {
+        if (options.reducedMotion == null) {
+            // Saves processor time: the demo neither scrolls smoothly nor types by itself.
+            options.setReducedMotion(ReducedMotion.REDUCE);
+        }
         BrowserContext window = browser.newContext(options);
         window.setDefaultTimeout(Browsers.TIMEOUT_MS);
         windows.add(window);
@@ -91,16 +96,6 @@ final class DemoPages implements AutoCloseable {
         return "/developers.html?ttl=2&channel=" + channel + "&users=" + String.join(",", users);
     }
 
-    /** Opens the demo of a cluster, where the users take the nodes in turn. Their lock survives a slow change of node. */
-    DemoPage openClusterDemo(String... users) {
-        String path = "/developers.html?ttl=120&channel=" + channel + "&users=" + String.join(",", users);
-        DemoPage page = openDemoAt(newWindow(new Browser.NewContextOptions()), path);
-        for (int i = 0; i < users.length; i++) {
-            page.reachNode(users[i], "node-" + (i % DevCluster.NODES + 1));
-        }
-        return page;
-    }
-
     DemoPage openDemoAt(BrowserContext window, String path) {
         return DemoPage.of(openPage(window, path));
     }
@@ -122,9 +117,14 @@ final class DemoPages implements AutoCloseable {
         return page;
     }
 
+    void closeWindows() {
+        windows.forEach(BrowserContext::close);
+        windows.clear();
+    }
+
     @Override
     public void close() {
-        windows.forEach(BrowserContext::close);
+        closeWindows();
         stopNode.run();
         if (!pageErrors.isEmpty()) {
             throw new AssertionError("pages complained:\n" + String.join("\n", pageErrors));

@@ -9,11 +9,11 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import io.rtmlocks.Tags;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The demo shows only what it knows. On an error it names the problem and the next step. */
 @Tag(Tags.BROWSER)
@@ -102,23 +102,27 @@ class ErrorDisplayTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "?channel=_a, The channel “_a”",
-        "?channel=, The channel “”",
-        "?users=, lists no users",
-        "?users=_%F0%9F%98%80, The name “_😀”",
-        "?users=_%3Cb%3Ex%3C%2Fb%3E, The name “_<b>x</b>”",
-        "'?users=alice,alice', “alice” appears twice",
-        "?ttl=abc, not a number of seconds"
-    })
-    void invalidAddress_isExplainedWithAWayOut(String address, String explanation) {
+    @Test
+    void invalidAddress_isExplainedWithAWayOut() {
+        Map<String, String> explanations = new TreeMap<>(Map.of(
+                "?channel=_a", "The channel “_a”",
+                "?channel=", "The channel “”",
+                "?users=", "lists no users",
+                "?users=_%F0%9F%98%80", "The name “_😀”",
+                "?users=_%3Cb%3Ex%3C%2Fb%3E", "The name “_<b>x</b>”",
+                "?users=alice,alice", "“alice” appears twice",
+                "?ttl=abc", "not a number of seconds"));
         try (DemoPages pages = new DemoPages()) {
-            Page page = pages.openPage(pages.newWindow(new NewContextOptions()), "/developers.html" + address);
-            assertThat(page.locator("#notice")).containsText(explanation);
-            assertThat(page.locator("#add-user")).isDisabled();
+            Page page = pages.openBlankPage();
+            Locator wayOut = page.getByText("Start with the usual names");
+            explanations.forEach((address, explanation) -> {
+                page.navigate(pages.url("/developers.html" + address));
+                assertThat(page.locator("#notice")).containsText(explanation);
+                assertThat(page.locator("#add-user")).isDisabled();
+                assertThat(wayOut).hasAttribute("href", "?");
+            });
 
-            page.getByText("Start with the usual names").click();
+            wayOut.click();
 
             assertThat(DemoPage.of(page).userPane("alice").locator(".link")).hasText("online");
             assertThat(page.locator("#notice")).isHidden();

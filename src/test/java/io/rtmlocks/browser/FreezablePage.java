@@ -6,8 +6,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.CDPSession;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * A page that a test can freeze as the browser freezes background tabs: its scripts stop until it is resumed.
@@ -16,7 +19,7 @@ import java.util.Map;
  */
 final class FreezablePage implements AutoCloseable {
 
-    private static final long REPLY_TIMEOUT_MS = 60_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final CDPSession browser;
     private final Map<Integer, JsonObject> replies = new HashMap<>();
@@ -54,12 +57,7 @@ final class FreezablePage implements AutoCloseable {
 
     /** Waits until the condition holds. The page must not be frozen. */
     void awaitCondition(String condition) {
-        long deadline = System.currentTimeMillis() + REPLY_TIMEOUT_MS;
-        while (!evaluate("Boolean(" + condition + ")").getAsBoolean()) {
-            if (System.currentTimeMillis() > deadline) {
-                throw new IllegalStateException("never: " + condition);
-            }
-        }
+        await(condition).until(() -> evaluate("Boolean(" + condition + ")").getAsBoolean());
     }
 
     void freeze() {
@@ -77,15 +75,16 @@ final class FreezablePage implements AutoCloseable {
         JsonObject envelope = jsonOf("sessionId", sessionId);
         envelope.addProperty("message", message.toString());
         browser.send("Target.sendMessageToTarget", envelope);
-        long deadline = System.currentTimeMillis() + REPLY_TIMEOUT_MS;
-        while (!replies.containsKey(lastId)) {
-            if (System.currentTimeMillis() > deadline) {
-                throw new IllegalStateException("no answer to " + message);
-            }
-            // Events arrive while something is asked.
+        await("a reply to " + message).until(() -> {
+            // Playwright delivers events only during a call.
             browser.send("Browser.getVersion");
-        }
+            return replies.containsKey(lastId);
+        });
         return replies.remove(lastId).getAsJsonObject("result");
+    }
+
+    private static ConditionFactory await(String what) {
+        return Awaitility.await(what).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(POLL_INTERVAL);
     }
 
     private void onMessage(JsonObject event) {

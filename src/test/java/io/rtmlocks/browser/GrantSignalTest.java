@@ -26,7 +26,7 @@ class GrantSignalTest {
 
     @Test
     void frozenPage_seesLostGrantBeforeItsCodeRuns() {
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "1", "session.heartbeatMs", "200");
+        try (DemoPages pages = new DemoPages("session.heartbeatMs", "1000");
                 FreezablePage alice = new FreezablePage(pages.url("/sdk/package.json"))) {
             Page bob = pages.openBlankPage();
             alice.evaluate("(" + LOGIN_SCRIPT + ")('alice')");
@@ -43,9 +43,7 @@ class GrantSignalTest {
             alice.freeze();
             double takenAt = (Double) bob.evaluate("""
                     async () => {
-                      while ((await rtm.lock.getLock(where)).locks[0].ownerOnline);
-                      await rtm.lock.revokeLock(where).catch(() => "expired already");
-                      await rtm.lock.acquireLock(where);
+                      await rtm.lock.acquireLock({ ...where, retry: true });
                       const takenAt = Date.now();
                       while (Date.now() < takenAt + 1500) await new Promise((next) => setTimeout(next, 50));
                       return takenAt + 0.5;

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,11 @@ class HookExamplesTest {
     @BeforeAll
     void compile(@TempDir Path directory) throws Exception {
         app = ExampleApp.compiledInto(directory);
+    }
+
+    @AfterEach
+    void closeWindows() {
+        pages.closeWindows();
     }
 
     @AfterAll

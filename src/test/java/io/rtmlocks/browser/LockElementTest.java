@@ -336,9 +336,7 @@ class LockElementTest {
             page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(screen.getKey()));
             page.setViewportSize(screen.getValue(), 560);
             PageChecks.takeScreenshot(page, "element-" + name + "-" + screen.getValue());
-            assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
-            assertThat(page.evaluate("async () => (await axe.run()).violations.map(({ id }) => id)"))
-                    .isEqualTo(List.of());
+            assertThat(PageChecks.allAxeViolations(page)).isEqualTo(List.of());
             assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(screen.getValue());
         }
     }

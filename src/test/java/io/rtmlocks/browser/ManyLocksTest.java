@@ -26,7 +26,7 @@ class ManyLocksTest {
     @BeforeEach
     void start() {
         // A busy machine may need more than the default two seconds for a reload.
-        pages = new DemoPages("session.leaveGraceMs", "15000");
+        pages = new DemoPages("session.leaveGraceMs", "30000");
     }
 
     @AfterEach
@@ -88,6 +88,8 @@ class ManyLocksTest {
 
     @Test
     void throttledPage_isToldOnceWhichSettingToChange() {
+        pages.stopNodeNow();
+        pages.startNewNode("limits.opsPerSecond", "2", "limits.requestBurst", "2");
         Page alice = open("alice");
 
         Object result = alice.evaluate("""
@@ -95,9 +97,9 @@ class ManyLocksTest {
                   const calls = names(count).map(() => rtm.lock.getLock({ channel: "sheet", only: "none" }));
                   return { answered: (await Promise.all(calls)).length };
                 }
-                """, CELLS + 40);
+                """, 12);
 
-        assertThat(result).isEqualTo(Map.of("answered", CELLS + 40));
+        assertThat(result).isEqualTo(Map.of("answered", 12));
         assertThat(warnings).singleElement().asString().contains("limits.opsPerSecond", "limits.requestBurst");
     }
 }

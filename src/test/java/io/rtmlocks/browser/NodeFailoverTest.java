@@ -4,31 +4,45 @@ package io.rtmlocks.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Browser.NewContextOptions;
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Route;
 import io.rtmlocks.DevCluster;
 import io.rtmlocks.Tags;
-import java.util.regex.Pattern;
+import io.rtmlocks.cluster.ShardLeaders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Users of the demo connect to several nodes, switch nodes with their locks, and reconnect elsewhere when their node
- * fails.
+ * fails. All tests share one cluster, so the one that stops a node runs last.
  */
 @Tag(Tags.BROWSER)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NodeFailoverTest {
-
-    private static final Pattern AT_ANOTHER_NODE = Pattern.compile("online at node-[23]");
 
     private static DevCluster cluster;
 
     @BeforeAll
     static void start() {
         Browsers.chromium();
-        cluster = new DevCluster();
+        // A client leaves its node after two heartbeats without a quorum. No election lasts that long here.
+        cluster = new DevCluster(
+                "RTM_CLUSTER_SHARDS", "3",
+                "RTM_SESSION_HEARTBEAT_MS", "60000",
+                "RTM_SESSION_OFFLINE_AFTER_MS", "180000");
+        ShardLeaders.awaitBalanced(IntStream.range(0, DevCluster.NODES).map(i -> cluster.node(i).managementPort()));
     }
 
     @AfterAll
@@ -39,19 +53,19 @@ class NodeFailoverTest {
     }
 
     @Test
-    void ownerMovingToAnotherNode_keepsItsLock() {
+    void ownerMovingToAnotherNode_keepsItsLock() throws IOException {
         try (DemoPages pages = new DemoPages(cluster)) {
-            DemoPage page = pages.openClusterDemo("alice", "bob");
-            awaitOnlineClients(3);
+            DemoPage page = openDemo(pages, "alice", "bob");
+            awaitOnlineClients(2, 1, 0);
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
             String token = page.fencingTokenOf("document");
             page.click("bob", "Wait in line");
             page.expectText("bob", "1st of 1 in line");
 
-            page.reachNode("alice", "node-2");
+            page.move("alice", "node-2");
             page.expectText("alice", "Holds document");
-            awaitOnlineClients(3);
+            awaitOnlineClients(1, 2, 0);
             page.expectLockText("document", "Online: no time limit.");
             assertThat(page.fencingTokenOf("document")).isEqualTo(token);
             assertThat(page.events("bob"))
@@ -64,9 +78,9 @@ class NodeFailoverTest {
     }
 
     @Test
-    void waiterMovingToAnotherNode_keepsItsPlace() {
+    void waiterMovingToAnotherNode_keepsItsPlace() throws IOException {
         try (DemoPages pages = new DemoPages(cluster)) {
-            DemoPage page = pages.openClusterDemo("alice", "bob", "carol");
+            DemoPage page = openDemo(pages, "alice", "bob", "carol");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
             page.click("bob", "Wait in line");
@@ -74,10 +88,10 @@ class NodeFailoverTest {
             page.click("carol", "Wait in line");
             page.expectText("carol", "2nd of 2 in line");
 
-            page.reachNode("bob", "node-3");
+            page.move("bob", "node-3");
             page.expectText("bob", "1st of 2 in line");
-            page.reachNode("bob", "node-1");
-            awaitOnlineClients(4);
+            page.move("bob", "node-1");
+            awaitOnlineClients(3, 0, 1);
 
             page.click("alice", "Release");
             page.expectText("bob", "Holds document");
@@ -87,10 +101,44 @@ class NodeFailoverTest {
     }
 
     @Test
-    void clientsOfStoppedNode_keepLocksAndPlacesAtAnother() {
-        try (DevCluster stoppingCluster = new DevCluster();
-                DemoPages pages = new DemoPages(stoppingCluster)) {
-            DemoPage page = pages.openClusterDemo("alice", "bob", "carol", "dave");
+    void tour_endsWithMoveToAnotherNode() throws IOException {
+        try (DemoPages pages = new DemoPages(cluster)) {
+            DemoPage demo = pages.openDemoAt(newPredictableWindow(pages), "/developers.html?tour=1&pace=0&ttl=10");
+
+            assertThat(demo.page().locator("#tour")).hasAttribute("data-done", "true");
+
+            demo.expectText("alice", "online at node-2");
+            demo.expectText("alice", "Holds document");
+        }
+    }
+
+    @Test
+    void demoOfSeveralNodes_isAccessible() throws IOException {
+        try (DemoPages pages = new DemoPages(cluster)) {
+            DemoPage demo = openDemo(pages, "alice", "bob", "carol");
+            assertThat(demo.page().locator("#nodes")).isVisible();
+
+            demo.tabTo(DemoPage.MOVE_BUTTON);
+            demo.page().keyboard().press("Enter");
+            demo.expectText("alice", "online at node-2");
+            assertThat(demo.page().evaluate("document.activeElement.textContent"))
+                    .isEqualTo(DemoPage.MOVE_BUTTON);
+
+            demo.showEveryLockState();
+            PageChecks.takeScreenshot(demo.page(), "demo-nodes");
+            assertThat(PageChecks.axeViolations(demo.page())).isEqualTo(List.of());
+
+            demo.page().setViewportSize(360, 740);
+            assertThat(demo.page().locator("html")).hasJSProperty("scrollWidth", 360);
+            PageChecks.takeScreenshot(demo.page(), "demo-nodes-narrow");
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void clientsOfStoppedNode_keepLocksAndPlacesAtAnother() throws IOException {
+        try (DemoPages pages = new DemoPages(cluster)) {
+            DemoPage page = openDemo(pages, "alice", "bob", "carol", "dave");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
             String token = page.fencingTokenOf("document");
@@ -99,10 +147,10 @@ class NodeFailoverTest {
             page.click("bob", "Wait in line");
             page.expectText("bob", "2nd of 2 in line");
 
-            stoppingCluster.stop(0);
+            cluster.stop(0);
 
-            assertThat(page.userPane("alice")).containsText(AT_ANOTHER_NODE);
-            assertThat(page.userPane("dave")).containsText(AT_ANOTHER_NODE);
+            page.expectText("alice", "online at node-2");
+            page.expectText("dave", "online at node-2");
             page.expectText("alice", "Holds document");
             page.click("alice", "List");
             page.expectText("alice", "getLock done");
@@ -118,12 +166,41 @@ class NodeFailoverTest {
         }
     }
 
-    /** Counts the users and the board on all nodes, because a busy machine may move any of them. A move leaves no session behind. */
-    private static void awaitOnlineClients(int count) {
-        Awaitility.await().untilAsserted(() -> assertThat(onlineClients()).isEqualTo(count));
+    /** The users take the nodes in turn. Their lock survives a slow change of node. */
+    private static DemoPage openDemo(DemoPages pages, String... users) throws IOException {
+        String path = "/developers.html?ttl=120&channel=" + pages.channel() + "&users=" + String.join(",", users);
+        DemoPage page = pages.openDemoAt(newPredictableWindow(pages), path);
+        for (int i = 0; i < users.length; i++) {
+            page.expectText(users[i], "online at node-" + (i % DevCluster.NODES + 1));
+        }
+        return page;
     }
 
-    private static int onlineClients() {
-        return IntStream.range(0, DevCluster.NODES).map(cluster::onlineClients).sum();
+    /**
+     * The SDK picks one of the other two nodes at random, and skips a node that is slow to answer a login. In this window, random numbers
+     * are below one half, which picks the next node, and clients wait for a login for as long as the test does.
+     */
+    private static BrowserContext newPredictableWindow(DemoPages pages) throws IOException {
+        BrowserContext window = pages.newWindow(new NewContextOptions());
+        window.addInitScript("{ const { random } = Math; Math.random = () => random() / 2; }");
+        String patientClient = "new RTM({ connectTimeoutMs: " + DevCluster.NODES * Browsers.TIMEOUT_MS + ",";
+        for (String module : List.of("js/tab.js", "js/observer.js")) {
+            String source = Files.readString(Path.of("web-demo", module));
+            assertThat(source).contains("new RTM({");
+            Route.FulfillOptions response = new Route.FulfillOptions()
+                    .setContentType("text/javascript")
+                    .setBody(source.replace("new RTM({", patientClient));
+            window.route("**/" + module, route -> route.fulfill(response));
+        }
+        return window;
+    }
+
+    /** The clients of each node: the page's users, and its board at the first node. */
+    private static void awaitOnlineClients(int... clients) {
+        Awaitility.await().untilAsserted(() -> assertThat(onlineClients()).containsExactly(clients));
+    }
+
+    private static int[] onlineClients() {
+        return IntStream.range(0, DevCluster.NODES).map(cluster::onlineClients).toArray();
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 
 /** Looks at a page as a whole: axe rules and screenshots. */
@@ -17,14 +18,23 @@ final class PageChecks {
 
     /** The violations that axe rates as serious or critical. */
     static Object axeViolations(Page page) throws IOException {
+        return axeViolations(page, List.of("minor", "moderate"));
+    }
+
+    /** The violations of any impact. */
+    static Object allAxeViolations(Page page) throws IOException {
+        return axeViolations(page, List.of());
+    }
+
+    private static Object axeViolations(Page page, List<String> ignoredImpacts) throws IOException {
         if (page.evaluate("typeof axe").equals("undefined")) {
             page.evaluate(axeScript());
         }
         return page.evaluate("""
-                async () => (await axe.run()).violations
-                  .filter(({ impact }) => impact === "serious" || impact === "critical")
+                async (ignoredImpacts) => (await axe.run({ resultTypes: ["violations"] })).violations
+                  .filter(({ impact }) => !ignoredImpacts.includes(impact))
                   .map(({ id, nodes }) => `${id}: ${nodes.map(({ html, failureSummary }) => html + failureSummary).join(" | ")}`)
-                """);
+                """, ignoredImpacts);
     }
 
     /** Saves the whole page in {@code target/screenshots}, only with {@code -Drtm.screenshots=true}: no test looks at it. */

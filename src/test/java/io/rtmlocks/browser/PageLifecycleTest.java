@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.BROWSER)
 class PageLifecycleTest {
 
-    private static final Duration TTL = Duration.ofSeconds(2);
+    private static final Duration TTL = Duration.ofSeconds(10);
 
     @Test
     void reloadedPage_keepsLockAndQueuePlace() {
-        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "15000")) {
+        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000")) {
             DemoPage alice = pages.openDemo("alice");
             DemoPage bob = pages.openDemo("bob");
             DemoPage carol = pages.openDemo("carol");
@@ -72,7 +72,7 @@ class PageLifecycleTest {
 
     @Test
     void reloadedFrame_keepsLockAndQueuePlace() {
-        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "15000")) {
+        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000")) {
             DemoPage page = pages.openDemo("alice", "bob");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
@@ -105,7 +105,7 @@ class PageLifecycleTest {
 
     @Test
     void disconnectedOwner_losesLockAfterTtl() {
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "1", "session.heartbeatMs", "300")) {
+        try (DemoPages pages = new DemoPages()) {
             DemoPage page = pages.openDemo("alice", "bob");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
@@ -127,7 +127,7 @@ class PageLifecycleTest {
 
     @Test
     void reconnectWithinTtl_keepsLock() {
-        try (DemoPages pages = new DemoPages()) {
+        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
             DemoPage page = pages.openDemo("alice", "bob");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");

@@ -62,6 +62,7 @@ class ProxyTest {
 
     private Page pageBehind(ReverseProxy.Kind kind) throws Exception {
         proxy = new ReverseProxy(kind, node, directory);
+        window.setDefaultTimeout(Browsers.TIMEOUT_MS);
         Page page = window.newPage();
         page.navigate("https://localhost:" + proxy.port + "/locks/sdk/package.json");
         return page;

@@ -9,10 +9,8 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
-import com.microsoft.playwright.options.ReducedMotion;
 import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.util.List;
@@ -23,9 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tags.BROWSER)
 class SeatsPageTest {
 
-    /** With reduced motion, nobody types in the form meanwhile. */
     private static Page openSeats(DemoPages pages, NewContextOptions options) {
-        options.setReducedMotion(ReducedMotion.REDUCE);
         return DemoPage.of(pages.openPage(pages.newWindow(options), "/")).page();
     }
 
@@ -36,6 +32,18 @@ class SeatsPageTest {
 
     private static Locator seat(Page page, String person, String name) {
         return window(page, person).locator(".seat").filter(new Locator.FilterOptions().setHasText(name));
+    }
+
+    /** People leave the seat that everybody wants after two seconds. From now on they stay until the test calls {@code leaveSeat}. */
+    private static void keepPeopleSeated(Page page) {
+        page.evaluate("""
+                () => {
+                  const { setTimeout } = window;
+                  const timers = new TransformStream();
+                  const [writer, reader] = [timers.writable.getWriter(), timers.readable.getReader()];
+                  window.setTimeout = (run, ms, ...args) => (ms === 2000 ? void writer.write(run) : setTimeout(run, ms, ...args));
+                  window.leaveSeat = async () => (await reader.read()).value();
+                }""");
     }
 
     /** Alice gets it, then Bob and Carol wait. */
@@ -55,11 +63,15 @@ class SeatsPageTest {
             Locator story = page.locator("#story");
             assertThat(story).hasText("Seat B2 is free.");
 
+            keepPeopleSeated(page);
             page.locator("#everybody").click();
 
             assertThat(story).hasText("Alice has B2. Bob is next, then Carol.");
+            page.evaluate("leaveSeat()");
             assertThat(story).hasText("Bob has B2. Carol is next.");
+            page.evaluate("leaveSeat()");
             assertThat(story).hasText("Carol has B2.");
+            page.evaluate("leaveSeat()");
             assertThat(story).hasText("Seat B2 is free.");
 
             page.locator("#everybody").click();
@@ -152,7 +164,7 @@ class SeatsPageTest {
             assertThat(window(page, "Alice")).containsText("Carol takes A1 over at");
             PageChecks.takeScreenshot(page, "seats-taken-over");
             assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
-            assertThat(seat(page, "Carol", "A1")).containsText("yours", new ContainsTextOptions().setTimeout(20_000));
+            assertThat(seat(page, "Carol", "A1")).containsText("yours");
             assertThat(window(page, "Alice")).not().containsText("takes A1 over");
         }
     }
@@ -182,6 +194,7 @@ class SeatsPageTest {
             Page page = openSeats(
                     pages, new NewContextOptions().setViewportSize(390, 844).setColorScheme(ColorScheme.DARK));
             assertThat(page.getByText("A lock service for browser apps")).isInViewport();
+            keepPeopleSeated(page);
             page.locator("#everybody").click();
             assertThat(page.locator("#story")).hasText("Alice has B2. Bob is next, then Carol.");
             PageChecks.takeScreenshot(page, "seats-phone");

@@ -65,8 +65,8 @@ class SleepingPageTest {
 
     @Test
     void pageInBackForwardCache_leavesLocksAndQueues_andLogsInWhenItIsBack() {
-        Browser browser = Browsers.newChromiumWithPageCache();
-        try (DemoPages pages = openPages();
+        try (Browser browser = Browsers.newChromiumWithPageCache();
+                DemoPages pages = openPages();
                 FreezablePage alice = new FreezablePage(browser, pages.url("/sdk/package.json"))) {
             Page bob = pages.openBlankPage();
             letAliceHoldAndWait(alice, bob);

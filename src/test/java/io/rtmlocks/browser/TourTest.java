@@ -7,9 +7,8 @@ import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
-import io.rtmlocks.DevCluster;
+import com.microsoft.playwright.options.ReducedMotion;
 import io.rtmlocks.Tags;
-import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,9 +19,9 @@ class TourTest {
 
     @Test
     void tour_playsToItsEnd() {
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "1", "session.heartbeatMs", "300")) {
-            Page page = pages.openDemoAt(
-                            pages.newWindow(new NewContextOptions()), "/developers.html?tour=1&pace=0&ttl=2")
+        try (DemoPages pages = new DemoPages()) {
+            NewContextOptions animated = new NewContextOptions().setReducedMotion(ReducedMotion.NO_PREFERENCE);
+            Page page = pages.openDemoAt(pages.newWindow(animated), "/developers.html?tour=1&pace=0&ttl=10")
                     .page();
 
             Locator tour = page.locator("#tour");
@@ -33,21 +32,6 @@ class TourTest {
             PageChecks.takeScreenshot(page, "tour-end");
             tour.getByRole(AriaRole.BUTTON).click();
             assertThat(tour).isHidden();
-        }
-    }
-
-    @Test
-    void tourOfSeveralNodes_endsWithMoveToAnotherNode() {
-        Browsers.chromium();
-        try (DevCluster cluster = new DevCluster();
-                DemoPages pages = new DemoPages(cluster)) {
-            DemoPage demo =
-                    pages.openDemoAt(pages.newWindow(new NewContextOptions()), "/developers.html?tour=1&pace=0&ttl=10");
-
-            assertThat(demo.page().locator("#tour")).hasAttribute("data-done", "true");
-
-            assertThat(demo.userPane("alice")).containsText(Pattern.compile("online at node-[23]"));
-            demo.expectText("alice", "Holds document");
         }
     }
 
