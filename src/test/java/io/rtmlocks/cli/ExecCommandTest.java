@@ -155,12 +155,14 @@ class ExecCommandTest {
                 .isEqualTo(3);
 
         long acquiredAt = watcher.lockEvent("ACQUIRED").getLong("timestamp");
-        assertThat(watcher.lockEvent("RELEASED").getLong("expiresInMs")).isBetween(1L, 2_000L);
+        watcher.lockEvent("RELEASED");
+        watcher.callLock("acquireLock", "l", "retry", true);
         // Timestamps and deadlines are on two clocks, each rounded down to a millisecond.
-        assertThat(watcher.lockEvent("EXPIRED").getLong("timestamp") - acquiredAt)
+        assertThat(watcher.lockEvent("ACQUIRED").getLong("timestamp") - acquiredAt)
                 .isGreaterThanOrEqualTo(2_000 - 1);
 
         assertThat(exec("--create", "--min-hold", "1m", "c/m", "--", "false")).isEqualTo(1);
+        assertThat(watcher.lockEvent("RELEASED").getLong("expiresInMs")).isBetween(1L, 60_000L);
         assertThat(exec("--no-wait", "c/m", "--", "true")).isEqualTo(ExitStatus.LOCK_BUSY);
     }
 

@@ -83,6 +83,8 @@ class LocksClientTest {
         }
         assertThat(bob.tryAcquire("c", "l", CREATE)).isPresent();
 
+        alice.close();
+        bob.close();
         node.close();
         assertLoginFails(
                 LocksClient.builder("ws://127.0.0.1:" + node.port(), "carol").httpClient(http),

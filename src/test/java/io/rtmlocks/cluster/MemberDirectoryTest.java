@@ -38,7 +38,9 @@ import org.slf4j.LoggerFactory;
 class MemberDirectoryTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int REPLY_TIMEOUT_MS = 20_000;
+    /** For a request that may be lost, and is then repeated. */
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+
     private static final String HOST = "127.0.0.1";
 
     private final List<Membership.JoinedNode> nodes = new ArrayList<>();
@@ -64,8 +66,8 @@ class MemberDirectoryTest {
             each.getMap("__vertx.nodeInfo").clear();
         });
 
-        assertThat(requestIdentity(0, "n1", "first")).isEqualTo("n1 first");
-        assertThat(requestIdentity(1, "n0", "first")).isEqualTo("n0 first");
+        assertThat(requestIdentity(0, "n1", "first", TIMEOUT)).isEqualTo("n1 first");
+        assertThat(requestIdentity(1, "n0", "first", TIMEOUT)).isEqualTo("n0 first");
     }
 
     @Test
@@ -84,7 +86,7 @@ class MemberDirectoryTest {
 
     @Test
     void nodeRestarted_onlyNewIncarnationIsReachable() {
-        assertThat(requestIdentity(0, "n1", "first")).isEqualTo("n1 first");
+        assertThat(requestIdentity(0, "n1", "first", TIMEOUT)).isEqualTo("n1 first");
 
         join(nodes.remove(1).vertx().close());
         await().atMost(TIMEOUT).untilAsserted(() -> assertUnreachable("n1", "first"));
@@ -92,7 +94,7 @@ class MemberDirectoryTest {
 
         await().atMost(TIMEOUT)
                 .ignoreException(CompletionException.class)
-                .until(() -> requestIdentity(0, "n1", "second").equals("n1 second"));
+                .until(() -> requestIdentity(0, "n1", "second", ATTEMPT_TIMEOUT).equals("n1 second"));
         assertUnreachable("n1", "first");
     }
 
@@ -130,19 +132,19 @@ class MemberDirectoryTest {
     }
 
     private void assertUnreachable(String name, String incarnation) {
-        assertThatThrownBy(() -> requestIdentity(0, name, incarnation))
+        assertThatThrownBy(() -> requestIdentity(0, name, incarnation, ATTEMPT_TIMEOUT))
                 .hasCauseInstanceOf(ReplyException.class)
                 .hasMessageContaining("No handlers for address");
     }
 
-    private Object requestIdentity(int from, String name, String incarnation) {
+    private Object requestIdentity(int from, String name, String incarnation, Duration timeout) {
         Future<Object> reply = nodes.get(from)
                 .vertx()
                 .eventBus()
                 .request(
                         NodeBus.addressOf(new Member(name, incarnation).id()),
                         "who are you",
-                        new DeliveryOptions().setSendTimeout(REPLY_TIMEOUT_MS))
+                        new DeliveryOptions().setSendTimeout(timeout.toMillis()))
                 .map(message -> message.body());
         return join(reply);
     }

@@ -103,7 +103,7 @@ class HeartbeatTest {
     @Test
     void clientSendsPings_sessionStaysOnline() {
         try (RawClient alice = RawClient.loggedIn(node.port(), "alice")) {
-            alice.write(acquire("l"));
+            alice.write(acquire("l", 300));
             alice.nextFrame();
             TestClient bob = node.login("bob");
             for (int n = 2; n <= 20; n += 2) {
@@ -119,7 +119,7 @@ class HeartbeatTest {
     void clientSilent_sessionIsOfflineUntilTheNextFrame() {
         TestClient bob = node.login("bob");
         try (RawClient alice = RawClient.loggedIn(node.port(), "alice")) {
-            alice.write(acquire("l"));
+            alice.write(acquire("l", 300));
             alice.nextFrame();
             bob.awaitLock("l", lock -> !lock.getBoolean("ownerOnline"));
             alice.write(RawClient.text("{\"op\":\"heartbeat\",\"n\":1}"));
@@ -134,7 +134,7 @@ class HeartbeatTest {
     void idleOwner_losesTheLockAfterTtlAndGetsLockLostFirst() {
         TestClient bob = node.login("bob");
         try (RawClient alice = RawClient.loggedIn(node.port(), "alice")) {
-            alice.write(acquire("l"));
+            alice.write(acquire("l", 1));
             alice.nextFrame();
             alice.write(RawClient.text("{\"id\":3,\"op\":\"subscribe\",\"channel\":\"c\"}"));
             assertThat(alice.nextFrame().text()).contains("\"id\":3");
@@ -186,7 +186,7 @@ class HeartbeatTest {
         try (RawClient frozen = RawClient.upgraded(node.port())) {
             frozen.write(RawClient.text("{\"id\":1,\"op\":\"login\",\"userId\":\"alice\"}"));
             String token = new JsonObject(frozen.nextFrame().text()).getString("resumeToken");
-            frozen.write(acquire("l"));
+            frozen.write(acquire("l", 300));
             frozen.nextFrame();
             bob.awaitLock("l", lock -> !lock.getBoolean("ownerOnline"));
             TestClient resumed = node.connect();
@@ -220,8 +220,8 @@ class HeartbeatTest {
         assertThat(client.hasHeartbeat()).isFalse();
     }
 
-    private static byte[] acquire(String lockName) {
+    private static byte[] acquire(String lockName, int ttl) {
         return RawClient.text("{\"id\":2,\"op\":\"acquireLock\",\"channel\":\"c\",\"lockName\":\"" + lockName
-                + "\",\"create\":true,\"ttl\":1}");
+                + "\",\"create\":true,\"ttl\":" + ttl + "}");
     }
 }
