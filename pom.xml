@@ -50,7 +50,8 @@
 
     <!-- More JVMs than cores, because many tests wait for browsers or real time. FreePorts has a range of ports for each. -->
     <test.jvm.count>4</test.jvm.count>
-    <it.jvm.count>4</it.jvm.count>
+    <!-- Fewer, because each runs a real cluster, whose nodes take a starved leader for a dead one. -->
+    <it.jvm.count>3</it.jvm.count>
     <!-- Ends a test JVM that hangs. Set it to 0 for a long search. -->
     <test.jvm.timeoutSeconds>2700</test.jvm.timeoutSeconds>
     <!-- Most test code runs too briefly to repay the optimizing compiler. Leave this empty for a long search. -->
@@ -570,7 +571,7 @@
         </executions>
       </plugin>
 
-      <!-- Surefire runs *Test against the classes, and Failsafe runs *IT against the jar. Properties given to mvn reach both. -->
+      <!-- Surefire runs *Test. Failsafe then runs *IT, which need the jar or a real cluster. Properties given to mvn reach both. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
@@ -594,7 +595,7 @@
         <version>${surefire.version}</version>
         <configuration>
           <forkCount>${it.jvm.count}</forkCount>
-          <!-- The longest test first. -->
+          <!-- The short tests of the jar come last. -->
           <runOrder>reversealphabetical</runOrder>
           <!-- Not the shaded jar, which would put every dependency on the class path twice. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>

@@ -10,6 +10,10 @@
     <property name="id" value="tests"/>
     <property name="files" value="src.main."/>
   </module>
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="tests"/>
+    <property name="files" value="rtmlocks.RealTime\.java"/>
+  </module>
 
   <module name="LineLength">
     <property name="max" value="140"/>
@@ -35,9 +39,9 @@
     </module>
     <module name="RegexpSinglelineJava">
       <property name="id" value="tests"/>
-      <property name="format" value="(\.|::)(sleep|parkNanos|waitForTimeout)\b|@Disabled\b"/>
+      <property name="format" value="(\.|::)(sleep|parkNanos|waitForTimeout)\b|new CountDownLatch\(1\)\.await\([^)]|@Disabled\b"/>
       <property name="ignoreComments" value="true"/>
-      <property name="message" value="A test neither sleeps nor is disabled. Use virtual time, or wait for a condition."/>
+      <property name="message" value="A test neither sleeps nor is disabled. Use virtual time, wait for a condition, or see RealTime."/>
     </module>
   </module>
 </module>

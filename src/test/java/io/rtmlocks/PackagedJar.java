@@ -51,7 +51,8 @@ public final class PackagedJar {
                 return;
             }
             Files.deleteIfExists(CLASS_ARCHIVE);
-            List<String> command = javaCommand(PATH, List.of("-XX:ArchiveClassesAtExit=" + CLASS_ARCHIVE, "-Xlog:disable"));
+            List<String> command =
+                    javaCommand(PATH, List.of("-XX:ArchiveClassesAtExit=" + CLASS_ARCHIVE, "-Xlog:disable"));
             command.addAll(List.of("dev", "--nodes", "3", "--port", String.valueOf(FreePorts.firstForDevNodes(3))));
             ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
             builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));

@@ -180,7 +180,8 @@ final class Login {
         gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
         gateway.presence().resume(session, connection.socket());
         session.delivery().holdBack();
-        gateway.locator().locate(session, formerGateway, gateway.config().session().rememberedMs());
+        gateway.locator()
+                .locate(session, formerGateway, gateway.config().session().rememberedMs());
         session.shards()
                 .awaitReports(
                         shard -> gateway.shardSender()

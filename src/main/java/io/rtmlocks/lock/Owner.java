@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.version.FormatVersion;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rtmlocks.version.FormatVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -30,8 +30,10 @@ record LeaderBalancer(
     /** Starts the transfers that are due, and returns their number. A transfer can fail, so callers repeat the call. */
     Future<Long> rebalance() {
         Map<Integer, String> transfers = map.get().leaderTransfers(isUnfitToLead.negate());
-        return Future.all(node.shards().callEach(
-                        shard -> true, shard -> shard.transferLeadershipTo(nextLeaders(shard.shard(), transfers))))
+        return Future.all(node.shards()
+                        .callEach(
+                                shard -> true,
+                                shard -> shard.transferLeadershipTo(nextLeaders(shard.shard(), transfers))))
                 .map(CompositeFuture::<Boolean>list)
                 .map(transfersDue ->
                         transfersDue.stream().filter(isDue -> isDue).count());

@@ -67,7 +67,8 @@ record NodeParts(
                 new ShardMeters(meters, clocks.nanos()),
                 earlierGrants,
                 webhooks.apply(meters));
-        Gateways gateways = new Gateways(threads.gatewayVertx(), config, new NodeKeys(config, data), bus, clocks, meters);
+        Gateways gateways =
+                new Gateways(threads.gatewayVertx(), config, new NodeKeys(config, data), bus, clocks, meters);
         return new NodeParts(threads, clocks, config, self, data, earlierGrants, metrics, bus, shards, gateways);
     }
 

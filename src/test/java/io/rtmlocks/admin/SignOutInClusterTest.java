@@ -21,7 +21,8 @@ class SignOutInClusterTest {
     private static final int JOIN_MILLIS = 3_000;
     private static final int LOGIN_INTERVAL_MILLIS = 100;
 
-    private final String oldToken = signed(token("mallory", 600).claim("iat", Instant.now().getEpochSecond()));
+    private final String oldToken =
+            signed(token("mallory", 600).claim("iat", Instant.now().getEpochSecond()));
     private final SimulatedCluster cluster =
             SimulatedCluster.of(3, "auth.mode", "jwt", "auth.hmacSecret", SECRET, "cluster.shards", "2");
 
@@ -36,7 +37,8 @@ class SignOutInClusterTest {
         cluster.admin(0, HttpMethod.POST, "users/mallory/sign-out");
 
         assertThat(mallory.closeCode()).isEqualTo(1000);
-        JsonObject seat = cluster.admin(0, HttpMethod.GET, "locks/MESSAGE/c/seat").getJsonObject("lock");
+        JsonObject seat =
+                cluster.admin(0, HttpMethod.GET, "locks/MESSAGE/c/seat").getJsonObject("lock");
         assertThat(seat.getString("owner")).isEmpty();
         for (int node = 0; node < 3; node++) {
             assertThat(login(node).getString("reason")).contains("signed out");
@@ -50,8 +52,9 @@ class SignOutInClusterTest {
             early.add(client);
             cluster.runFor(LOGIN_INTERVAL_MILLIS);
         }
-        assertThat(early).allSatisfy(client -> assertThat(client.reply(1).getString("reason"))
-                .containsAnyOf("has not reached the cluster", "signed out"));
+        assertThat(early)
+                .allSatisfy(client -> assertThat(client.reply(1).getString("reason"))
+                        .containsAnyOf("has not reached the cluster", "signed out"));
         assertThat(login(2).getString("reason")).contains("signed out");
     }
 

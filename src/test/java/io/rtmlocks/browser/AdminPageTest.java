@@ -159,7 +159,8 @@ class AdminPageTest {
         RunningNode node = withLocks(startNode());
         Page page = open(node, new NewContextOptions());
 
-        for (String address : List.of("lock/%E0%A4%A", "lock/MESSAGE", "lock/MESSAGE/c/", "channel/MESSAGE", "locks/MESSAGE/c/l")) {
+        for (String address :
+                List.of("lock/%E0%A4%A", "lock/MESSAGE", "lock/MESSAGE/c/", "channel/MESSAGE", "locks/MESSAGE/c/l")) {
             page.navigate(url(node) + "#/" + address);
             assertThat(page.locator("#wrong-address")).containsText("The address of this page is invalid");
             assertThat(page.locator("#link")).hasText("Up to date");

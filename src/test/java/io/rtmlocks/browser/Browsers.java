@@ -100,8 +100,9 @@ public final class Browsers {
     /** The arguments of a whole Chromium without a window. */
     public static List<String> headlessArguments() {
         String unused = "--disable-features=" + String.join(",", UNUSED_FEATURES);
-        return Stream.concat(Stream.of("--headless=new", "--window-size=500,400", "--force-prefers-reduced-motion", unused),
-                LAUNCH_ARGUMENTS.stream())
+        return Stream.concat(
+                        Stream.of("--headless=new", "--window-size=500,400", "--force-prefers-reduced-motion", unused),
+                        LAUNCH_ARGUMENTS.stream())
                 .toList();
     }
 }

@@ -84,7 +84,10 @@ final class FreezablePage implements AutoCloseable {
     }
 
     private static ConditionFactory await(String what) {
-        return Awaitility.await(what).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(POLL_INTERVAL);
+        return Awaitility.await(what)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL_INTERVAL);
     }
 
     private void onMessage(JsonObject event) {

@@ -90,7 +90,9 @@ class LogIT {
                 .matches("ready http://\\S+ \\(management http://\\S+/health/ready\\)");
         process.destroy();
         assertThat(process.waitFor()).isEqualTo(ExitStatus.OK);
-        return Files.readAllLines(log).stream().filter(line -> !isAboutASlowMachine(line)).toList();
+        return Files.readAllLines(log).stream()
+                .filter(line -> !isAboutASlowMachine(line))
+                .toList();
     }
 
     /** Vert.x warns when loading classes keeps an event loop busy for 2 s. From 5 s on, the text format adds a stack trace. */

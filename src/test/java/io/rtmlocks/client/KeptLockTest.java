@@ -119,6 +119,7 @@ class KeptLockTest {
     /** The client deducts a margin for clock drift, and the time that has passed. */
     private static void assertKeptSince(Stopwatch stopwatch, Grant grant) {
         Duration margin = TEN_MINUTES.dividedBy(20);
-        assertThat(grant.keptFor()).isBetween(TEN_MINUTES.minus(margin).minusMillis(stopwatch.elapsedMillis()), TEN_MINUTES);
+        assertThat(grant.keptFor())
+                .isBetween(TEN_MINUTES.minus(margin).minusMillis(stopwatch.elapsedMillis()), TEN_MINUTES);
     }
 }

@@ -95,7 +95,9 @@ class MembershipIT {
         JsonObject request = client.request(op, fields);
         JsonObject reply = client.call(request);
         if (isRetryable(reply)) {
-            reply = Awaitility.await(op).pollInSameThread().until(() -> client.call(request), next -> !isRetryable(next));
+            reply = Awaitility.await(op)
+                    .pollInSameThread()
+                    .until(() -> client.call(request), next -> !isRetryable(next));
         }
         assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
         return reply;

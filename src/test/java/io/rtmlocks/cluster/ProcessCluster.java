@@ -101,7 +101,10 @@ final class ProcessCluster implements AutoCloseable {
     private Process start(int node) throws IOException {
         List<String> command = new ArrayList<>(addresses.get(node).commandPrefix());
         String jar = environments.get(node).getOrDefault(JAR, "");
-        command.addAll(jar.isEmpty() ? PackagedJar.command("-Xmx256m") : PackagedJar.javaCommand(Path.of(jar), List.of("-Xmx256m")));
+        command.addAll(
+                jar.isEmpty()
+                        ? PackagedJar.command("-Xmx256m")
+                        : PackagedJar.javaCommand(Path.of(jar), List.of("-Xmx256m")));
         command.add("serve");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())

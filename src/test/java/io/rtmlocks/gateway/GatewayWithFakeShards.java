@@ -235,7 +235,10 @@ final class GatewayWithFakeShards implements AutoCloseable {
     }
 
     <T extends Command> List<T> received(Class<T> type) {
-        return receivedCommands().stream().filter(type::isInstance).map(type::cast).toList();
+        return receivedCommands().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     @Override

@@ -64,7 +64,8 @@ class LeaseRetryTest {
         try (var unused = backend.sendRaw(method, path, body)) {
             awaitAttempt(1);
         }
-        Awaitility.await().until(() -> !gateway.received(Command.SessionOffline.class).isEmpty());
+        Awaitility.await()
+                .until(() -> !gateway.received(Command.SessionOffline.class).isEmpty());
         CompletableFuture<Answer> retry = backend.start(method, path, body);
 
         answerInOrder(awaitAttempt(2));

@@ -15,7 +15,8 @@ class NodeShutdownTest {
     void nodeStopsWithoutDrain_clientsGet1001AndKeepLocksAndPlaces() {
         SimulatedCluster cluster = SimulatedCluster.of(3);
         TestClient alice = cluster.login(0, "alice");
-        long token = alice.callLock("acquireLock", "l", "create", true, "ttl", 60).getLong("fencingToken");
+        long token =
+                alice.callLock("acquireLock", "l", "create", true, "ttl", 60).getLong("fencingToken");
         TestClient bob = cluster.login(0, "bob");
         bob.queueFor("l");
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import java.util.List;
 import static io.rtmlocks.gateway.GatewayWithFakeShards.CHANNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import io.rtmlocks.lock.Mode;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.StampedReply;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -86,10 +86,13 @@ class PartialLoginTest {
     }
 
     private void assertLossComesFirst(TestClient resumed, int nextBatch) {
-        long epoch = Awaitility.await().until(this::announcedEpochs, epochs -> epochs.size() == 2).get(1);
+        long epoch = Awaitility.await()
+                .until(this::announcedEpochs, epochs -> epochs.size() == 2)
+                .get(1);
         Effect.Loss loss = new Effect.Loss(CHANNEL, "l", TOKEN, LockEvent.Cause.OFFLINE, 2, null);
         gateway.deliver(2, nextBatch, new Effect.LockLost("node.n", alice.sessionId, loss));
-        gateway.deliver(2, nextBatch + 1, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of()));
+        gateway.deliver(
+                2, nextBatch + 1, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of()));
         gateway.deliver(2, nextBatch + 2, granted());
 
         JsonObject first = resumed.take("news of the grant", frame -> frame.containsKey("fencingToken"));
@@ -98,7 +101,10 @@ class PartialLoginTest {
     }
 
     private List<Long> announcedEpochs() {
-        return gateway.received(Command.SessionOnline.class).stream().map(Command.SessionOnline::epoch).distinct().toList();
+        return gateway.received(Command.SessionOnline.class).stream()
+                .map(Command.SessionOnline::epoch)
+                .distinct()
+                .toList();
     }
 
     private Effect granted() {

@@ -126,8 +126,7 @@ class SessionEndTest {
     private static void awaitCommands(GatewayWithFakeShards of, Class<? extends Command> type, int count) {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(10))
-                .until(() ->
-                        of.received(type).size() >= count);
+                .until(() -> of.received(type).size() >= count);
     }
 
     @Test

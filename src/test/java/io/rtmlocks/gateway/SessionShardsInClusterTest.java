@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.ShardMap;
@@ -14,6 +12,8 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session costs only the shards that it uses, wherever it resumes, and an idle one costs none. */
 class SessionShardsInClusterTest {
@@ -72,7 +72,8 @@ class SessionShardsInClusterTest {
         TestClient first = cluster.login(2, "late");
         acquire(first, 1);
         cluster.isolate(2, FAILOVER_MILLIS + 1_000);
-        first.send(first.request("acquireLock", "channel", channelOf(4), "lockName", "l", "create", true, "retry", true));
+        first.send(
+                first.request("acquireLock", "channel", channelOf(4), "lockName", "l", "create", true, "retry", true));
         cluster.runFor(FAILOVER_MILLIS);
         TestClient second = cluster.resume(0, first);
         assertThat(second.loginReply.getJsonArray("held")).hasSize(1);

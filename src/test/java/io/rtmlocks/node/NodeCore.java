@@ -53,7 +53,9 @@ public final class NodeCore implements AdminNode {
     }
 
     private boolean isUnfitToLead(String node) {
-        return node.equals(parts.self().name()) ? isDraining : map.get().unfitNodes().contains(node);
+        return node.equals(parts.self().name())
+                ? isDraining
+                : map.get().unfitNodes().contains(node);
     }
 
     public Future<Void> start() {

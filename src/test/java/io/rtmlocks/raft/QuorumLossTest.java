@@ -72,8 +72,7 @@ class QuorumLossTest {
 
         cluster.start(1, 2);
 
-        assertThat(acquireFreeLock(cluster.login(0, "bob"), LOST_SHARD_CHANNEL))
-                .isGreaterThan(tokenBefore);
+        assertThat(acquireFreeLock(cluster.login(0, "bob"), LOST_SHARD_CHANNEL)).isGreaterThan(tokenBefore);
         assertThat(acquireFreeLock(cluster.login(1, "carol"), OTHER_SHARD_CHANNEL))
                 .isPositive();
         assertSessionLost(alice);

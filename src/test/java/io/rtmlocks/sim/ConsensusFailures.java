@@ -4,8 +4,6 @@ package io.rtmlocks.sim;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.Context;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds failed assertions and exceptions of MicroRaft in the log: it catches and logs what its handlers throw.
@@ -32,8 +30,7 @@ public final class ConsensusFailures extends AppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (event.getThrowableProxy() instanceof ThrowableProxy proxy
-                && FIRST.get() == null) {
+        if (event.getThrowableProxy() instanceof ThrowableProxy proxy && FIRST.get() == null) {
             FIRST.set(proxy.getThrowable());
         }
     }

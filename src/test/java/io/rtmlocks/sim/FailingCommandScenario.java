@@ -14,7 +14,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** What clients and operators see when requests throw, with each kind of log; see {@link FailingCommandNodesTest}. Gets a data folder. */
+/** What clients and operators see when requests throw, with each kind of log; see {@link FailingCommandNodesIT}. Gets a data folder. */
 public enum FailingCommandScenario implements Consumer<Path> {
     ONE_NODE_IN_MEMORY {
         @Override

@@ -82,7 +82,8 @@ final class ScriptedNode {
         if (receiver != this) {
             byte[] report = membership.report(receiver.self.name(), core.isDraining());
             Runnable arrival = () -> receiver.membership.onHeartbeat(self, report);
-            network.sendInOrder(self.name(), receiver.self.name(), () -> receiver.process().run(arrival));
+            network.sendInOrder(
+                    self.name(), receiver.self.name(), () -> receiver.process().run(arrival));
         }
     }
 
@@ -97,7 +98,8 @@ final class ScriptedNode {
         core.shards().forEach(shard -> {
             int number = shard.shard();
             shard.onMembershipChange(membership.stateIds());
-            shard.onPlan(map.groupOf(number), map.nextNodesOf(number), map.leaders().containsKey(number));
+            shard.onPlan(
+                    map.groupOf(number), map.nextNodesOf(number), map.leaders().containsKey(number));
         });
     }
 

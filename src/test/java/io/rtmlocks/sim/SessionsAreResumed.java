@@ -43,7 +43,8 @@ final class SessionsAreResumed implements Invariant {
     @Override
     public void onNewSession(Client client, String formerSessionId) {
         Places places = placesOf(client, formerSessionId);
-        if (!(places.ownedLocks.isEmpty() && places.waits.isEmpty()) && !client.logins().mayHaveOutdatedToken()) {
+        if (!(places.ownedLocks.isEmpty() && places.waits.isEmpty())
+                && !client.logins().mayHaveOutdatedToken()) {
             fail("%s is not resumed, though it has %s", formerSessionId, places);
         }
     }

@@ -91,7 +91,8 @@ public final class SimulatedCluster {
                 new SimulatedProcess(scheduler, "n" + number, starts + 1, random.nextInt(1_000_000), startUtcMillis);
         Map<String, String> own = new HashMap<>(settings);
         own.put("node.name", process.name());
-        SimulatedDisk disk = disks.compute(number, (key, used) -> used == null ? new SimulatedDisk() : used.afterKill());
+        SimulatedDisk disk =
+                disks.compute(number, (key, used) -> used == null ? new SimulatedDisk() : used.afterKill());
         ScriptedNode node = new ScriptedNode(this, process, Config.of(own), disk, new Random(random.nextLong()));
         nodes.put(number, node);
         node.start(network, nodes.values());
@@ -100,9 +101,12 @@ public final class SimulatedCluster {
 
     /** Waits until all running nodes vote and reach every shard, and the leaders are balanced. */
     public void settle() {
-        await("a settled cluster", () -> nodes.values().stream()
-                .filter(node -> !node.process().isDead())
-                .allMatch(node -> node.isSettled() && resultOf(node.core().shardHealth()).withoutLeader() == 0));
+        await(
+                "a settled cluster",
+                () -> nodes.values().stream()
+                        .filter(node -> !node.process().isDead())
+                        .allMatch(node -> node.isSettled()
+                                && resultOf(node.core().shardHealth()).withoutLeader() == 0));
     }
 
     public void drain(int number) {
@@ -125,7 +129,8 @@ public final class SimulatedCluster {
 
     /** Drops the messages between a node and the others for a while. Its clients still reach it. */
     public void isolate(int number, long millis) {
-        network.partition("n" + number, nodes.keySet().stream().map(each -> "n" + each).toList(), true, true, millis);
+        network.partition(
+                "n" + number, nodes.keySet().stream().map(each -> "n" + each).toList(), true, true, millis);
     }
 
     /** Makes the replicas of a shard on these nodes give up their state at the same moment. */
@@ -133,7 +138,9 @@ public final class SimulatedCluster {
         Map<String, byte[]> requests = new HashMap<>();
         messageObserver = (address, message) ->
                 RestartRequest.forReceiverOf(message, shard).ifPresent(request -> requests.put(address, request));
-        await("a message to each replica", () -> IntStream.of(numbers).mapToObj(this::addressOf).allMatch(requests::containsKey));
+        await(
+                "a message to each replica",
+                () -> IntStream.of(numbers).mapToObj(this::addressOf).allMatch(requests::containsKey));
         messageObserver = (address, message) -> {};
         for (int number : numbers) {
             nodes.get(number).platform().receive(addressOf(number), requests.get(addressOf(number)));
@@ -160,7 +167,9 @@ public final class SimulatedCluster {
 
     /** A client over HTTP whose requests go to these nodes in turn, as those behind a load balancer. */
     public TestClient connectOverHttp(int... numbers) {
-        List<SimulatedVertx> turns = IntStream.of(numbers).mapToObj(number -> nodes.get(number).platform()).toList();
+        List<SimulatedVertx> turns = IntStream.of(numbers)
+                .mapToObj(number -> nodes.get(number).platform())
+                .toList();
         return new TestClient(
                 new SimulatedLink(this, link -> new SimulatedHttpConnection(scheduler, turns, random.split(), link)));
     }
@@ -223,7 +232,8 @@ public final class SimulatedCluster {
     /** The sum of a metric over these nodes. */
     public double metric(String series, int... numbers) {
         return IntStream.of(numbers)
-                .mapToDouble(number -> resultOf(nodes.get(number).core().metrics()).value(series))
+                .mapToDouble(
+                        number -> resultOf(nodes.get(number).core().metrics()).value(series))
                 .sum();
     }
 
@@ -235,7 +245,9 @@ public final class SimulatedCluster {
 
     /** Runs until the condition holds. Fails if it does not within two minutes. */
     public void await(String what, BooleanSupplier condition) {
-        assertThat(runUntil(condition, POLL_INTERVAL_MILLIS, TIMEOUT_MILLIS)).as(what).isTrue();
+        assertThat(runUntil(condition, POLL_INTERVAL_MILLIS, TIMEOUT_MILLIS))
+                .as(what)
+                .isTrue();
     }
 
     /** @return whether the condition held in time */
@@ -266,7 +278,10 @@ public final class SimulatedCluster {
         for (ScriptedNode node : nodes.values()) {
             if (node.platform().hasConsumer(address)) {
                 Runnable arrival = () -> node.platform().receive(address, message);
-                network.sendInOrder(sender.process().name(), node.process().name(), () -> node.process().run(arrival));
+                network.sendInOrder(
+                        sender.process().name(),
+                        node.process().name(),
+                        () -> node.process().run(arrival));
             }
         }
     }

@@ -70,7 +70,9 @@ final class SimulatedLink implements ClientLink, SimulatedConnection.ClientHandl
 
     @Override
     public void await(String what, BooleanSupplier condition) {
-        assertThat(cluster.runUntil(condition, POLL_INTERVAL_MILLIS, TIMEOUT_MILLIS)).as(what).isTrue();
+        assertThat(cluster.runUntil(condition, POLL_INTERVAL_MILLIS, TIMEOUT_MILLIS))
+                .as(what)
+                .isTrue();
     }
 
     @Override

@@ -163,8 +163,8 @@ final class SimulatedMembership {
     @Nullable
     String addressOf(String node, String stateId) {
         return stateId.equals(stateIds().get(node))
-                ? NodeBus.addressOf(
-                        nodeIds.apply(node, Objects.requireNonNull(liveIncarnations().get(node))))
+                ? NodeBus.addressOf(nodeIds.apply(
+                        node, Objects.requireNonNull(liveIncarnations().get(node))))
                 : null;
     }
 }

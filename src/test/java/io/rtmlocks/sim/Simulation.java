@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.raft.EffectiveGroup;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
@@ -18,6 +17,7 @@ import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.log.LoadedTable;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.raft.EffectiveGroup;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.version.FormatVersion;
@@ -290,9 +290,7 @@ final class Simulation {
 
     /** The {@link FormatVersion} that the node knows. */
     int versionOf(String node) {
-        return NODES.contains(node) && startCounts.getOrDefault(node, 1) == 1
-                ? firstVersion
-                : FormatVersion.CURRENT;
+        return NODES.contains(node) && startCounts.getOrDefault(node, 1) == 1 ? firstVersion : FormatVersion.CURRENT;
     }
 
     int gatewaysPerNode() {
@@ -520,7 +518,8 @@ final class Simulation {
         ReplicaGroup group = groupOf(shard);
         return group.learners().isEmpty()
                 && group.voters().size() >= replicasNeeded()
-                && group.voters().stream().allMatch(node -> nodesByName.containsKey(node) && votesInFullGroup(node, shard));
+                && group.voters().stream()
+                        .allMatch(node -> nodesByName.containsKey(node) && votesInFullGroup(node, shard));
     }
 
     /** A group that shrinks to two needs both voters even before the change is committed. */

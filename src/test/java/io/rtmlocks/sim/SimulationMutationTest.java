@@ -141,9 +141,10 @@ class SimulationMutationTest {
     private static Defect unresumedWaiters(Simulation run) {
         return replacing(
                 frame -> frame.containsKey("resumed") && !hasOwner(run, frame.getString("sessionId")),
-                (client, frame) -> Frames.objectsOf(new JsonObject(frame), "waiting").isEmpty()
-                        ? List.of(frame)
-                        : with(frame, "resumed", false));
+                (client, frame) ->
+                        Frames.objectsOf(new JsonObject(frame), "waiting").isEmpty()
+                                ? List.of(frame)
+                                : with(frame, "resumed", false));
     }
 
     private static boolean hasOwner(Simulation run, String sessionId) {
@@ -155,7 +156,8 @@ class SimulationMutationTest {
     }
 
     private static Defect omittedWaits() {
-        return replacing(frame -> frame.containsKey("resumed"), (client, frame) -> with(frame, "waiting", JsonArray.of()));
+        return replacing(
+                frame -> frame.containsKey("resumed"), (client, frame) -> with(frame, "waiting", JsonArray.of()));
     }
 
     private static Defect staleSubscriptions() {
@@ -258,7 +260,8 @@ class SimulationMutationTest {
             if (effect instanceof Effect.LockEventPublished published
                     && published.event().type() == LockEvent.Type.ACQUIRED) {
                 LockEvent event = published.event();
-                long token = firstTokens.computeIfAbsent(GrantLedger.grantOf(event).lock(), lock -> event.fencingToken());
+                long token =
+                        firstTokens.computeIfAbsent(GrantLedger.grantOf(event).lock(), lock -> event.fencingToken());
                 return Stream.of(new Effect.LockEventPublished(withToken(event, token)));
             }
             return Stream.of(effect);
@@ -266,7 +269,26 @@ class SimulationMutationTest {
     }
 
     private static LockEvent withToken(LockEvent event, long token) {
-        return new LockEvent(event.type(), event.channel(), event.lockName(), event.owner(), event.ttlSeconds(), token, event.publisher(), event.previousOwner(), event.cause(), event.seq(), event.utcMillis(), event.isShared(), event.holderCount(), event.holders(), event.revocation(), event.limits(), event.expiresInMillis(), event.note(), event.profile());
+        return new LockEvent(
+                event.type(),
+                event.channel(),
+                event.lockName(),
+                event.owner(),
+                event.ttlSeconds(),
+                token,
+                event.publisher(),
+                event.previousOwner(),
+                event.cause(),
+                event.seq(),
+                event.utcMillis(),
+                event.isShared(),
+                event.holderCount(),
+                event.holders(),
+                event.revocation(),
+                event.limits(),
+                event.expiresInMillis(),
+                event.note(),
+                event.profile());
     }
 
     private static Defect repeatedWrites() {

@@ -37,8 +37,12 @@ class StrandedReplicaTest {
         List<GroupNode> followers =
                 simulation.nodes().stream().filter(each -> each != leader).toList();
         GroupNode remaining = followers.get(0);
-        simulation.nodes().forEach(each -> each.remove(followers.get(1).process().name()));
-        for (int millis = 0; millis < 5_000 && EffectiveGroup.of(remaining.log()).index() == 0; millis++) {
+        simulation
+                .nodes()
+                .forEach(each -> each.remove(followers.get(1).process().name()));
+        for (int millis = 0;
+                millis < 5_000 && EffectiveGroup.of(remaining.log()).index() == 0;
+                millis++) {
             simulation.runFor(1);
         }
         leader.restartReplica();

@@ -23,14 +23,22 @@ class WebhookClusterTest {
     private final SimulatedCluster cluster = SimulatedCluster.withWebhooks(
             Map.of("shop", this::postToShop, "hanging", (message, onOutcome) -> {}),
             3,
-            "data.dir", "simulated",
-            "cluster.shards", "1",
-            "journal.channels", "c",
-            "webhooks.shop.url", "https://shop.example/hooks",
-            "webhooks.shop.secret", Receiver.secret('a'),
-            "webhooks.shop.events", "hold.ended",
-            "webhooks.hanging.url", "https://hanging.example/hooks",
-            "webhooks.hanging.secret", Receiver.secret('b'));
+            "data.dir",
+            "simulated",
+            "cluster.shards",
+            "1",
+            "journal.channels",
+            "c",
+            "webhooks.shop.url",
+            "https://shop.example/hooks",
+            "webhooks.shop.secret",
+            Receiver.secret('a'),
+            "webhooks.shop.events",
+            "hold.ended",
+            "webhooks.hanging.url",
+            "https://hanging.example/hooks",
+            "webhooks.hanging.secret",
+            Receiver.secret('b'));
 
     @Test
     void leaderDiesAndAllRestart_everyHoldArrivesInOrder() {
@@ -84,7 +92,8 @@ class WebhookClusterTest {
     private void holdSeats(TestClient client) {
         for (int i = 0; i < 5; i++) {
             String seat = "seat-" + tokens.size();
-            tokens.add(client.callLock("acquireLock", seat, "create", true, "ttl", 300).getLong("fencingToken"));
+            tokens.add(client.callLock("acquireLock", seat, "create", true, "ttl", 300)
+                    .getLong("fencingToken"));
             client.callLock("releaseLock", seat);
         }
     }

@@ -59,14 +59,22 @@ class NoWebSocketTest {
 
     private RunningNode startNode(int leaveGraceMs) {
         return RunningNode.with(
-                "http.port", "" + nodePort,
-                "data.dir", data.toString(),
-                "auth.mode", "jwt",
-                "auth.hmacSecret", AppSite.SECRET,
-                "http.allowedOrigins", "loopback",
-                "session.leaveGraceMs", "" + leaveGraceMs,
-                "session.heartbeatMs", "1000",
-                "session.offlineAfterMs", "3000");
+                "http.port",
+                "" + nodePort,
+                "data.dir",
+                data.toString(),
+                "auth.mode",
+                "jwt",
+                "auth.hmacSecret",
+                AppSite.SECRET,
+                "http.allowedOrigins",
+                "loopback",
+                "session.leaveGraceMs",
+                "" + leaveGraceMs,
+                "session.heartbeatMs",
+                "1000",
+                "session.offlineAfterMs",
+                "3000");
     }
 
     @AfterEach
@@ -79,7 +87,11 @@ class NoWebSocketTest {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(STEP_MAX).pollDelay(Duration.ZERO).pollInterval(WebBrowser.POLL_INTERVAL).ignoreExceptions();
+        return Awaitility.await()
+                .atMost(STEP_MAX)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(WebBrowser.POLL_INTERVAL)
+                .ignoreExceptions();
     }
 
     private String state() {

@@ -146,7 +146,11 @@ abstract class ReturningPageTests {
     }
 
     static ConditionFactory await() {
-        return Awaitility.await().atMost(STEP_MAX).pollDelay(Duration.ZERO).pollInterval(WebBrowser.POLL_INTERVAL).ignoreExceptions();
+        return Awaitility.await()
+                .atMost(STEP_MAX)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(WebBrowser.POLL_INTERVAL)
+                .ignoreExceptions();
     }
 
     /** The fencing token and the state of the connection, as the page with this name shows them. */

@@ -27,11 +27,7 @@ public enum WebBrowser {
                     "browserName",
                     "firefox",
                     "moz:firefoxOptions",
-                    Map.of(
-                            "args",
-                            List.of("-headless", "-width=500", "-height=400"),
-                            "prefs",
-                            firefoxPreferences()))),
+                    Map.of("args", List.of("-headless", "-width=500", "-height=400"), "prefs", firefoxPreferences()))),
 
     /** The browser that comes with WebKitGTK. */
     WEBKIT("WebKitWebDriver", Map.of("browserName", "MiniBrowser"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes replace a damaged replica. The group scripts and the simulations have the other cases, in virtual time. */
 @Tag(Tags.SLOW)
-class DamagedReplicaTest {
+class DamagedReplicaIT {
 
     @TempDir
     private Path folder;

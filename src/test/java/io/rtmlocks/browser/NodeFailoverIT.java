@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @Tag(Tags.BROWSER)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class NodeFailoverTest {
+class NodeFailoverIT {
 
     private static DevCluster cluster;
 
@@ -42,7 +42,8 @@ class NodeFailoverTest {
                 "RTM_CLUSTER_SHARDS", "3",
                 "RTM_SESSION_HEARTBEAT_MS", "60000",
                 "RTM_SESSION_OFFLINE_AFTER_MS", "180000");
-        ShardLeaders.awaitBalanced(IntStream.range(0, DevCluster.NODES).map(i -> cluster.node(i).managementPort()));
+        ShardLeaders.awaitBalanced(
+                IntStream.range(0, DevCluster.NODES).map(i -> cluster.node(i).managementPort()));
     }
 
     @AfterAll

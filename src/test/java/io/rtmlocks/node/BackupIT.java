@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A backup is made while the node runs. After it is restored, channels and storage are as they were, and all numbers are above those that
  * clients have seen since.
  */
-class BackupTest {
+class BackupIT {
 
     @TempDir
     private Path temporary;

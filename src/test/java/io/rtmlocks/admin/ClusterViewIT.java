@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every node shows the whole cluster, also after a failover and while a node does not answer. */
 @Tag(Tags.SLOW)
-class ClusterViewTest {
+class ClusterViewIT {
 
     @Test
     void threeNodes_showTheSameAndKeepHistoryAfterFailover() throws Exception {

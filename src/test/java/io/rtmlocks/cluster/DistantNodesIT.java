@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that are 30 ms apart in each direction find leaders and serve. Proxies at their addresses delay the messages. */
 @Tag(Tags.SLOW)
-class DistantNodesTest {
+class DistantNodesIT {
 
     private static final int NODES = 3;
     private static final int DELAY_MILLIS = 30;
@@ -33,7 +33,7 @@ class DistantNodesTest {
     private final Vertx vertx = Vertx.vertx();
     private final List<Integer> ports = FreePorts.some(2);
 
-    DistantNodesTest() throws IOException {}
+    DistantNodesIT() throws IOException {}
 
     @Test
     void nodes30MillisecondsApart_serve() {

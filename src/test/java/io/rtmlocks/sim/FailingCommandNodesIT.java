@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs each {@link FailingCommandScenario} on real nodes, whose table throws at the end of every request that has the word "poison". */
 @Tag(Tags.MUTATION)
-class FailingCommandNodesTest {
+class FailingCommandNodesIT {
 
     private static final ClassLoader POISONED = new PoisonedTableLoader();
 

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag(Tags.SLOW)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class ClusterWiringTest {
+class ClusterWiringIT {
 
     private static final String SECRET = Receiver.secret('a');
     private static final String READY = "/health/ready";
@@ -60,10 +60,14 @@ class ClusterWiringTest {
     private final Receiver shop = new Receiver();
     private final RunningCluster cluster = RunningCluster.of(
             3,
-            "cluster.shards", "" + SHARDS,
-            "journal.channels", "c",
-            "webhooks.shop.url", shop.url(),
-            "webhooks.shop.secret", SECRET);
+            "cluster.shards",
+            "" + SHARDS,
+            "journal.channels",
+            "c",
+            "webhooks.shop.url",
+            shop.url(),
+            "webhooks.shop.secret",
+            SECRET);
 
     @AfterAll
     void stop() {
@@ -83,14 +87,16 @@ class ClusterWiringTest {
     @Test
     @Order(2)
     void holdOfAClientBehindALoadBalancer_reachesTheWebhookSigned() {
-        await().until(() -> shop.requests().stream().map(Receiver.Request::body).distinct().count() >= SHARDS);
+        await().until(() ->
+                shop.requests().stream().map(Receiver.Request::body).distinct().count() >= SHARDS);
         TestClient alice = cluster.connectOverHttp(0, 1, 2);
         alice.login("alice");
 
         acquire(alice, "c", "seat");
         callUntilAnswered(alice, alice.lockRequest("releaseLock", "seat"));
 
-        await().until(() -> shop.requests().stream().anyMatch(each -> each.body().contains("hold.ended")));
+        await().until(() ->
+                shop.requests().stream().anyMatch(each -> each.body().contains("hold.ended")));
         assertThat(shop.requests()).allMatch(request -> request.isSignedWith(SECRET));
         alice.disconnect();
     }
@@ -111,7 +117,8 @@ class ClusterWiringTest {
         await().until(alice::isClosed);
         TestClient bob = cluster.login(1, "bob");
         assertThat(acquire(bob, channelOf(0), "l").getLong("fencingToken")).isGreaterThan(token);
-        assertThat(acquire(bob, channelOf(1), "l").getJsonObject("detail").getString("owner")).isEqualTo("carol");
+        assertThat(acquire(bob, channelOf(1), "l").getJsonObject("detail").getString("owner"))
+                .isEqualTo("carol");
     }
 
     @Test
@@ -119,10 +126,12 @@ class ClusterWiringTest {
     void drainedNode_tellsTheOthersAndIsLeftOut() {
         await().until(() -> ledShards(1) > 0);
 
-        await().until(() -> RunningCluster.await(cluster.node(1).drain().map(true).otherwise(false)));
+        await().until(() ->
+                RunningCluster.await(cluster.node(1).drain().map(true).otherwise(false)));
 
         assertThatThrownBy(() -> get(1, READY)).isInstanceOf(ConnectException.class);
-        assertThat(awaitMessage(cluster.node(0), ClusterWiringTest::drainingNodeIn)).isEqualTo("n1");
+        assertThat(awaitMessage(cluster.node(0), ClusterWiringIT::drainingNodeIn))
+                .isEqualTo("n1");
         await().until(() -> ledShards(1) == 0 && get(0, READY).statusCode() == 200);
     }
 

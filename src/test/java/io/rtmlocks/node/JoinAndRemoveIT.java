@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes join and leave a running cluster, and no lock is lost. */
 @Tag(Tags.SLOW)
-class MembershipTest {
+class JoinAndRemoveIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

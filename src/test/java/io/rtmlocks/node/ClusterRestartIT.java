@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** After all nodes of a cluster with {@code data.dir} have stopped, a majority of them starts it again with all locks. */
 @Tag(Tags.SLOW)
-class ClusterRestartTest {
+class ClusterRestartIT {
 
     @TempDir
     private Path folder;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What goes on in a member of a cluster while some of its event loops stand still. Each shard needs both nodes of this cluster. */
 @Tag(Tags.SLOW)
-class NodeThreadsTest {
+class NodeThreadsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
