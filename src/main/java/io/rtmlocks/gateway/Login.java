@@ -166,11 +166,11 @@ final class Login {
         }
         ClientSession session = newSession(claims.sessionId());
         gateway.sessions().addTakenOver(session, claims, resumeToken, attempt);
-        resume(session, claims.gatewayAddress());
+        resume(session, claims);
     }
 
-    /** @param formerGateway null for a session of this gateway */
-    private void resume(ClientSession session, @Nullable String formerGateway) {
+    /** @param origin null for a session of this gateway */
+    private void resume(ClientSession session, @Nullable Claims origin) {
         resumedSession = session;
         session.renewAccess(access);
         session.setOptions(options);
@@ -181,7 +181,7 @@ final class Login {
         gateway.presence().resume(session, connection.socket());
         session.delivery().holdBack();
         gateway.locator()
-                .locate(session, formerGateway, gateway.config().session().rememberedMs());
+                .locate(session, origin, gateway.config().session().rememberedMs());
         session.shards()
                 .awaitReports(
                         shard -> gateway.shardSender()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.gateway.SessionRegistry.Claims;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.lock.Command;
@@ -58,20 +59,21 @@ final class SessionLocator {
     /**
      * A login resumes the session.
      *
-     * @param formerGateway null for a session of this gateway
+     * @param origin null for a session of this gateway
      * @param rememberedMs how long a gateway remembers a session
      */
-    void locate(ClientSession session, @Nullable String formerGateway, long rememberedMs) {
+    void locate(ClientSession session, @Nullable Claims origin, long rememberedMs) {
         long nowMillis = timers.monotonicMillis();
-        if (formerGateway != null) {
+        if (origin != null) {
             session.shards().onMoved(nowMillis + rememberedMs);
-            takeOver(session, formerGateway);
+            takeOver(session, origin);
         }
         session.shards().markUncertain(shardSender.shardCount(), nowMillis);
         search(session);
     }
 
-    private void takeOver(ClientSession session, String formerGateway) {
+    private void takeOver(ClientSession session, Claims origin) {
+        String formerGateway = origin.gatewayAddress();
         if (!bus.liveNodes().isLive(formerGateway)) {
             return;
         }
@@ -82,7 +84,7 @@ final class SessionLocator {
         SessionLogins logins = session.logins();
         SessionTakeover takeover =
                 new SessionTakeover(session.id(), logins.count(), bus.address(), logins.attempt(), HOPS_MAX);
-        bus.send(formerGateway, takeover);
+        bus.send(formerGateway, origin.hasMovedOn() ? takeover.forwarded() : takeover);
     }
 
     private void onTimeout(ClientSession session) {
@@ -110,9 +112,13 @@ final class SessionLocator {
         }
     }
 
-    /** @return null if the token is from a later login than this gateway has seen, after which the session may have used any shard */
+    /**
+     * @return null unless this gateway has issued the token or has had a login with it. Otherwise the session may have used any shard at
+     *     the gateway that did.
+     */
     private static SessionTakeover.@Nullable Location locationOf(ClientSession session, SessionTakeover takeover) {
-        return session.logins().count() < takeover.loginCount() - 1
+        boolean isSentToIssuer = takeover.hopsLeft() == HOPS_MAX;
+        return session.logins().count() < takeover.loginCount() - (isSentToIssuer ? 1 : 0)
                 ? null
                 : new SessionTakeover.Location(
                         session.epoch(),
@@ -125,14 +131,17 @@ final class SessionLocator {
         if (session == null || session.logins().count() != confirmed.loginCount()) {
             return;
         }
-        awaitingConfirmation.remove(session);
+        // After a search, the confirmation may name shards that have denied knowing the session.
+        boolean isBeforeSearch = awaitingConfirmation.remove(session);
+        if (isBeforeSearch && confirmed.location() != null) {
+            session.shards().onMoveConfirmed();
+        }
         Login login = session.pendingLogin();
         if (login != null) {
             login.onTakeoverConfirmed(session, confirmed);
         }
         SessionTakeover.Location location = confirmed.location();
         if (location != null) {
-            session.shards().onMoveConfirmed();
             presence.continueAfter(session, location.epoch());
             Set<Integer> stillUncertain = Set.copyOf(location.uncertainShards());
             Set<Integer> used = Set.copyOf(location.shards());

@@ -40,8 +40,9 @@ final class SessionRegistry {
      *
      * @param loginCount the number of its logins, that of the token included
      * @param gatewayAddress the gateway that issued the token, or has the session since
+     * @param hasMovedOn whether that gateway has taken the session from this node, which issued the token
      */
-    record Claims(String sessionId, String userId, long loginCount, String gatewayAddress) {}
+    record Claims(String sessionId, String userId, long loginCount, String gatewayAddress, boolean hasMovedOn) {}
 
     /**
      * @param secrets the first signs, all are accepted; the same on all nodes of the cluster
@@ -131,7 +132,7 @@ final class SessionRegistry {
         }
         boolean hasMovedOn = currentGateway == null && isOwnNode(claims.gatewayAddress());
         String gateway = hasMovedOn ? movedTo(claims.sessionId()) : currentGateway;
-        return gateway == null ? claims : new Claims(claims.sessionId, userId, claims.loginCount, gateway);
+        return gateway == null ? claims : new Claims(claims.sessionId, userId, claims.loginCount, gateway, hasMovedOn);
     }
 
     /** Whether the cluster has signed this resume token for this user. Its session may be over. */
@@ -221,7 +222,7 @@ final class SessionRegistry {
             }
             String[] fields = new String(content, StandardCharsets.UTF_8).split(SEPARATOR, -1);
             return fields.length == FIELD_COUNT
-                    ? new Claims(fields[0], fields[1], Long.parseLong(fields[2]), fields[3])
+                    ? new Claims(fields[0], fields[1], Long.parseLong(fields[2]), fields[3], false)
                     : null;
         } catch (IllegalArgumentException e) {
             return null;

@@ -38,7 +38,7 @@ class SessionRegistryTest {
 
         other.moveAway(late, "node.n0");
 
-        assertThat(other.findElsewhere(token, "alice")).isEqualTo(new Claims("s", "alice", 1, "node.n0"));
+        assertThat(other.findElsewhere(token, "alice")).isEqualTo(new Claims("s", "alice", 1, "node.n0", false));
         sessions.remove(resumed);
         assertThat(other.findElsewhere(token, "alice")).as("after a logout").isNull();
     }

@@ -84,6 +84,26 @@ class SessionShardsInClusterTest {
         assertThat(sessionsByShard()).containsExactly(0, 1, 0, 0, 1, 0, 0, 0);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void twoNodesResumeWithOneToken_theNextLoginListsTheLocksOfBoth(int node) {
+        TestClient first = cluster.login(0, "forked");
+        acquire(first, 1);
+        TestClient abandoned = cluster.resume(1, first);
+        abandoned.disconnect();
+        cluster.isolate(1, 2 * FAILOVER_MILLIS);
+        cluster.runFor(FAILOVER_MILLIS);
+        TestClient second = cluster.resume(2, first);
+        acquire(second, 4);
+        cluster.runFor(2 * FAILOVER_MILLIS);
+        cluster.isolate(2, FAILOVER_MILLIS + 1_000);
+        cluster.runFor(FAILOVER_MILLIS);
+        cluster.resume(1, first);
+        assertThat(second.closeCode()).isEqualTo(4409);
+
+        assertThat(cluster.resume(node, second).loginReply.getJsonArray("held")).hasSize(2);
+    }
+
     @Test
     void loginThatOutlastsTheIdleTimeout_isRefusedInsteadOfOmittingLocks() {
         SimulatedCluster impatient = SimulatedCluster.of(
