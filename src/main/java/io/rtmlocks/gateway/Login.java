@@ -180,8 +180,7 @@ final class Login {
         gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
         gateway.presence().resume(session, connection.socket());
         session.delivery().holdBack();
-        gateway.locator()
-                .locate(session, origin, gateway.config().session().rememberedMs());
+        gateway.locator().locate(session, origin, gateway.config().session().rememberedMs());
         session.shards()
                 .awaitReports(
                         shard -> gateway.shardSender()

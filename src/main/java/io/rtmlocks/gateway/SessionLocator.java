@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.gateway.SessionRegistry.Claims;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.gateway.SessionRegistry.Claims;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.time.TimerWheel;

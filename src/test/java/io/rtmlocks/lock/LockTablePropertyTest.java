@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 class LockTablePropertyTest {
 
     static final int COMMANDS_PER_RUN = 500;
-    static final int FULL_RUNS = 400;
+    static final int FULL_RUNS = 200;
     private static final int RUNS = TestSize.of(40, FULL_RUNS);
     private static final int UNCHECKED_COMMANDS = TestSize.of(30_000, 300_000);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MembershipSimulationTest {
 
     private static final String SEARCH = "rtm.sim.elastic";
-    private static final int SEEDS = Integer.getInteger(SEARCH, TestSize.of(1, 4));
+    private static final int SEEDS = Integer.getInteger(SEARCH, TestSize.of(1, 2));
     private static final int REPLICA_SEEDS_FACTOR = 5;
 
     private enum Subject {

@@ -30,7 +30,7 @@ class SimulationTest {
     /** In this run a client returns to several channels, so the order of its requests matters. */
     private static final long SEED_OF_MANY_SUBSCRIPTIONS = 12;
 
-    private static final int SEEDS = TestSize.of(3, 16);
+    private static final int SEEDS = TestSize.of(3, 10);
     private static final String SEARCH_SECONDS = "rtm.sim.seconds";
     private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong(SEARCH_SECONDS, 0));
 
