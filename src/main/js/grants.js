@@ -92,6 +92,8 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
   let latestProof = 0;
   /** A shard was down at the latest login, so heartbeats say nothing about a lock that the login has not listed. */
   let isPartial = false;
+  /** All logins of this page have been partial, so the next one may list more locks of the previous page. */
+  let mayInheritMore = false;
   let checkedJumpAt = -Infinity;
   /** No grant ends before this moment, for which the timer is set. */
   let checkAt = Infinity;
@@ -357,7 +359,9 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
      * @param {boolean} isNewPage
      */
     onResume(locks, sentAt, isNewPage) {
-      if (isNewPage) for (const key of locks.map(channelKeyOf)) unsubscribed.set(key, Math.max(now(), unsubscribed.get(key) ?? 0));
+      const inherited = locks.filter((lock) => isNewPage || (mayInheritMore && !get(lock)));
+      for (const key of inherited.map(channelKeyOf)) unsubscribed.set(key, Math.max(now(), unsubscribed.get(key) ?? 0));
+      mayInheritMore = (isNewPage || mayInheritMore) && isPartial;
       latestProof = sentAt;
       for (const grant of held.values()) grant.isDoubted = true;
       noteStated(locks);

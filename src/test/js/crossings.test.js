@@ -289,6 +289,21 @@ test("ownLock_ofThePageBeforeAReload_whichMayHaveUnsubscribed_isAGrantWhenItsSha
   }
 }));
 
+test("ownLock_ofThePageBeforeAReload_thatOnlyALaterLoginLists_isNoGrantIfThatPageUnsubscribed", inWorld(async (world) => {
+  const { page } = await holding(world);
+  const rtm = (await page.reload()).client();
+  rtm.login();
+  await world.last.comeBack({ partial: true });
+  await world.last.hangUp(1013);
+  await world.time.advance(0);
+  await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }] });
+  const acquire = rtm.lock.acquireLock(LOCK);
+  await turn();
+  await world.last.grant(world.last.expect("acquireLock"), 7);
+  await shardSays(world, { ...LOCK, fencingToken: 7, owner: "alice", ownerOnline: false });
+  assert.equal((await acquire).signal.aborted, true);
+}));
+
 for (const [how, fields] of Object.entries({ withItsToken: { ...LOCK, fencingToken: 7 }, withoutAToken: LOCK })) {
   test(`outcomeUnknown_theLockReleased_${how}_beforeItIsAskedAgain_theOldTokenIsNoGrant`, inWorld(async (world) => {
     const rtm = await (await world.page()).loggedIn();

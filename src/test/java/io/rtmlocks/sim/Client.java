@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import io.rtmlocks.wire.PackedFrames;
 import io.vertx.core.json.JsonObject;
@@ -416,7 +417,10 @@ final class Client implements SimulatedConnection.ClientHandler {
         simulation.notifyInvariants(invariant -> invariant.onResumed(this, reply));
         List<Grant> held = grantsOf(reply);
         if (isReloaded) {
-            held.forEach(grant -> heldLocks.onUnsubscribe(grant.lock().channel(), NO_SUBSCRIPTION_MILLIS));
+            List<ChannelKey> inherited = isLoginPartial
+                    ? Simulation.CHANNELS
+                    : held.stream().map(grant -> grant.lock().channel()).toList();
+            inherited.forEach(channel -> heldLocks.onUnsubscribe(channel, NO_SUBSCRIPTION_MILLIS));
             simulation.count("pages reloaded");
             requests.onPageReloaded();
         }
