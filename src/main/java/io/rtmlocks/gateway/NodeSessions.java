@@ -38,7 +38,7 @@ final class NodeSessions {
     /**
      * Another gateway has resumed a session that had these tokens.
      *
-     * @param nextGateway empty if it is not known
+     * @param nextGateway empty unless it is known to be on another node
      */
     synchronized void onMovedAway(String sessionId, String token, String previousToken, String nextGateway) {
         String local = gatewayOf(gatewaysByToken.containsKey(token) ? token : previousToken);

@@ -177,8 +177,10 @@ final class SessionRegistry {
     /** @param nextGateway the gateway that has resumed the session, empty if it is not known */
     void moveAway(ClientSession session, String nextGateway) {
         remove(session);
+        // The tokens show whether a gateway of this node has the session. A shard may name one that it has left since.
+        String elsewhere = isOwnNode(nextGateway) ? "" : nextGateway;
         nodeSessions.onMovedAway(
-                session.id(), session.logins().resumeToken(), session.logins().previousResumeToken(), nextGateway);
+                session.id(), session.logins().resumeToken(), session.logins().previousResumeToken(), elsewhere);
     }
 
     /** A session that has returned from another gateway meanwhile has the same id, and stays. */

@@ -43,6 +43,21 @@ class SessionRegistryTest {
         assertThat(other.findElsewhere(token, "alice")).as("after a logout").isNull();
     }
 
+    @Test
+    void lateLoginAfterTheSessionLeftTheNode_tokenStaysValid() {
+        SessionRegistry other = registryOf("1.node.n0");
+        String firstToken = addSession().logins().resumeToken();
+        ClientSession resumed = requireNonNull(sessions.resume(firstToken, "alice", 2));
+        sessions.moveAway(resumed, "node.n1");
+        ClientSession late = newSession();
+        other.addTakenOver(late, requireNonNull(other.findElsewhere(firstToken, "alice")), firstToken, 1);
+
+        other.moveAway(late, "node.n0");
+
+        assertThat(sessions.findElsewhere(resumed.logins().resumeToken(), "alice"))
+                .isNotNull();
+    }
+
     private SessionRegistry registryOf(String gateway) {
         return new SessionRegistry(List.of("a secret"), nodeSessions, gateway, new Random(1));
     }
