@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * the call ends because                   | the caller learns          | the shard is told, if it is for a lease
  * ----------------------------------------+----------------------------+-------------------------------------------
  * the shard replies                       | the reply                  |
- * another attempt has taken over its wait | that                       |
+ * a later attempt has taken over its wait | that                       |
+ *   the same, but it may be earlier       | the outcome is unknown     |
  * no shard takes it, or one refuses it    | nothing has changed        |
  *   the same, after a copy was sent       | the outcome is unknown     | with a key: offline, so the wait is passed
  * no reply comes, or the node stops       | the outcome is unknown     |   over. Without: logout, which also ends a
@@ -187,10 +188,20 @@ final class ShardCalls {
         }
     }
 
+    /** Unless this gateway got the other attempt later, that one may be an abandoned one that was delayed, and nobody else listens. */
     void onTakenOver(Effect.SessionTakenOver effect) {
-        String reason = "a later request with the same Idempotency-Key waits in the place of this one";
+        List<Attempt> both = find(
+                effect.sessionId(), caller -> caller.epoch() == effect.epoch() || caller.epoch() == effect.newEpoch());
+        String waits = " request with the same Idempotency-Key waits in the place of this one";
         for (Attempt attempt : find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())) {
-            fail(attempt, new Problem(ErrorCode.ALREADY_WAITING, reason));
+            boolean isEarlier = both.indexOf(attempt) < both.size() - 1;
+            fail(
+                    attempt,
+                    isEarlier
+                            ? new Problem(ErrorCode.ALREADY_WAITING, "a later" + waits)
+                            : new Problem(
+                                    ErrorCode.OUTCOME_UNKNOWN,
+                                    "another" + waits + ": send it again to learn the outcome"));
         }
     }
 

@@ -86,6 +86,16 @@ class LeaseRetryTest {
         assertThat(endOf(retry)).isEqualTo(PRESENT_END);
     }
 
+    @Test
+    void attemptAtAnotherNodeTakesOverTheWait_callerIsToldToRetry() {
+        CompletableFuture<Answer> retry = backend.start("POST", LEASES, TERMS);
+        Caller caller = awaitAttempt(1);
+
+        gateway.deliver(1, 0, new Effect.SessionTakenOver("node.n", caller.sessionId(), caller.epoch(), 1));
+
+        retry.join().expect(504);
+    }
+
     private Caller awaitAttempt(int number) {
         return Awaitility.await()
                 .until(() -> gateway.received(Command.ClientRequest.class), attempts -> attempts.size() >= number)
