@@ -23,7 +23,8 @@ final class DataCommand extends ConsoleCommand implements Runnable {
                     + " stop all nodes instead, and run 'data restore' on all their folders.";
     private static final String WAIT_BEFORE_START =
             "Locks that were granted after the backup are free, although their owners may still rely on them."
-                    + " To rule out two owners, keep all nodes stopped for the longest ttl, lease or keepSeconds that your apps use.";
+                    + " To rule out two owners, keep all nodes stopped for the longest ttl, lease or keepSeconds that your apps use,"
+                    + " and for at least 30 s.";
     private static final String EMPTY_FOLDER =
             "Start the node with an empty folder: it will fetch all data from the other nodes.";
     private static final String USE_BACKUP = "Restore a backup: there is no other copy of the damaged data.";

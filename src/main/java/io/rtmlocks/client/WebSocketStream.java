@@ -133,7 +133,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         while (head.indexOf(END_OF_HEAD, head.length() - END_OF_HEAD.length()) < 0) {
             int next = in.read();
             if (next < 0 || head.length() == HEAD_CHARS_MAX) {
-                throw new EOFException("the server's handshake response is truncated or too long");
+                throw new EOFException("the connection ended during the handshake, or the response is too long");
             }
             head.append((char) next);
         }

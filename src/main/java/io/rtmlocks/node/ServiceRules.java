@@ -111,7 +111,7 @@ final class ServiceRules {
                     Condition.REPLICA_STOPPED,
                     "the replicas of shards " + new TreeSet<>(node.stoppedShards)
                             + " have stopped, and their data is kept: replica-failed in the log says why. If most replicas of a shard are"
-                            + " damaged, stop all nodes and run 'data restore' on all their folders. For any other cause, remove it"
+                            + " damaged, stop all nodes and run 'data restore' on all their folders. Otherwise fix the logged cause"
                             + " or go back to the previous release, and restart this node");
         }
         if (node.lacksKeys) {
