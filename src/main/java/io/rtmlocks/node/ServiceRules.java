@@ -110,9 +110,9 @@ final class ServiceRules {
             reasons.put(
                     Condition.REPLICA_STOPPED,
                     "the replicas of shards " + new TreeSet<>(node.stoppedShards)
-                            + " have stopped, and their data is kept: replica-failed in the log says why. If most replicas of a shard are"
-                            + " damaged, stop all nodes and run 'data restore' on all their folders. Otherwise fix the logged cause"
-                            + " or go back to the previous release, and restart this node");
+                            + " have stopped, and their data is kept: replica-failed in the log says why. One damaged replica repairs"
+                            + " itself. If most replicas of a shard are damaged, stop all nodes and run 'data restore' on all their"
+                            + " folders. For another cause, fix it or go back to the previous release, and restart this node");
         }
         if (node.lacksKeys) {
             reasons.put(Condition.NO_KEYS, "waiting for the keys of the identity provider at auth.keysUrl");
