@@ -66,12 +66,10 @@ final class GroupMembership {
      * refuses its vote to the replicas that lack the change, although they may be a majority of the committed group.
      */
     boolean isStranded() {
-        RaftGroupMembers effective = node.getEffectiveMembers();
-        if (effective.getLogIndex() == node.getCommittedMembers().getLogIndex()) {
-            return false;
-        }
-        List<ReplicaEndpoint> voters = ReplicaEndpoint.listOf(effective.getVotingMembers());
-        return voters.stream().filter(each -> !repair.isEarlier(each)).count() <= voters.size() / 2;
+        List<ReplicaEndpoint> effective =
+                ReplicaEndpoint.listOf(node.getEffectiveMembers().getVotingMembers());
+        return !effective.equals(voters())
+                && effective.stream().filter(each -> !repair.isEarlier(each)).count() <= effective.size() / 2;
     }
 
     /** The last group in the log, committed or not. Elections and commits need its majority. */

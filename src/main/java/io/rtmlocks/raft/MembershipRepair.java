@@ -67,9 +67,10 @@ final class MembershipRepair {
         endpointsByNode = Map.copyOf(currentEndpoints);
     }
 
-    /** Whether the node has started again without the state of this member. */
+    /** Whether the node has started again without the state of this member. A member may also be later than the last one heard of. */
     boolean isEarlier(ReplicaEndpoint member) {
-        return endpointsByNode.containsKey(member.node()) && !isCurrent(member);
+        ReplicaEndpoint known = endpointsByNode.getOrDefault(member.node(), member);
+        return !known.equals(member) && !member.isLaterThan(known);
     }
 
     private boolean isCurrent(ReplicaEndpoint member) {
