@@ -71,12 +71,7 @@ final class MembershipChanges {
         if (simulation.node(name) != node || node.process().isDead()) {
             scheduleNext();
         } else if (simulation.hasReplicas(name)) {
-            simulation
-                    .nodeNames()
-                    .forEach(each -> simulation
-                            .node(each)
-                            .process()
-                            .run(() -> simulation.node(each).cluster().remove(name)));
+            simulation.remove(name);
             scheduler.after(CHECK_MILLIS, () -> remove(name, node));
         } else {
             simulation.count("nodes removed");

@@ -114,6 +114,7 @@ final class Simulation {
     private final boolean isElastic;
     private final Map<String, SimulatedDisk> disksByNode = new HashMap<>();
     private final Set<String> nodesWithoutPower = new HashSet<>();
+    private final Set<SimulatedNode> leavingNodes = new HashSet<>();
     private final SplittableRandom random;
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final Network network;
@@ -489,6 +490,12 @@ final class Simulation {
                 .anyMatch(shard -> groupOf(shard).nodes().contains(name));
     }
 
+    /** Asks all nodes to move the replicas away from this one. */
+    void remove(String name) {
+        leavingNodes.add(node(name));
+        nodesByName.values().forEach(each -> each.process().run(() -> each.cluster().remove(name)));
+    }
+
     /** Stops a node for good. */
     void retire(String name) {
         kill(name);
@@ -505,9 +512,15 @@ final class Simulation {
     /** The same also while a shard has a replica too many: none moves before all nodes have the later release. */
     private boolean canLoseNode() {
         return loadFault == LoadFault.NONE
+                && nodesByName.values().stream().noneMatch(this::expectsTooFewNodes)
                 && nodesByName.values().stream()
                         .noneMatch(each -> each.process().isDead())
                 && IntStream.range(0, SHARDS).allMatch(this::isFullyReplicated);
+    }
+
+    /** An operator removes a node while its successor is out of reach. That asks for groups of two, which survive no loss. */
+    private boolean expectsTooFewNodes(SimulatedNode node) {
+        return node.cluster().map().nodes().stream().filter(each -> !each.isLeaving() && !leavingNodes.contains(nodesByName.get(each.name()))).count() < replicasNeeded();
     }
 
     private int replicasNeeded() {
