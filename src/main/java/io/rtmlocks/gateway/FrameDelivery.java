@@ -101,6 +101,13 @@ final class FrameDelivery {
         });
     }
 
+    /** Queues a reply that no request of this gateway waits for, unless the former gateway has answered that request. */
+    void sendUnlessQueued(long requestId, String reply) {
+        if (queuedFrames.stream().noneMatch(frame -> FrameWriter.isReplyTo(frame, requestId))) {
+            send(reply);
+        }
+    }
+
     /** Whether frames reach the client now, and not on a connection that the session gets later. */
     boolean isOpen() {
         return socket != null && !isHeldBack;

@@ -32,6 +32,11 @@ public final class FrameWriter {
                 : success(id, stampedReply.utcMillis(), reply);
     }
 
+    /** @param frame one that this class has written */
+    public static boolean isReplyTo(String frame, long requestId) {
+        return frame.startsWith("{\"id\":" + requestId + ",");
+    }
+
     /**
      * Reads back what {@link #reply} has written: gateways pass queued frames on to each other as text.
      *
