@@ -127,9 +127,10 @@ final class WebhookReceiver {
             }
         }
 
+        /** A journal has two limits: its own, and a quarter of the shard's budget for state (journal.md). */
         private boolean isInGap(End end) {
             long utcMillis = end.hold.changedUtcMillis();
-            return isJournalSmall
+            return (isJournalSmall || simulation.hasLittleMemory())
                     && gaps.stream()
                             .anyMatch(gap -> gap.getInteger("shard") == end.shard
                                     && gap.getLong("from", 0L) <= utcMillis
