@@ -154,7 +154,8 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (pending != null) {
             onReply(session, pending, effect.stampedReply());
         } else if (isFirstDuringTakeover && effect.isDeferred()) {
-            session.delivery().sendUnlessQueued(effect.requestId(), FrameWriter.reply(effect.requestId(), effect.stampedReply()));
+            session.delivery()
+                    .sendUnlessQueued(effect.requestId(), FrameWriter.reply(effect.requestId(), effect.stampedReply()));
         }
     }
 

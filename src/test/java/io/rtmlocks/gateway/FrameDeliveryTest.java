@@ -16,7 +16,8 @@ class FrameDeliveryTest {
 
     @Test
     void waitThatTheFormerGatewayHasAnswered_getsNoSecondReply() {
-        String unknown = FrameWriter.failure(10, 1, Operation.ACQUIRE_LOCK, ErrorCode.OUTCOME_UNKNOWN, "overloaded", null);
+        String unknown =
+                FrameWriter.failure(10, 1, Operation.ACQUIRE_LOCK, ErrorCode.OUTCOME_UNKNOWN, "overloaded", null);
         FrameDelivery former = new FrameDelivery();
         former.send(unknown);
         FrameDelivery next = new FrameDelivery();

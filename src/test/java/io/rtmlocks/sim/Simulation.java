@@ -493,7 +493,9 @@ final class Simulation {
     /** Asks all nodes to move the replicas away from this one. */
     void remove(String name) {
         leavingNodes.add(node(name));
-        nodesByName.values().forEach(each -> each.process().run(() -> each.cluster().remove(name)));
+        nodesByName
+                .values()
+                .forEach(each -> each.process().run(() -> each.cluster().remove(name)));
     }
 
     /** Stops a node for good. */
@@ -520,7 +522,10 @@ final class Simulation {
 
     /** An operator removes a node while its successor is out of reach. That asks for groups of two, which survive no loss. */
     private boolean expectsTooFewNodes(SimulatedNode node) {
-        return node.cluster().map().nodes().stream().filter(each -> !each.isLeaving() && !leavingNodes.contains(nodesByName.get(each.name()))).count() < replicasNeeded();
+        return node.cluster().map().nodes().stream()
+                        .filter(each -> !each.isLeaving() && !leavingNodes.contains(nodesByName.get(each.name())))
+                        .count()
+                < replicasNeeded();
     }
 
     private int replicasNeeded() {

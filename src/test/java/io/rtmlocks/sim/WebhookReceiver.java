@@ -127,7 +127,7 @@ final class WebhookReceiver {
             }
         }
 
-        /** A journal has two limits: its own, and a quarter of the shard's budget for state (journal.md). */
+        /** A journal has two limits: its own, and a quarter of the shard's budget for state (journal-and-webhooks.md). */
         private boolean isInGap(End end) {
             long utcMillis = end.hold.changedUtcMillis();
             return (isJournalSmall || simulation.hasLittleMemory())
