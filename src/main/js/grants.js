@@ -359,9 +359,10 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
      * @param {boolean} isNewPage
      */
     onResume(locks, sentAt, isNewPage) {
-      const inherited = locks.filter((lock) => isNewPage || (mayInheritMore && !get(lock)));
-      for (const key of inherited.map(channelKeyOf)) unsubscribed.set(key, Math.max(now(), unsubscribed.get(key) ?? 0));
-      mayInheritMore = (isNewPage || mayInheritMore) && isPartial;
+      if (isNewPage || mayInheritMore) {
+        for (const key of locks.map(channelKeyOf)) unsubscribed.set(key, Math.max(now(), unsubscribed.get(key) ?? 0));
+        mayInheritMore = isPartial;
+      }
       latestProof = sentAt;
       for (const grant of held.values()) grant.isDoubted = true;
       noteStated(locks);
