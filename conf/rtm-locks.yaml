@@ -48,6 +48,10 @@ http:
   # without authentication only accepts its own pages under a loopback host name. List only origins that you trust: a page from any of them
   # can act on behalf of your users.
   allowedOrigins: []
+  # The addresses or networks of your reverse proxies and load balancers, such as ["127.0.0.1", "10.0.0.0/8"]. The node takes a client's
+  # address from their X-Forwarded-For header, for its logs and the limits per address, and these limits do not apply to the proxies
+  # themselves. List no address from which strangers can connect directly, because they could then claim any address.
+  trustedProxies: []
   # PEM files for https and wss: the certificate followed by its chain, and its private key (unencrypted PKCS #8). The node reloads them
   # within seconds of a change, and keeps the previous certificate if the new one is unusable. If they are empty, connections are not
   # encrypted, which is safe only on this machine or behind a proxy that terminates TLS.
@@ -248,14 +252,16 @@ limits:
   opsPerSecond: 20
   # The burst size for each of these two rate limits: how many requests a session may send at once, as a page does when it opens. The
   # allowance refills at the rates above. 0 allows one second's worth. If it is too low, pages with many locks open slowly. If it is too
-  # high, many pages that open at the same time delay all clients. A new session gets only what the user's closed sessions have left.
+  # high, many pages that open at the same time delay all clients.
   requestBurst: 1000
-  # The allowance of a user on this node: the work that all its sessions together may cause per second. A release costs 1 unit, an acquire
-  # 2, and the snapshot of 2,000 locks about 100. A user can save up for ten seconds. 0 for no limit. Empty means 50 times the sum of the
-  # two rates above and at least 1500, or no limit if one of them is 0. Raise it for a backend that does the work of many users.
+  # The allowance of a user on this node: the work that all its sessions together can always cause per second. A release costs 1 unit, an
+  # acquire 2, and the snapshot of 2,000 locks about 100. A user can save up for ten seconds. If it is empty, a user may do more while the
+  # node has room, and the allowance is 50 times the sum of the two rates above and at least 1500, or unlimited if one of them is 0. A
+  # number is a limit that applies on an idle node too; 0 for no limit.
   workPerSecond: ""
-  # The number of sessions with which a user can be connected to this node.
-  sessionsPerUser: 1000
+  # The number of sessions with which a user can be connected to this node. Empty means 1000, but only while more than half of
+  # limits.connections are in use. A number always applies.
+  sessionsPerUser: ""
   # The number of locks in a channel.
   locksPerChannel: 2000
   # The number of clients in a lock's queue.
@@ -297,15 +303,15 @@ limits:
   # as many as fit into the heap: about 18,700 with 512 MiB.
   connections: 0
   # The number of connections from one address, or from one /64 network for IPv6; any more are refused with 429. 0 for no limit.
-  # Behind a proxy, all clients have the same address: set this and handshakesPerSecondPerAddress to 0, and limit clients in the proxy.
+  # Behind a proxy, all clients have the same address unless you list the proxy in http.trustedProxies.
   connectionsPerAddress: 10000
   # The number of new WebSockets per second; any more are refused with 503. Once the rate is an eighth above the limit, TCP connections are
   # reset. If it is too low, clients take longer to reconnect after a restart. If it is too high, or 0 for no limit, a flood of connections
   # slows down all clients.
   handshakesPerSecond: 2000
   # The number of new WebSockets per second from one address; any more are refused with 429. 0 for no limit. If it is too low, clients
-  # behind a proxy take longer to reconnect after a restart. The allowance of an address for refused login tokens, and its share of
-  # the node's time for all else that it sends without a login, grow with this number. 0 lifts those limits too.
+  # that share an address take longer to reconnect after a restart. How much an address may send without a login before it is slowed down
+  # grows with this number, and 0 lifts that limit too.
   handshakesPerSecondPerAddress: 1000
   # How long a client has to send a complete HTTP request before the connection is closed, counted from the start of the connection or, for
   # later requests, from their first byte. If it is too short, clients on slow networks are disconnected. If it is too long, clients that

@@ -46,9 +46,9 @@ data:
   RTM_DATA_DIR: /var/lib/rtm-locks/data
   RTM_AUTH_MODE: jwt
   RTM_AUTH_HMAC_SECRET_FILE: /etc/rtm-locks/secrets/hmac
-  # Behind an Ingress all clients have the same address, so the Ingress must limit them. Remove these lines if clients connect directly.
-  RTM_LIMITS_CONNECTIONS_PER_ADDRESS: "0"
-  RTM_LIMITS_HANDSHAKES_PER_SECOND_PER_ADDRESS: "0"
+  # The networks of the Ingress, whose X-Forwarded-For names the clients. Narrow them down to your pod network, and remove this line if
+  # clients connect directly.
+  RTM_HTTP_TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7
 ---
 # Clients connect here. It includes only nodes that are ready.
 apiVersion: v1

@@ -1681,7 +1681,7 @@ components:
         - name: tooMuchWork
           summary: The user's allowance is used up.
           payload: {id: 2, errorCode: -10021, timestamp: 1764100000000, operation: RTMGetChannelMetadataOperation,
-            reason: "your sessions together have exceeded limits.workPerSecond: send fewer requests", detail: {cause: TOO_MUCH_WORK},
+            reason: "your requests together have exceeded limits.workPerSecond: send fewer", detail: {cause: TOO_MUCH_WORK},
             retryAfterMs: 11000, retryable: true}
         - name: tooManySessions
           summary: The user has the maximum number of sessions on this node.

@@ -135,7 +135,8 @@ export class LockView {
     setText(this.facts.note, lock?.note ?? "–");
     setText(this.facts.since, owner ? `${time(owner.since)}, ${duration(Date.now() - owner.since)} ago` : "–");
     setText(this.facts.token, owner ? lock.fencingToken : "–");
-    setText(this.facts.session, owner ? `${owner.sessionId} at ${owner.node || "an unknown node"}` : "–");
+    const session = owner ? `${owner.sessionId} at ${owner.node || "an unknown node"}` : "–";
+    setText(this.facts.session, owner?.takenBy ? `a lease, taken by ${owner.takenBy}` : session);
     const isExpiring = lock?.expiresInMs !== undefined;
     setText(this.facts.expiry, isExpiring ? `in ${duration(lock.expiresInMs)}` : "–", isExpiring ? "away" : "");
     setText(this.facts.end, lock?.endsInMs ? `in ${duration(lock.endsInMs)}` : "–");

@@ -586,6 +586,7 @@ components:
         online: { type: boolean }
         since: { type: integer }
         message: { type: string, description: The waiter's message to the owner. }
+        takenBy: { type: string, description: "The user who has asked for the lease, which may be for another user. Only for a lease." }
     Lock:
       type: object
       additionalProperties: false

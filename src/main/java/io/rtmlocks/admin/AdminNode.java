@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.admin;
 
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.telemetry.ServiceState;
 import io.vertx.core.Future;
@@ -43,7 +43,7 @@ public interface AdminNode {
     List<GatewayUsers> gateways();
 
     /** What each user has made the node do. */
-    Allowances allowances();
+    Accounts accounts();
 
     /** The nodes that belong to the cluster, present or not, as this node knows them. */
     List<MemberState> members();

@@ -5,7 +5,7 @@ import static io.rtmlocks.admin.NodeQueries.objects;
 
 import io.rtmlocks.admin.NodeQueries.Replies;
 import io.rtmlocks.auth.SignOut.SeenTokens;
-import io.rtmlocks.budget.Allowances.Usage;
+import io.rtmlocks.budget.Accounts.Usage;
 import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers.UserSessions;
@@ -74,23 +74,23 @@ record UserUsage(Config config, AdminNode node, StateBudget stateBudget) {
         List<JsonObject> parts = new ArrayList<>();
         Stream<Usage> largest = Stream.of(
                         Comparator.comparingLong(Usage::work), Comparator.comparingInt(Usage::sessions))
-                .flatMap(order -> limit == 0 ? Stream.empty() : node.allowances().top(order, limit).stream());
+                .flatMap(order -> limit == 0 ? Stream.empty() : node.accounts().top(order, limit).stream());
         for (String userId : Stream.concat(named.stream(), largest.map(Usage::userId))
                 .distinct()
                 .toList()) {
-            Usage usage = node.allowances().usageOf(userId);
+            Usage usage = node.accounts().usageOf(userId);
             JsonObject part = JsonObject.of(
                     "userId", userId, "sessions", usage.sessions(), "work", usage.work(), "refusals", usage.refusals());
             noteLimit(
                     part,
                     "limits.sessionsPerUser",
                     usage.sessions(),
-                    config.limits().sessionsPerUser());
+                    config.limits().sessionsPerUser().value());
             noteLimit(
                     part,
                     "limits.workPerSecond",
                     usage.work(),
-                    60L * config.limits().workPerSecond());
+                    60L * config.limits().workPerSecond().value());
             parts.add(part);
         }
         for (OperatorView.UserBytes user : stateBudget.largestUsers(limit == 0 ? Integer.MAX_VALUE : limit)) {

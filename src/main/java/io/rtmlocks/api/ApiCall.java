@@ -91,7 +91,7 @@ final class ApiCall {
             return Future.failedFuture(new Problem(ErrorCode.UNAVAILABLE, "the connection is closed"));
         }
         sent.add(caller);
-        return backend.call(caller, userId, request, hasKey())
+        return backend.call(access, caller, userId, request, hasKey())
                 .compose(reply -> reply.rejection() == null
                         ? Future.succeededFuture(reply)
                         : Future.failedFuture(Problem.of(request, reply)));

@@ -19,13 +19,8 @@ public interface Backend extends SignOutService {
         return access.userId().isEmpty() ? "backend" : access.userId();
     }
 
-    /**
-     * Checks the token of a request, as that of a login is checked, and draws on the allowance of its user. The user is empty if the node
-     * runs without tokens.
-     *
-     * @param isVital whether the request keeps or frees locks, so that it is slowed down instead of refused
-     */
-    Future<Access> admit(@Nullable String token, String remoteAddress, int bodyBytes, boolean isVital);
+    /** Checks the token of a request, as that of a login is checked. The user is empty if the node runs without tokens. */
+    Future<Access> authenticate(@Nullable String token, int bodyBytes);
 
     /** A large response costs its user more. */
     void onResponse(Access access, int bodyBytes);
@@ -34,13 +29,14 @@ public interface Backend extends SignOutService {
     Request authorize(Access access, Request request, @Nullable String ticket);
 
     /**
-     * Sends a request to its shard, and repeats it after a change of leader.
+     * Sends a request to its shard, if the allowance admits it, and repeats it after a change of leader.
      *
+     * @param access of the user who pays for it
      * @param userId the user of its session, see {@link io.rtmlocks.lock.Call}
      * @param hasKey whether the caller can repeat the request
      * @return the reply of the shard, which may be a rejection
      */
-    Future<Reply> call(Caller caller, String userId, Request request, boolean hasKey);
+    Future<Reply> call(Access access, Caller caller, String userId, Request request, boolean hasKey);
 
     /** Nobody waits for the reply of this call any more. */
     void abandon(Caller caller);

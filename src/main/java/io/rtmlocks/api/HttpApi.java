@@ -61,8 +61,12 @@ public final class HttpApi {
         return path != null && path.startsWith(Route.ROOT);
     }
 
-    /** Answers a request that is complete. */
-    public void onRequest(HttpServerRequest request, Buffer body) {
+    /**
+     * Answers a request that is complete.
+     *
+     * @param address of the client
+     */
+    public void onRequest(HttpServerRequest request, Buffer body, String address) {
         if (request.path().equals(DESCRIPTION_PATH) && request.method().name().equals("GET")) {
             request.response()
                     .putHeader(HttpHeaders.CONTENT_TYPE, "application/yaml; charset=utf-8")
@@ -71,32 +75,30 @@ public final class HttpApi {
             return;
         }
         Future.succeededFuture()
-                .compose(v -> execute(request, body))
+                .compose(v -> execute(request, body, address))
                 .onFailure(failure -> refuse(request, problemOf(failure)));
     }
 
-    private Future<Response> execute(HttpServerRequest request, Buffer body) {
+    private Future<Response> execute(HttpServerRequest request, Buffer body, String address) {
         RequestTarget target = RequestTarget.parse(request.path().substring(Route.ROOT.length()), request.query());
         Route route = routeOf(request, target);
-        String address = request.remoteAddress().hostAddress();
-        return backend.admit(tokenOf(request), address, body.length(), route.isVital())
-                .compose(access -> {
-                    HttpRequestGate.onAuthenticated(request);
-                    try {
-                        ApiCall call = callOf(request, route, route.fieldsIn(target), body, access);
-                        request.response().closeHandler(v -> call.abandon());
-                        if (request.response().closed()) {
-                            call.abandon();
-                        }
-                        return route.action().run(call).andThen(done -> {
-                            if (done.succeeded()) {
-                                backend.onResponse(access, respond(request, done.result()));
-                            }
-                        });
-                    } catch (BadFrameException e) {
-                        return Future.failedFuture(new Problem(e.code(), e.reason()));
+        return backend.authenticate(tokenOf(request), body.length()).compose(access -> {
+            HttpRequestGate.onAuthenticated(request);
+            try {
+                ApiCall call = callOf(request, route, route.fieldsIn(target), body, access, address);
+                request.response().closeHandler(v -> call.abandon());
+                if (request.response().closed()) {
+                    call.abandon();
+                }
+                return route.action().run(call).andThen(done -> {
+                    if (done.succeeded()) {
+                        backend.onResponse(access, respond(request, done.result()));
                     }
                 });
+            } catch (BadFrameException e) {
+                return Future.failedFuture(new Problem(e.code(), e.reason()));
+            }
+        });
     }
 
     private static Route routeOf(HttpServerRequest request, RequestTarget target) {
@@ -127,7 +129,12 @@ public final class HttpApi {
     }
 
     private ApiCall callOf(
-            HttpServerRequest request, Route route, Map<String, Object> urlFields, Buffer body, Access access)
+            HttpServerRequest request,
+            Route route,
+            Map<String, Object> urlFields,
+            Buffer body,
+            Access access,
+            String address)
             throws BadFrameException {
         String key = route.method().equals("GET") ? null : request.headers().get("Idempotency-Key");
         if (key != null && (key.isEmpty() || key.length() > KEY_LENGTH_MAX)) {
@@ -136,13 +143,7 @@ public final class HttpApi {
         CallFields fields = CallFields.read(RequestTarget.utf8(body.getBytes(), "body"), route.bodyFields(), urlFields);
         String scopedKey =
                 key == null ? null : String.join("\0", route.name(), new TreeMap<>(urlFields).toString(), key);
-        return new ApiCall(
-                backend,
-                callers,
-                access,
-                fields,
-                scopedKey,
-                request.remoteAddress().hostAddress());
+        return new ApiCall(backend, callers, access, fields, scopedKey, address);
     }
 
     private static Problem problemOf(Throwable failure) {

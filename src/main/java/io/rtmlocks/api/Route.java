@@ -66,11 +66,6 @@ record Route(String method, List<String> template, List<String> queryFields, Lis
         return text.isEmpty() ? List.of() : List.of(text.split(" "));
     }
 
-    /** Whether a refusal could cost a lease its locks, or keep them from the next owner. */
-    boolean isVital() {
-        return template.contains("{leaseId}") && !method.equals("GET");
-    }
-
     private static boolean isParameter(String segment) {
         return segment.startsWith("{");
     }

@@ -12,13 +12,10 @@ import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts what one TCP connection holds towards the {@link BufferBudget}, and decides whether it is read. It is not read while its client
- * does not read, while its {@link Intake} is full, while its {@link ReadThrottle} holds bytes back, or while the budget is
- * tight.
+ * does not read, while its {@link Intake} is full, or while the budget is tight.
  *
  * <p>Sits between TLS and the decoder. Confined to the event loop of the connection.
  */
@@ -52,7 +49,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     private final Channel channel;
     private final BufferBudget.Holder holder;
-    private final @Nullable ReadThrottle throttle;
+    private final ConnectionGuard guard;
     private Intake intake;
     private long queuedBytes;
     private long requestBytes;
@@ -61,28 +58,28 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private boolean isRecheckScheduled;
 
     /** See {@link HttpRequestGate#install}. */
-    ConnectionBuffers(
-            Channel channel, BufferBudget budget, @Nullable ReadThrottle throttle, Intake intake, Runnable onEvicted) {
+    ConnectionBuffers(Channel channel, BufferBudget budget, Intake intake, ConnectionGuard guard) {
         this.channel = channel;
         this.intake = intake;
-        this.throttle = throttle;
-        if (throttle != null) {
-            throttle.setListener(this::update);
-        }
-        this.holder = budget.newHolder(() -> channel.eventLoop().execute(() -> evict(onEvicted)));
+        this.guard = guard;
+        this.holder = budget.newHolder(() -> channel.eventLoop().execute(this::evict));
     }
 
-    /** Takes effect only before the first read of the connection. */
+    /**
+     * Gives a connection one small read in each turn of its event loop, so that a busy one cannot make the others wait for long. Takes
+     * effect only before the first read.
+     */
     public static void limitReads(Channel channel) {
         channel.config()
                 .setRecvByteBufAllocator(
-                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MAX / 2, READ_BYTES_MAX));
+                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MAX / 2, READ_BYTES_MAX)
+                                .maxMessagesPerRead(1));
     }
 
     /** Resets the connection, so that the kernel drops what it holds as well. */
-    private void evict(Runnable onEvicted) {
+    private void evict() {
         if (channel.isActive()) {
-            onEvicted.run();
+            guard.onEvicted();
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             Future<?> unused = channel.pipeline().firstContext().close();
         }
@@ -94,15 +91,8 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         intake = frames;
     }
 
-    /** The token of a WebSocket has been accepted. From now on its user pays for reading. */
-    public void onLoggedIn(Supplier<TimeShare> user) {
-        setLoggedIn(true);
-        if (throttle != null) {
-            throttle.onLoggedIn(user);
-        }
-    }
-
-    void setLoggedIn(boolean isLoggedIn) {
+    /** Those with a login are the last that the budget closes. */
+    public void setLoggedIn(boolean isLoggedIn) {
         holder.setLoggedIn(isLoggedIn);
     }
 
@@ -183,10 +173,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     /** Counts again, and stops or resumes reading. */
     public void update() {
-        int throttledBytes = throttle == null ? 0 : throttle.waitingBytes();
-        holder.hold(throttledBytes + intake.heldBytes() + requestBytes + queuedBytes + unsentBytes());
+        holder.hold(intake.heldBytes() + requestBytes + queuedBytes + unsentBytes());
         boolean wasStopped = isStopped;
-        isStopped = throttledBytes > 0 || intake.isFull() || isJammed() || !holder.mayRead();
+        isStopped = intake.isFull() || isJammed() || !holder.mayRead();
+        if (!wasStopped && !holder.mayRead() && !holder.isClosed()) {
+            guard.onStoppedForBudget();
+        }
         // Vert.x switches reading on and off as well, but off only while the intake is full.
         if (isStopped || wasStopped) {
             channel.config().setAutoRead(!isStopped);

@@ -3,8 +3,12 @@ package io.rtmlocks.budget;
 
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.config.AuthSettings;
+import io.rtmlocks.lock.Operation;
 
-/** What operations draw on an {@link Allowance}. The unit is the work for a release, some tens of microseconds (protocol.md §4). */
+/**
+ * What operations cost an {@link Allowance} or a {@link JunkShare}. The unit is the work for a release, some tens of microseconds
+ * (protocol.md §4).
+ */
 public final class Cost {
 
     /** A release, or a frame that the gateway answers by itself. */
@@ -13,7 +17,7 @@ public final class Cost {
     /** A request that goes to a shard. */
     public static final int REQUEST = 2;
 
-    public static final int SUBSCRIBE = 4;
+    private static final int SUBSCRIBE = 4;
 
     /** An HTTP request that belongs to no session. */
     public static final int HTTP_REQUEST = 4;
@@ -24,31 +28,17 @@ public final class Cost {
     /** To make or check a signature with elliptic curves, as for a ticket. */
     public static final int SIGNATURE = 20;
 
-    /** Drawn for a list of all locks of a channel until its size is known: as much as a full channel takes. */
-    public static final int DEPOSIT = 100;
+    /** On top of a request that an overloaded shard has refused, so that its gateway soon refuses those of a flood itself. */
+    public static final int SHED = 50;
 
     private static final int CHEAP_SIGNATURE = 2;
     private static final int BYTES_IN_PER_UNIT = 1_024;
     private static final int BYTES_OUT_PER_UNIT = 4_096;
     private static final int BYTES_COPIED_PER_UNIT = 16_384;
-
-    private static final int MICROS_PER_UNIT = 50;
-    private static final int CONNECTION = 8;
-    private static final int TLS_CONNECTION = 24;
     private static final int ITEMS_PER_UNIT = 4;
     private static final int RECEIVERS_MAX = 64;
 
     private Cost() {}
-
-    /** For a {@link TimeShare}, which is charged by units where the time cannot be measured. */
-    public static long toMicros(long units) {
-        return units * MICROS_PER_UNIT;
-    }
-
-    /** To accept a TCP connection, and to close it. */
-    public static int ofConnection(boolean isTls) {
-        return isTls ? TLS_CONNECTION : CONNECTION;
-    }
 
     /** To check a login token. */
     public static int ofTokenCheck(AuthSettings auth) {
@@ -58,6 +48,18 @@ public final class Cost {
         boolean usesCurves = auth.algorithms().contains(TokenAlgorithm.ES256)
                 || auth.algorithms().contains(TokenAlgorithm.EDDSA);
         return usesCurves ? SIGNATURE : CHEAP_SIGNATURE;
+    }
+
+    /** A request, without its size. */
+    public static int of(Operation operation, int locks, boolean hasTicket, int tokenCheckCost) {
+        return switch (operation) {
+            case HEARTBEAT, PING, LOGIN, LOGOUT, UNSUBSCRIBE, CANCEL_ACQUIRE -> FRAME;
+            case RELEASE_LOCK -> FRAME * locks;
+            case RENEW_TOKEN -> SUBSCRIBE + tokenCheckCost;
+            case SUBSCRIBE -> SUBSCRIBE;
+            case GET_TICKET -> REQUEST + SIGNATURE;
+            default -> REQUEST + (locks - 1) + (hasTicket ? SIGNATURE : 0);
+        };
     }
 
     /** On top of an operation, for the size of its request. */

@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
-import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
@@ -25,15 +24,12 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the HTTP requests of a connection through one at a time, and estimates their memory for {@link ConnectionBuffers}. A request waits,
  * and the connection is not read, until the response before it is complete and the client has read most of it.
  *
- * <p>Requests that no login answers for are paced by the {@link TimeShare} of their address. Clients that share it with a flood must get
- * through, so a small request does not wait for that if it follows one with a login, or is the first of its connection and for
- * {@code /rtm} or {@code /health}.
+ * <p>Unauthenticated requests are junk, for which the {@link ConnectionGuard} can make the next request wait.
  *
  * <p>Sits between the decoder and Vert.x. Confined to the event loop of the connection.
  */
@@ -50,9 +46,6 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     /** An incomplete head may consist of headers of four bytes each. */
     private static final int UNPARSED_FACTOR = HEADER_OVERHEAD_BYTES / SEPARATOR_BYTES;
 
-    private static final int SMALL_BODY_BYTES = 8 * 1024;
-    private static final int PACE_RETRY_MILLIS = 250;
-
     /** Many clients read an early response only when they have sent the whole body, and lose it if the connection closes before. */
     private static final int DISCARDED_BYTES_MAX = 1024 * 1024;
 
@@ -62,43 +55,35 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private record Part(HttpObject message, int length, int heldBytes) {}
 
     private final Queue<Part> waiting = new ArrayDeque<>(2);
-    private final @Nullable ReadThrottle throttle;
+    private final ConnectionGuard guard;
     private ChannelHandlerContext context;
     private ConnectionBuffers buffers;
     private int lastReadBytes;
     private long unparsedBytes;
     private long waitingBytes;
-    private boolean isFirstRequest = true;
     private boolean isRetryScheduled;
 
     // Of the latest request that was let through
     private boolean isResponding;
     private boolean isAuthenticated;
+    private boolean hasToken;
     private long heldBytes;
+    private long requestBytes;
     private long responseBytes;
     private long discardedBytes;
 
     @SuppressWarnings("NullAway.Init")
-    private HttpRequestGate(@Nullable ReadThrottle throttle) {
-        this.throttle = throttle;
+    private HttpRequestGate(ConnectionGuard guard) {
+        this.guard = guard;
     }
 
-    /**
-     * Puts a new connection of an HTTP/1 server under the budget.
-     *
-     * @param throttle paces what it sends, null for nothing
-     * @param onEvicted run on the event loop of the connection, before the budget closes it
-     */
-    public static void install(
-            HttpConnection connection, BufferBudget budget, @Nullable ReadThrottle throttle, Runnable onEvicted) {
+    /** Puts a new connection of an HTTP/1 server under the budget. */
+    public static void install(HttpConnection connection, BufferBudget budget, ConnectionGuard guard) {
         ChannelHandlerContext vertx = ((HttpServerConnection) connection).channelHandlerContext();
         Channel channel = vertx.channel();
         ChannelPipeline pipeline = channel.pipeline();
-        if (throttle != null) {
-            pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), "throttle", throttle);
-        }
-        HttpRequestGate gate = new HttpRequestGate(throttle);
-        gate.buffers = new ConnectionBuffers(channel, budget, throttle, gate, onEvicted);
+        HttpRequestGate gate = new HttpRequestGate(guard);
+        gate.buffers = new ConnectionBuffers(channel, budget, gate, guard);
         ConnectionBuffers.limitReads(channel);
         pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), "buffers", gate.buffers);
         pipeline.addBefore(vertx.name(), "gate", gate);
@@ -113,9 +98,6 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         if (gate != null) {
             gate.isAuthenticated = true;
             gate.buffers.setLoggedIn(true);
-            if (gate.throttle != null) {
-                gate.throttle.onRequestAuthenticated();
-            }
         }
     }
 
@@ -178,12 +160,13 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     }
 
     private void letThrough() {
-        while (!waiting.isEmpty() && (!(waiting.element().message instanceof HttpRequest head) || hasTurn(head))) {
+        while (!waiting.isEmpty() && (!(waiting.element().message instanceof HttpRequest first) || hasTurn(first))) {
             Part next = waiting.remove();
             waitingBytes -= next.heldBytes;
-            if (next.message instanceof HttpRequest) {
-                beginRequest();
+            if (next.message instanceof HttpRequest head) {
+                beginRequest(head);
             }
+            requestBytes += next.length;
             if (isResponding) {
                 heldBytes += next.heldBytes;
             } else {
@@ -197,28 +180,21 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         if (isResponding || isRetryScheduled || !context.channel().isWritable()) {
             return false;
         }
-        if (throttle == null || isExempt(head) || throttle.addressShare().waitMillis() == 0) {
+        long delayMillis = guard.delayMillis(head);
+        if (delayMillis == 0) {
             return true;
         }
         isRetryScheduled = true;
-        later(PACE_RETRY_MILLIS, () -> {
+        later(delayMillis, () -> {
             isRetryScheduled = false;
             resume();
         });
         return false;
     }
 
-    private boolean isExempt(HttpRequest head) {
-        boolean isPreferred =
-                isFirstRequest ? head.uri().startsWith("/rtm") || head.uri().startsWith("/health/") : isAuthenticated;
-        return isPreferred
-                && head.decoderResult().isSuccess()
-                && !head.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
-                && HttpUtil.getContentLength(head, 0L) <= SMALL_BODY_BYTES;
-    }
-
-    private void beginRequest() {
-        isFirstRequest = false;
+    private void beginRequest(HttpRequest head) {
+        hasToken = head.headers().contains(HttpHeaderNames.AUTHORIZATION);
+        requestBytes = 0;
         isResponding = true;
         isAuthenticated = false;
         responseBytes = 0;
@@ -251,8 +227,9 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private void endResponse() {
         isResponding = false;
         heldBytes = 0;
-        if (throttle != null && !isAuthenticated) {
-            throttle.onRequestUnauthenticated(Cost.HTTP_REQUEST + Cost.ofBytesCopied(responseBytes));
+        if (!isAuthenticated) {
+            int sizeCost = Cost.ofBytesIn(requestBytes) + Cost.ofBytesCopied(responseBytes);
+            guard.onJunk(Cost.HTTP_REQUEST + sizeCost + (hasToken ? Cost.SIGNATURE : 0));
         }
         if (!waiting.isEmpty()) {
             later(0, this::resume);

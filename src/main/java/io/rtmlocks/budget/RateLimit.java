@@ -49,11 +49,6 @@ public final class RateLimit {
         return true;
     }
 
-    /** Takes the tokens only if the bucket has them all. */
-    boolean takeIfAvailable(int size, long nowMillis) {
-        return refill(nowMillis) >= size && allows(size, nowMillis);
-    }
-
     /** @return the time until the bucket has a token, 0 if it has one now */
     long waitMillis(long nowMillis) {
         return perSecond == 0
@@ -64,18 +59,12 @@ public final class RateLimit {
     /**
      * Takes tokens whether or not the bucket has them.
      *
-     * @param size negative to put tokens back
      * @param debtSecondsMax what would take longer to refill is forgiven
      */
     void take(long size, int debtSecondsMax, long nowMillis) {
         if (perSecond > 0) {
-            tokens = Math.min(burst, Math.max(refill(nowMillis) - size, -(double) debtSecondsMax * perSecond));
+            tokens = Math.max(refill(nowMillis) - size, -(double) debtSecondsMax * perSecond);
         }
-    }
-
-    /** Keeps no more tokens than the other bucket has, but at least those of one second. */
-    void lowerTo(RateLimit other, long nowMillis) {
-        tokens = Math.min(refill(nowMillis), Math.max(perSecond, other.refill(nowMillis)));
     }
 
     private double refill(long nowMillis) {

@@ -12,7 +12,7 @@ public final class RequestRates {
     private final RateLimit others;
     private final LongSupplier monotonicMillis;
 
-    RequestRates(GatewayLimits limits, LongSupplier monotonicMillis) {
+    public RequestRates(GatewayLimits limits, LongSupplier monotonicMillis) {
         long nowMillis = monotonicMillis.getAsLong();
         this.acquires = new RateLimit(limits.acquirePerSecond(), limits.requestBurst(), nowMillis);
         this.others = new RateLimit(limits.opsPerSecond(), limits.requestBurst(), nowMillis);
@@ -27,15 +27,5 @@ public final class RequestRates {
         RateLimit limit = operation == Operation.ACQUIRE_LOCK ? acquires : others;
         long nowMillis = monotonicMillis.getAsLong();
         return limit.allows(locks, nowMillis) ? 0 : limit.waitMillis(nowMillis);
-    }
-
-    /** Gives up as much of the bursts as the other has used. */
-    void lowerTo(RequestRates other, long nowMillis) {
-        acquires.lowerTo(other.acquires, nowMillis);
-        others.lowerTo(other.others, nowMillis);
-    }
-
-    boolean hasFullBursts(long nowMillis) {
-        return acquires.hasFullBurst(nowMillis) && others.hasFullBurst(nowMillis);
     }
 }

@@ -80,6 +80,9 @@ record LockReport(ConsoleCommand command) {
             facts.add(List.of("owner", user(lock, "owner", "ownerOnline") + grant(lock)));
             facts.add(List.of("session", textOf(owner, "sessionId") + " at " + textOf(owner, "node")));
         }
+        if (owner != null && owner.containsKey("takenBy")) {
+            facts.add(List.of("lease", "taken by " + textOf(owner, "takenBy")));
+        }
         addCountdown(facts, owner == null ? "removed" : "expires", lock.getLong("expiresInMs"));
         addCountdown(facts, "hold ends", lock.getLong("endsInMs"));
         return facts;

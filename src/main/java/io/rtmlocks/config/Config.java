@@ -60,6 +60,7 @@ public record Config(
             String host,
             int port,
             List<String> allowedOrigins,
+            List<String> trustedProxies,
             TlsFiles tls,
             int frameBytesMax,
             String publicUrl,
@@ -70,6 +71,7 @@ public record Config(
 
         public HttpSettings {
             allowedOrigins = List.copyOf(allowedOrigins);
+            trustedProxies = List.copyOf(trustedProxies);
         }
 
         /** How many threads serve clients on a machine with this number of cores. */
@@ -187,13 +189,20 @@ public record Config(
      */
     public record StateLimits(long bytes, int percentPerUser) {}
 
+    /**
+     * How much of a resource one user gets.
+     *
+     * @param isStrict whether an operator has set it. A default applies only while the resource is short
+     */
+    public record UserLimit(int value, boolean isStrict) {}
+
     /** The limits that a gateway has for its clients. A rate, or a number per address, of 0 means no limit. */
     public record GatewayLimits(
             int acquirePerSecond,
             int opsPerSecond,
             int requestBurst,
-            int workPerSecond,
-            int sessionsPerUser,
+            UserLimit workPerSecond,
+            UserLimit sessionsPerUser,
             int subscriptionsPerSession,
             int inFlightPerSession,
             int badFramesPerMinute,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
+import static io.rtmlocks.config.ValueRule.ADDRESS_RANGE;
 import static io.rtmlocks.config.ValueRule.CLAIM;
 import static io.rtmlocks.config.ValueRule.HOST_AND_PORT;
 import static io.rtmlocks.config.ValueRule.HTTP_URL;
@@ -49,6 +50,7 @@ public enum ConfigKey {
     HTTP_HOST("http.host", "127.0.0.1", LISTEN_ADDRESS),
     HTTP_PORT("http.port", "8080", PORT),
     HTTP_ALLOWED_ORIGINS("http.allowedOrigins", "", listOf(ORIGIN)),
+    HTTP_TRUSTED_PROXIES("http.trustedProxies", "", listOf(ADDRESS_RANGE)),
     HTTP_TLS_CERTIFICATE("http.tlsCertificate", "", TEXT),
     HTTP_TLS_KEY("http.tlsKey", "", TEXT),
     HTTP_PUBLIC_URL("http.publicUrl", "", WEB_SOCKET_URL.orEmpty()),
@@ -113,7 +115,8 @@ public enum ConfigKey {
     LIMITS_OPS_PER_SECOND("limits.opsPerSecond", "20", integer(0, 1_000_000)),
     LIMITS_REQUEST_BURST("limits.requestBurst", "1000", integer(0, 1_000_000)),
     LIMITS_WORK_PER_SECOND("limits.workPerSecond", "", integer(0, 100_000_000).orEmpty()),
-    LIMITS_SESSIONS_PER_USER("limits.sessionsPerUser", "1000", integer(1, 10_000_000)),
+    LIMITS_SESSIONS_PER_USER(
+            "limits.sessionsPerUser", "", integer(1, 10_000_000).orEmpty()),
     LIMITS_LOCKS_PER_CHANNEL("limits.locksPerChannel", TableLimits::locksPerChannelMax, integer(1, 100_000)),
     LIMITS_WAITERS_PER_LOCK("limits.waitersPerLock", TableLimits::waitersPerLockMax, integer(0, 1_000_000)),
     LIMITS_LOCKS_PER_USER("limits.locksPerUser", TableLimits::locksPerUserMax, integer(1, 1_000_000)),

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts the text of the settings to a {@link Config}: each component of a record gets the setting of its name. */
 record ConfigReader(ResolvedSettings settings) {
     private static final int BUS_PORT_OFFSET = 100;
+    private static final int SESSIONS_PER_USER = 1_000;
     private static final int WORK_PER_SECOND_MIN = 1_500;
     private static final int WORK_PER_SESSION_REQUEST = 50;
 
@@ -66,6 +67,11 @@ record ConfigReader(ResolvedSettings settings) {
                     bytes == 0 ? HeapShares.current().stateBytes() : bytes,
                     number(ConfigKey.LIMITS_STATE_PERCENT_PER_USER));
         }
+        if (type == Config.UserLimit.class) {
+            ConfigKey key = ConfigKey.ofPath(path).orElseThrow();
+            return new Config.UserLimit(
+                    Integer.parseInt(text(key)), !settings.valueText(key).isEmpty());
+        }
         Function<String, Object> converter = CONVERTERS.get(type);
         return converter == null
                 ? record(type, path)
@@ -89,6 +95,7 @@ record ConfigReader(ResolvedSettings settings) {
             case CLUSTER_BUS_PORT ->
                 text.isEmpty() ? String.valueOf(number(ConfigKey.CLUSTER_PORT) + BUS_PORT_OFFSET) : text;
             case LIMITS_WORK_PER_SECOND -> text.isEmpty() ? String.valueOf(workPerSecond()) : text;
+            case LIMITS_SESSIONS_PER_USER -> text.isEmpty() ? String.valueOf(SESSIONS_PER_USER) : text;
             case LIMITS_BUFFER_BYTES ->
                 number(key) == 0 ? String.valueOf(Math.min(Integer.MAX_VALUE, heap.bufferBytes())) : text;
             case LIMITS_CONNECTIONS -> number(key) == 0 ? String.valueOf(heap.connections()) : text;

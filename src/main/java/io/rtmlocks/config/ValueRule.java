@@ -40,6 +40,9 @@ public record ValueRule(
     static final ValueRule LISTEN_ADDRESS = matching(
             "a host name or an IP address to listen on",
             "[A-Za-z0-9]([A-Za-z0-9.-]{0,252})|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");
+    static final ValueRule ADDRESS_RANGE = new ValueRule(
+            "an IP address, or a network such as 10.0.0.0/8 or fd00::/8",
+            value -> AddressRange.parse(value).isPresent());
     static final ValueRule HOST_AND_PORT =
             matching("host:port", "([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]+]):([0-9]{1,5})");
     static final ValueRule WEB_SOCKET_URL =

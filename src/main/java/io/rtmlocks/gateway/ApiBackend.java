@@ -7,14 +7,13 @@ import io.rtmlocks.api.SignOutService;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.TicketVerifier;
-import io.rtmlocks.budget.Allowance;
+import io.rtmlocks.budget.Account;
 import io.rtmlocks.budget.Cost;
 import io.rtmlocks.lock.Caller;
 import io.rtmlocks.lock.Metadata;
 import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Revocation;
-import io.rtmlocks.telemetry.Limit;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -26,56 +25,38 @@ final class ApiBackend implements Backend {
     private final Gateway gateway;
     private final TicketVerifier tickets;
     private final SignOutService signOuts;
-    private final int tokenCheckCost;
+    private final Admission admission;
 
     ApiBackend(Gateway gateway, TicketVerifier tickets, SignOutService signOuts) {
         this.gateway = gateway;
         this.tickets = tickets;
         this.signOuts = signOuts;
-        this.tokenCheckCost = Cost.ofTokenCheck(gateway.config().auth());
+        this.admission = gateway.admission();
     }
 
     @Override
-    public Future<Access> admit(@Nullable String token, String remoteAddress, int bodyBytes, boolean isVital) {
-        Allowance address = gateway.allowances().ofAddress(remoteAddress);
-        long waitMillis = address.retryAfterMillis();
-        if (waitMillis > 0) {
-            gateway.meters().limitExceeded(Limit.WORK_PER_ADDRESS);
-            return Future.failedFuture(
-                    Problem.tooMuchWork("too many tokens from this address were refused: try again later", waitMillis));
-        }
-        int cost = Cost.REQUEST + tokenCheckCost + Cost.ofBytesIn(bodyBytes);
+    public Future<Access> authenticate(@Nullable String token, int bodyBytes) {
         return gateway.authenticator()
                 .authenticate(null, token)
-                .onFailure(refusal -> address.charge(cost))
-                .compose(access -> draw(access, cost, isVital));
+                .onSuccess(access -> admission.chargeToken(Backend.userOf(access), Cost.FRAME, bodyBytes));
     }
 
-    private Future<Access> draw(Access access, int cost, boolean isVital) {
-        Allowance allowance = allowanceOf(access);
-        long turnMillis = allowance.pace(cost, isVital ? cost : Cost.FRAME + tokenCheckCost);
-        long waitMillis = isVital ? 0 : allowance.draw(cost);
-        if (isVital) {
-            allowance.charge(cost);
-        }
-        Future<Void> turn = turnMillis == 0
-                ? Future.succeededFuture()
-                : Future.future(due -> gateway.timers().after(turnMillis, due::complete));
-        if (waitMillis == 0) {
-            return turn.map(access);
-        }
-        gateway.meters().limitExceeded(Limit.WORK_PER_USER);
-        String reason = "your requests together have exceeded limits.workPerSecond: send fewer";
-        return turn.compose(v -> Future.failedFuture(Problem.tooMuchWork(reason, waitMillis)));
+    private Account accountOf(Access access) {
+        return gateway.accounts().ofUser(Backend.userOf(access));
     }
 
-    private Allowance allowanceOf(Access access) {
-        return gateway.allowances().ofUser(Backend.userOf(access));
+    /** @throws Problem unless the request is admitted */
+    private void admit(Account user, Request request) {
+        Admission.Refusal refusal = admission.refusalOf(user, request);
+        if (refusal != null) {
+            admission.onRefused(user, refusal);
+            throw Problem.tooMuchWork(refusal.reason(), refusal.retryAfterMillis());
+        }
     }
 
     @Override
     public void onResponse(Access access, int bodyBytes) {
-        allowanceOf(access).settle(Cost.ofBytesOut(bodyBytes));
+        admission.settle(accountOf(access), Cost.ofBytesOut(bodyBytes));
     }
 
     @Override
@@ -85,9 +66,11 @@ final class ApiBackend implements Backend {
         if (signedOut != null) {
             throw new Problem(signedOut.code(), signedOut.reason());
         }
-        int sizeCost = Math.max(1, request.lockNames().size())
-                + Cost.ofItems(Metadata.changesOf(request).size());
-        allowanceOf(access).charge(sizeCost + (ticket == null ? 0 : Cost.SIGNATURE));
+        if (ticket != null) {
+            // Checking it is the expensive part of the request.
+            admit(accountOf(access), request);
+            admission.charge(accountOf(access), Cost.SIGNATURE);
+        }
         Request allowed =
                 access.authorize(request, ticket, tickets, gateway.timers().utcMillis());
         Reply refusal = Metadata.validate(allowed, gateway.config().lockTable().metadataBytesMax());
@@ -98,8 +81,13 @@ final class ApiBackend implements Backend {
     }
 
     @Override
-    public Future<Reply> call(Caller caller, String userId, Request request, boolean hasKey) {
-        return gateway.calls().call(caller, userId, request, hasKey);
+    public Future<Reply> call(Access access, Caller caller, String userId, Request request, boolean hasKey) {
+        Account user = accountOf(access);
+        admit(user, request);
+        int cost = Cost.REQUEST
+                + Math.max(0, request.lockNames().size() - 1)
+                + Cost.ofItems(Metadata.changesOf(request).size());
+        return gateway.calls().call(caller, userId, request, hasKey, admission.begin(user, request, cost));
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.budget.Cost;
+import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Command;
@@ -50,6 +51,7 @@ final class ChannelFeed {
             FanOutScheduler scheduler,
             FanOutLimits limits,
             LongSupplier readNumbers,
+            GatewayLoad load,
             boolean countsReceivers) {}
 
     private final ChannelKey channel;

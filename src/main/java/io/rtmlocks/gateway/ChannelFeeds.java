@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.time.TimerWheel;
@@ -26,11 +27,12 @@ final class ChannelFeeds {
             TimerWheel timers,
             Context context,
             FanOutLimits limits,
+            GatewayLoad load,
             boolean isFirstGateway) {
         this.shardSender = shardSender;
         this.scheduler = new FanOutScheduler(context, limits.writesPerTurn());
         this.services = new ChannelFeed.Services(
-                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, isFirstGateway);
+                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, isFirstGateway);
     }
 
     private Map<ChannelKey, ChannelFeed> feedsOf(int shard) {

@@ -3,9 +3,11 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
-import io.rtmlocks.budget.Allowance;
+import io.rtmlocks.budget.Account;
 import io.rtmlocks.budget.Cost;
+import io.rtmlocks.budget.RequestRates;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.lock.Demand;
 import io.rtmlocks.lock.Described;
 import io.rtmlocks.lock.Operation;
 import io.rtmlocks.telemetry.Label.LoginResult;
@@ -28,9 +30,15 @@ final class ClientConnection implements ClientSocket.Listener {
 
     private static final long TOKEN_WARNING_LEAD_MILLIS = 30_000;
 
+    private static final Admission.Refusal TOO_MANY_BYTES = new Admission.Refusal(
+            Limit.BYTES_PER_SECOND,
+            "the connection exceeded limits.bytesPerSecond: send less data",
+            "TOO_MANY_BYTES",
+            0);
+
     private final Gateway gateway;
     private final ClientSocket socket;
-    private final WorkLimits workLimits;
+    private final Admission admission;
     private final RequestHandler requestHandler;
     private final Consumer<ClientConnection> onClosed;
 
@@ -38,22 +46,16 @@ final class ClientConnection implements ClientSocket.Listener {
     private Timer closeTimer = Timer.NONE;
 
     private Timer tokenWarningTimer = Timer.NONE;
-    private boolean isLoggingIn;
-    private boolean isTokenRefused;
     private boolean isTokenDue;
     private @Nullable ClientSession session;
     private long renewals;
     private long acceptedRenewal;
 
     ClientConnection(
-            Gateway gateway,
-            ClientSocket socket,
-            WorkLimits workLimits,
-            RequestHandler requestHandler,
-            Consumer<ClientConnection> onClosed) {
+            Gateway gateway, ClientSocket socket, RequestHandler requestHandler, Consumer<ClientConnection> onClosed) {
         this.gateway = gateway;
         this.socket = socket;
-        this.workLimits = workLimits;
+        this.admission = gateway.admission();
         this.requestHandler = requestHandler;
         this.onClosed = onClosed;
     }
@@ -70,67 +72,34 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     void logIn(ClientSession newSession) {
-        leaveAllowance();
+        leaveAccount();
         session = newSession;
-        newSession.drawOn(gateway.allowances());
+        Account account = gateway.accounts().onConnected(newSession.userId());
+        newSession.onLoggedIn(
+                account, () -> new RequestRates(gateway.config().limits(), gateway.timers()::monotonicMillis));
+        socket.onLoggedIn(account);
         closeTimer.cancel();
     }
 
-    private void leaveAllowance() {
+    private void leaveAccount() {
         if (session != null) {
-            gateway.allowances().onDisconnected(session.allowance(), session.rates());
+            session.account().onDisconnected();
         }
     }
 
     @Override
     public void onText(String text) {
-        RequestFrame frame;
+        int length = text.length();
         try {
-            frame = RequestFrame.read(text);
+            RequestFrame frame = RequestFrame.read(text);
+            if (session == null) {
+                onFrameOfStranger(frame, length);
+            } else if (isAdmitted(session, frame, length)) {
+                onRequest(session, frame, length);
+            }
         } catch (BadFrameException error) {
             onBadFrame(error);
-            pace(Cost.FRAME + Cost.ofBytesIn(text.length()));
-            return;
-        }
-        int length = text.length();
-        boolean isOverByteRate = socket.isOverByteRate() && frame.operation() != Operation.HEARTBEAT;
-        WorkLimits.Price price = workLimits.priceOf(frame, length, isTokenDue);
-        long delayMillis = session == null ? 0 : price.pace(session.allowance());
-        if (delayMillis == 0 && !mustAwaitReads(frame)) {
-            onFrame(frame, length, price, isOverByteRate);
-        } else {
-            long deadlineMillis = gateway.timers().millis() + Allowance.DELAY_MILLIS_MAX;
-            delay(frame, delayMillis, deadlineMillis, () -> onFrame(frame, length, price, isOverByteRate));
-        }
-    }
-
-    private boolean mustAwaitReads(RequestFrame frame) {
-        return session != null
-                && WorkLimits.listsAllLocks(frame)
-                && session.allowance().hasManyReads();
-    }
-
-    private void delay(RequestFrame frame, long millis, long deadlineMillis, Runnable handler) {
-        socket.delayReading(Math.max(1, millis), () -> {
-            if (session != null && session.isEnding()) {
-                // Like the frames after it, which are never read.
-                return;
-            }
-            if (mustAwaitReads(frame) && gateway.timers().millis() < deadlineMillis) {
-                delay(frame, 1, deadlineMillis, handler);
-            } else {
-                handler.run();
-            }
-        });
-    }
-
-    /** Slows down a client that floods the node with frames that lead to nothing. */
-    private void pace(int cost) {
-        long delayMillis = session == null
-                ? workLimits.paceStranger(socket.remoteAddress(), cost)
-                : session.allowance().chargeAndPace(cost);
-        if (delayMillis > 0) {
-            socket.delayReading(delayMillis, () -> {});
+            socket.onJunk(Cost.FRAME + Cost.ofBytesIn(length));
         }
     }
 
@@ -145,66 +114,71 @@ final class ClientConnection implements ClientSocket.Listener {
         }
     }
 
-    private void onFrame(RequestFrame frame, int length, WorkLimits.Price price, boolean isOverByteRate) {
-        try {
-            if (isOverByteRate) {
-                String reason = "the connection exceeded limits.bytesPerSecond: send less data";
-                refuseForRate(frame, new WorkLimits.Refusal(Limit.BYTES_PER_SECOND, reason, "TOO_MANY_BYTES", 0));
-            } else if (session != null) {
-                admit(session, frame, length, price);
-            } else if (frame.operation() == Operation.LOGIN) {
-                onLogin(frame, length);
-            } else {
-                fail(frame, ErrorCode.NOT_LOGGED_IN, "log in first");
-            }
-        } catch (BadFrameException error) {
-            onBadFrame(error);
+    private void onFrameOfStranger(RequestFrame frame, int length) throws BadFrameException {
+        if (socket.isOverByteRate() && frame.operation() != Operation.HEARTBEAT) {
+            socket.onOverByteRate();
+            sendRefusal(frame, TOO_MANY_BYTES);
+        } else if (frame.operation() == Operation.LOGIN) {
+            onLogin(frame, length);
+            return;
+        } else {
+            fail(frame, ErrorCode.NOT_LOGGED_IN, "log in first");
         }
-        if (session == null && !isLoggingIn) {
-            pace(Cost.HTTP_REQUEST + price.refusalCost());
-        }
+        socket.onJunk(Cost.FRAME + Cost.ofBytesIn(length));
     }
 
     private void onLogin(RequestFrame frame, int length) throws BadFrameException {
         Login login = new Login(gateway, this, frame);
-        WorkLimits.Refusal refusal = workLimits.admitLogin(frame, socket.remoteAddress());
-        isLoggingIn = true;
+        String userId = frame.userId();
+        Admission.Refusal refusal = admission.refusalOfLogin(userId, login::isResume);
         if (refusal == null) {
-            String userId = frame.userId();
-            String address = socket.remoteAddress();
-            login.start().onComplete(result -> workLimits.chargeLogin(userId, length, address, !isTokenRefused));
+            login.start().onSuccess(access -> admission.chargeToken(userId, Cost.LOGIN, length));
         } else {
             gateway.meters().login(LoginResult.FAILED);
-            refuseForRate(frame, refusal);
+            gateway.meters().limits().requestRefused(refusal.limit(), userId);
+            sendRefusal(frame, refusal);
             socket.close(CloseCode.OVERLOADED);
         }
     }
 
-    private void admit(ClientSession session, RequestFrame frame, int length, WorkLimits.Price price)
-            throws BadFrameException {
-        WorkLimits.Refusal refusal = workLimits.admit(session, frame, price);
+    /** Refuses the frame otherwise. What gets past a limit and can be repeated without end counts as junk, like what is refused. */
+    private boolean isAdmitted(ClientSession session, RequestFrame frame, int length) {
+        Admission.Refusal refusal = socket.isOverByteRate() ? TOO_MANY_BYTES : admission.refusalOf(session, frame);
         if (refusal == null) {
-            onRequest(session, frame, length);
-        } else {
-            refuseForRate(frame, refusal);
+            return true;
         }
+        Demand demand = admission.demandOf(session, frame, refusal.limit(), isTokenDue);
+        if (!demand.keepsOrFrees()) {
+            refuseForRate(session, frame, refusal);
+        }
+        if (demand != Demand.FREES) {
+            socket.onJunk(Cost.FRAME + Cost.ofBytesIn(length) + Cost.ofItems(frame.lockCount() + frame.itemCount()));
+        }
+        return demand.keepsOrFrees();
     }
 
     private void onRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
+        int cost = admission.costOf(frame, length);
+        if (frame.operation().concernsChannel()) {
+            if (!requestHandler.onRequest(this, session, frame, length, cost)) {
+                socket.onJunk(cost);
+            }
+            return;
+        }
+        admission.charge(session.account(), cost);
         switch (frame.operation()) {
             case HEARTBEAT -> {
                 socket.onHeartbeatReply(frame.isVisible());
                 session.delivery().onHeartbeatAcknowledged(frame.heartbeatNumber());
             }
             case PING -> succeed(frame);
-            case LOGIN ->
+            case LOGOUT -> gateway.presence().logout(session, CloseCode.DONE, () -> succeed(frame));
+            case RENEW_TOKEN -> renewToken(session, frame);
+            default ->
                 fail(
                         frame,
                         ErrorCode.ALREADY_LOGGED_IN,
                         "this connection is already logged in: open a new one to log in again");
-            case LOGOUT -> gateway.presence().logout(session, CloseCode.DONE, () -> succeed(frame));
-            case RENEW_TOKEN -> renewToken(session, frame);
-            default -> requestHandler.onRequest(this, session, frame, length);
         }
     }
 
@@ -286,8 +260,12 @@ final class ClientConnection implements ClientSocket.Listener {
         socket.send(FrameWriter.failure(id, gateway.timers().utcMillis(), operation, code, reason, cause));
     }
 
-    void refuseForRate(RequestFrame frame, WorkLimits.Refusal refusal) {
-        gateway.meters().limitExceeded(refusal.limit());
+    void refuseForRate(ClientSession sender, RequestFrame frame, Admission.Refusal refusal) {
+        admission.onRefused(sender.account(), refusal);
+        sendRefusal(frame, refusal);
+    }
+
+    private void sendRefusal(RequestFrame frame, Admission.Refusal refusal) {
         gateway.meters().countReply(frame.operation(), ErrorCode.RATE_LIMITED);
         socket.send(FrameWriter.rateLimited(
                 frame.id(),
@@ -300,7 +278,6 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     void refuseToken(long id, Operation operation, String userId, LoginRefusedException refusal) {
-        isTokenRefused = true;
         gateway.refusalLog().loginRefused(userId, socket.remoteAddress(), refusal.reason());
         fail(id, operation, refusal.code(), refusal.reason(), null);
     }
@@ -363,7 +340,7 @@ final class ClientConnection implements ClientSocket.Listener {
         closeTimer.cancel();
         tokenWarningTimer.cancel();
         onClosed.accept(this);
-        leaveAllowance();
+        leaveAccount();
         if (session != null && session.isConnectedBy(socket)) {
             gateway.presence().onConnectionClosed(session, closure);
         }

@@ -4,8 +4,7 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.SignOut;
-import io.rtmlocks.budget.Allowance;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Account;
 import io.rtmlocks.budget.RequestRates;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.ClientSocket.Closure;
@@ -13,6 +12,7 @@ import io.rtmlocks.lock.Caller;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.LoginOptions;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ final class ClientSession {
     private final SessionShards shards = new SessionShards();
     private final SessionGrants grants = new SessionGrants();
     private Access access;
-    private @Nullable Allowance allowance;
+    private @Nullable Account account;
     private @Nullable RequestRates rates;
     private long tokenLifeMillis;
     private boolean isOnline = true;
@@ -113,15 +113,15 @@ final class ClientSession {
         options = newOptions;
     }
 
-    /** A connection logs in to the session, and counts as one of the user's until it tells {@code allowances} otherwise. */
-    void drawOn(Allowances allowances) {
-        allowance = allowances.onConnected(userId);
-        rates = rates == null ? allowances.newRates(allowance) : rates;
+    /** A connection logs in to the session, and counts as one of the user's until it tells the account otherwise. */
+    void onLoggedIn(Account ofUser, Supplier<RequestRates> newRates) {
+        account = ofUser;
+        rates = rates == null ? newRates.get() : rates;
     }
 
     /** That of the user. */
-    Allowance allowance() {
-        return Objects.requireNonNull(allowance);
+    Account account() {
+        return Objects.requireNonNull(account);
     }
 
     RequestRates rates() {

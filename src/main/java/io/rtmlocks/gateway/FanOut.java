@@ -23,8 +23,6 @@ final class FanOut implements FanOutScheduler.Job {
     /** The time between the rounds for {@code compact} subscribers of a large channel. */
     private static final int BATCH_MILLIS = 250;
 
-    private static final int THROTTLE_MILLIS = 250;
-
     /** Copying this much to a socket takes about as long as the call itself. */
     private static final int BYTES_PER_WRITE = 16 * 1024;
 
@@ -161,7 +159,6 @@ final class FanOut implements FanOutScheduler.Job {
         private EventBatch batch = latest;
         private int position = latest.size();
         private long seq;
-        private boolean isWaiting;
         private boolean isClosed;
 
         private Cursor(Subscriber subscriber, TextFrame snapshot, long seq) {
@@ -179,9 +176,7 @@ final class FanOut implements FanOutScheduler.Job {
         private int sendBefore(long batchNumber) {
             int cost = sendSnapshot();
             while (!isClosed && batch.number < batchNumber) {
-                if ((batch.isDropped() || position < batch.size()) && isThrottled()) {
-                    break;
-                } else if (batch.isDropped()) {
+                if (batch.isDropped()) {
                     services.meters().fellBehind();
                     subscriber.renew();
                 } else if (position < batch.size()) {
@@ -194,18 +189,6 @@ final class FanOut implements FanOutScheduler.Job {
                 }
             }
             return cost;
-        }
-
-        /** One user must not have the gateway write the same events hundreds of times. Its subscribers then count as slow for a while. */
-        private boolean isThrottled() {
-            if (!isWaiting && !subscriber.session().allowance().takesEvents()) {
-                isWaiting = true;
-                services.timers().after(THROTTLE_MILLIS, () -> {
-                    isWaiting = false;
-                    sendAll();
-                });
-            }
-            return isWaiting;
         }
 
         private int sendSnapshot() {
@@ -228,7 +211,6 @@ final class FanOut implements FanOutScheduler.Job {
         }
 
         private int send(TextFrame frame) {
-            subscriber.session().allowance().onEventsSent(frame.length());
             subscriber.session().delivery().send(frame);
             return 1 + frame.length() / BYTES_PER_WRITE;
         }

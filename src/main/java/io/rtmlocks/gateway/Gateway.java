@@ -2,7 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.socket.ClientRefusalLog;
@@ -15,7 +15,8 @@ import io.rtmlocks.time.TimerWheel;
 record Gateway(
         GatewaySettings settings,
         Authenticator authenticator,
-        Allowances allowances,
+        Accounts accounts,
+        Admission admission,
         NodeBus bus,
         TimerWheel timers,
         GatewayMeters meters,

@@ -3,11 +3,11 @@ package io.rtmlocks.gateway;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
+import io.rtmlocks.gateway.socket.LimitReports;
 import io.rtmlocks.lock.EventKind;
 import io.rtmlocks.lock.Operation;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.Label.LoginResult;
-import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.Meters.Counters;
 import io.rtmlocks.telemetry.Metric;
@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Counts requests, logins, events and refusals. Looks each counter up once. */
+/** Counts requests, logins and events. Looks each counter up once. */
 final class GatewayMeters {
 
     private final Meters meters;
@@ -32,7 +32,7 @@ final class GatewayMeters {
     private final Timer deliveryLatency;
     private final Map<Operation, Timer> latencies = new EnumMap<>(Operation.class);
     private final Counters<LoginResult> logins;
-    private final Counters<Limit> refusals;
+    private final LimitReports limits;
     private final Counters<EventKind> eventsDelivered;
 
     // A counter of replies begins with its first one: most errors never occur.
@@ -42,7 +42,8 @@ final class GatewayMeters {
     private record Failure(String op, ErrorCode error) {}
 
     /** @param nowNanos the monotonic clock that the shards of this node use as well */
-    GatewayMeters(Meters meters, LongSupplier nowNanos) {
+    GatewayMeters(Meters meters, LimitReports limits, LongSupplier nowNanos) {
+        this.limits = limits;
         this.meters = meters;
         this.nowNanos = nowNanos;
         snapshotsRenewed = meters.counter(Metric.SNAPSHOTS_RENEWED);
@@ -53,7 +54,6 @@ final class GatewayMeters {
             latencies.put(operation, meters.histogram(Metric.COMMAND_SECONDS, operation.op()));
         }
         logins = meters.counters(Metric.LOGINS, LoginResult.class);
-        refusals = meters.counters(Metric.REFUSALS, Limit.class);
         eventsDelivered = meters.counters(Metric.EVENTS_DELIVERED, EventKind.class);
     }
 
@@ -94,8 +94,8 @@ final class GatewayMeters {
         logins.increment(result);
     }
 
-    void limitExceeded(Limit limit) {
-        refusals.increment(limit);
+    LimitReports limits() {
+        return limits;
     }
 
     void fellBehind() {

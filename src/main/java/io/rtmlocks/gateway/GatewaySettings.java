@@ -14,6 +14,7 @@ import java.util.List;
  * @param deliveryTimeoutMs after which a request fails that no shard has taken
  * @param replyTimeoutMs after which the outcome of a request that does not wait is unknown
  * @param resumesMax how many logins may be resuming their sessions at a time
+ * @param backlogMax the units of work that may be under way before the gateway counts as overloaded
  * @param fanOut how subscribers share the gateway's time
  */
 public record GatewaySettings(
@@ -23,10 +24,14 @@ public record GatewaySettings(
         int deliveryTimeoutMs,
         int replyTimeoutMs,
         int resumesMax,
+        int backlogMax,
         FanOutLimits fanOut) {
 
     /** Enough to keep the shards busy, and few enough that each finishes well within its timeout. */
     private static final int RESUMES_MAX = 400;
+
+    /** Some 3,000 plain requests: enough to keep the shards busy, and few enough that others are answered well within their timeout. */
+    private static final int BACKLOG_MAX = 6_000;
 
     /** With the times and limits of the service. */
     public GatewaySettings(Config config, int connectionsMax, List<String> resumeSecrets) {
@@ -37,6 +42,7 @@ public record GatewaySettings(
                 Times.DELIVERY_MILLIS,
                 Times.REPLY_MILLIS,
                 RESUMES_MAX,
+                BACKLOG_MAX,
                 FanOutLimits.STANDARD);
     }
 }

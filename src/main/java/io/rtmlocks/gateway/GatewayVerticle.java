@@ -5,8 +5,9 @@ import io.rtmlocks.api.HttpApi;
 import io.rtmlocks.api.SignOutService;
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.BufferBudget;
+import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
@@ -48,6 +49,7 @@ public final class GatewayVerticle extends VerticleBase {
      * @param pendingRequests requests without a reply, waits included
      * @param trackedRequests requests whose timeout runs
      * @param queuedLogins logins that wait for their turn
+     * @param overloaded 1 for each gateway that is
      */
     public record Counts(
             int connections,
@@ -57,7 +59,8 @@ public final class GatewayVerticle extends VerticleBase {
             int subscriptions,
             int pendingRequests,
             int trackedRequests,
-            int queuedLogins) {
+            int queuedLogins,
+            int overloaded) {
 
         /** Those of two gateways together. */
         public Counts plus(Counts other) {
@@ -69,7 +72,8 @@ public final class GatewayVerticle extends VerticleBase {
                     subscriptions + other.subscriptions,
                     pendingRequests + other.pendingRequests,
                     trackedRequests + other.trackedRequests,
-                    queuedLogins + other.queuedLogins);
+                    queuedLogins + other.queuedLogins,
+                    overloaded + other.overloaded);
         }
     }
 
@@ -99,7 +103,7 @@ public final class GatewayVerticle extends VerticleBase {
         }
     }
 
-    private static final long SWEEP_MILLIS = 250;
+    private static final long SWEEP_MILLIS = GatewayLoad.TICK_MILLIS;
 
     private final SharedState shared;
     private final TicketSigner tickets;
@@ -109,7 +113,6 @@ public final class GatewayVerticle extends VerticleBase {
     private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
     private Gateway gateway;
-    private WorkLimits workLimits;
     private RequestHandler requestHandler;
     private ShardMessageHandler shardMessageHandler;
     private RequestForwarder requestForwarder;
@@ -134,8 +137,8 @@ public final class GatewayVerticle extends VerticleBase {
         this.shared = shared;
         this.tickets = tickets;
         this.bus = bus;
-        meters = new GatewayMeters(shared.meters, shared.clocks.nanos());
         socketMeters = new SocketMeters(shared.meters, shared.clocks.nanos());
+        meters = new GatewayMeters(shared.meters, socketMeters.limits(), shared.clocks.nanos());
     }
 
     /**
@@ -151,7 +154,6 @@ public final class GatewayVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         gateway = createParts(shared.settings.config(), shared.clocks);
-        workLimits = new WorkLimits(gateway);
         requestHandler = new RequestHandler(gateway, tickets.verifier());
         requestForwarder = new RequestForwarder(gateway, () -> server.httpConnections());
         shardMessageHandler = new ShardMessageHandler(gateway, vertx, tickets, requestForwarder);
@@ -166,10 +168,9 @@ public final class GatewayVerticle extends VerticleBase {
                 this::onConnection);
         bus.registerGateway(context, shardMessageHandler);
         AlignedTimers sweeps = new AlignedTimers(vertx, shared.clocks.nanos());
-        sweeps.schedulePeriodic(SWEEP_MILLIS, this::sweep);
+        sweeps.scheduleMeasured(SWEEP_MILLIS, this::sweep);
         if (bus.isFirstGateway()) {
-            sweeps.schedulePeriodic(SWEEP_MILLIS, shared.limits.allowances().clock()::update);
-            sweeps.schedulePeriodic(Allowances.SWEEP_MILLIS, shared.limits.allowances()::sweep);
+            sweeps.schedulePeriodic(Accounts.SWEEP_MILLIS, shared.limits.accounts()::sweep);
         }
         return bus.open();
     }
@@ -186,8 +187,10 @@ public final class GatewayVerticle extends VerticleBase {
                 clocks,
                 this::onStreamStarted,
                 request -> shardMessageHandler.onRefused(request));
+        GatewayLoad load = new GatewayLoad(shared.settings.backlogMax(), clocks::monotonicMillis);
         Subscriptions subscriptions = new Subscriptions(
-                new ChannelFeeds(shardSender, meters, timers, context, shared.settings.fanOut(), bus.isFirstGateway()),
+                new ChannelFeeds(
+                        shardSender, meters, timers, context, shared.settings.fanOut(), load, bus.isFirstGateway()),
                 new SubscriptionLimits(config.limits(), meters),
                 shardSender,
                 meters,
@@ -198,7 +201,14 @@ public final class GatewayVerticle extends VerticleBase {
                 shared.settings,
                 (userId, token) ->
                         shared.authenticator.authenticate(userId, token).compose(signOuts::admit),
-                shared.limits.allowances(),
+                shared.limits.accounts(),
+                new Admission(
+                        shared.settings,
+                        shared.limits.accounts(),
+                        load,
+                        new Excuses(subscriptions, shardSender, timers.millis()),
+                        meters.limits(),
+                        shared.clients::get),
                 bus,
                 timers,
                 meters,
@@ -223,8 +233,9 @@ public final class GatewayVerticle extends VerticleBase {
         gateway.signOuts().onStreamStarted(shard);
     }
 
-    private void sweep() {
+    private void sweep(long lateMillis) {
         long nowMillis = gateway.timers().millis();
+        gateway.admission().onTick(nowMillis, lateMillis);
         gateway.shardSender().onTick(nowMillis);
         requestHandler.failLateRequests(nowMillis);
         shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
@@ -276,8 +287,8 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /** Those of the whole node. */
-    public Allowances allowances() {
-        return shared.limits.allowances();
+    public Accounts accounts() {
+        return shared.limits.accounts();
     }
 
     /** That of the whole node. */
@@ -296,7 +307,7 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private void onConnection(ClientSocket socket, boolean isOriginAllowed) {
-        ClientConnection connection = new ClientConnection(gateway, socket, workLimits, requestHandler, this::onClosed);
+        ClientConnection connection = new ClientConnection(gateway, socket, requestHandler, this::onClosed);
         connections.add(connection);
         int clients = shared.clients.incrementAndGet();
         connection.open();
@@ -328,7 +339,8 @@ public final class GatewayVerticle extends VerticleBase {
                 gateway.subscriptions().size(),
                 sessions.stream().mapToInt(session -> session.requests().size()).sum(),
                 requestHandler.trackedCount(),
-                gateway.logins().waitingCount());
+                gateway.logins().waitingCount(),
+                gateway.admission().isOverloaded() ? 1 : 0);
     }
 
     /** Call it once the verticle has started. */

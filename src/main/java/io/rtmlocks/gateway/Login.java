@@ -74,6 +74,11 @@ final class Login {
         isUrgent = frame.isUrgent();
     }
 
+    /** Whether the login has a resume token that this service has issued to its user. */
+    boolean isResume() {
+        return gateway.sessions().isIssuedTo(resumeToken, userId);
+    }
+
     /** @return completes when the token has been accepted or refused */
     Future<Access> start() {
         connection.socket().pauseReading();
@@ -91,7 +96,7 @@ final class Login {
 
     private void onAuthenticated(Access granted) {
         access = granted;
-        connection.socket().onLoggedIn(gateway.allowances().timeOfUser(userId));
+        connection.socket().onAuthenticated();
         if (isAbandoned()) {
             return;
         }
@@ -208,10 +213,17 @@ final class Login {
         }
     }
 
+    /** The {@link LoginQueue} makes this login wait. */
+    void onQueued() {
+        gateway.meters()
+                .limits()
+                .delayed(Limit.LOGIN_QUEUE, userId, connection.socket().remoteAddress());
+    }
+
     /** The login has waited too long for its turn. */
     void refuseAsOverloaded() {
         if (!isAbandoned()) {
-            gateway.meters().limitExceeded(Limit.LOGIN_QUEUE);
+            gateway.meters().limits().requestRefused(Limit.LOGIN_QUEUE, userId);
             refuse("too many sessions are resuming at this node: log in again after a pause", "OVERLOADED");
         }
     }

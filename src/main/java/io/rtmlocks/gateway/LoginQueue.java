@@ -44,6 +44,7 @@ final class LoginQueue {
             start(login);
         } else {
             (isUrgent ? urgent : others).add(new Waiting(login, timers.millis()));
+            login.onQueued();
         }
     }
 

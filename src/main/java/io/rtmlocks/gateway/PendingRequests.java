@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.Request;
+import io.rtmlocks.version.FormatVersion;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +27,7 @@ final class PendingRequests {
     private final Set<Long> unknownOutcomes = new LinkedHashSet<>();
 
     private long highestEarlierId;
+    private @Nullable Request latestAcquire;
 
     int size() {
         return byId.size();
@@ -43,6 +46,20 @@ final class PendingRequests {
         return byId.get(id);
     }
 
+    /** @return the latest acquire of this lock that has no reply yet, or null */
+    @Nullable
+    PendingRequest pendingAcquireOf(ChannelKey channel, String lockName) {
+        PendingRequest latest = null;
+        for (PendingRequest each : byId.values()) {
+            if (each.request instanceof Request.AcquireLock acquire
+                    && acquire.channel().equals(channel)
+                    && acquire.names(lockName)) {
+                latest = each;
+            }
+        }
+        return latest;
+    }
+
     /** Adds a request of the client, in place of an earlier one with its id. */
     PendingRequest add(long id, Request request, long receivedNanos) {
         PendingRequest earlier = byId.get(id);
@@ -51,7 +68,15 @@ final class PendingRequests {
                 || (earlier != null && !earlier.isSurelyNotApplied());
         PendingRequest pending = new PendingRequest(id, request, isPossiblyApplied, receivedNanos);
         byId.put(id, pending);
+        latestAcquire = request instanceof Request.AcquireLock ? request : latestAcquire;
         return pending;
+    }
+
+    /** Whether the latest acquire of the session, answered or not, was for the lock that this request names. */
+    boolean repeatsLatestAcquire(Request request) {
+        return latestAcquire != null
+                && latestAcquire.channel().equals(request.channel())
+                && latestAcquire.names(request.lockName());
     }
 
     /** Adds a wait that began at another node, unless the client has repeated it here. */
@@ -115,6 +140,7 @@ final class PendingRequests {
         private final long receivedNanos;
         private @Nullable Request forShard;
         private Runnable afterReply = () -> {};
+        private long outputBytesMax;
         private boolean isQueued;
         private boolean hasReply;
         private boolean isRightRevoked;
@@ -164,6 +190,16 @@ final class PendingRequests {
 
         long receivedNanos() {
             return receivedNanos;
+        }
+
+        void onAdmitted(Admission.Admitted admitted) {
+            outputBytesMax = admitted.outputBytesMax();
+            afterReply(admitted.onDone());
+        }
+
+        /** @param version that of the shard */
+        long outputBytesMax(int version) {
+            return version >= FormatVersion.OUTPUT_LIMIT ? outputBytesMax : 0;
         }
 
         void afterReply(Runnable action) {

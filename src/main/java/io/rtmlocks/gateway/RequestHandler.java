@@ -4,9 +4,6 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.TicketVerifier;
-import io.rtmlocks.budget.Allowance;
-import io.rtmlocks.budget.Cost;
-import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.lock.Metadata;
@@ -29,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the requests for channels, sends them to their shards, and fails those that get no reply in time.
  *
- * <p>Checks in the order of protocol.md §4, after login, shape and {@link WorkLimits}: names, other parameters, right. The shard checks
+ * <p>Checks in the order of protocol.md §4, after login, shape and {@link Admission}: names, other parameters, right. The shard checks
  * the rest: whether the lock exists, and who owns it.
  *
  * <p>A request that no shard has taken fails as not applied; at once, while its shard has no leader. Any other fails with an unknown
@@ -46,7 +43,6 @@ final class RequestHandler {
     private final ShardSender shardSender;
     private final Subscriptions subscriptions;
     private final GatewayMeters meters;
-    private final GatewayLimits limits;
     private final TicketVerifier tickets;
 
     /** The requests whose timeout runs, in the order in which they came. */
@@ -60,41 +56,32 @@ final class RequestHandler {
         this.shardSender = gateway.shardSender();
         this.subscriptions = gateway.subscriptions();
         this.meters = gateway.meters();
-        this.limits = gateway.config().limits();
         this.tickets = tickets;
     }
 
-    void onRequest(ClientConnection connection, ClientSession session, RequestFrame frame, int frameLength)
+    /**
+     * @param cost of the frame
+     * @return whether the request is under way, and has been charged for; otherwise it has been refused
+     */
+    boolean onRequest(ClientConnection connection, ClientSession session, RequestFrame frame, int frameLength, int cost)
             throws BadFrameException {
         long receivedMillis = connection.socket().lastReceivedMillis();
-        boolean hasDeposit = WorkLimits.listsAllLocks(frame);
-        PendingRequest pending = null;
-        try {
-            Request request = authorize(connection, session.access(), frame);
-            if (request != null
-                    && canBePending(connection, session, frame, request)
-                    && isStorable(connection, frame, request)) {
-                pending = session.requests().add(frame.id(), request, meters.nowNanos());
-            }
-        } finally {
-            if (pending == null && hasDeposit) {
-                session.allowance().charge(-Cost.DEPOSIT);
-            }
+        Request request = authorize(connection, session.access(), frame);
+        if (request == null
+                || !canBePending(connection, session, frame, request)
+                || !isStorable(connection, session, frame, request)) {
+            return false;
         }
-        if (pending != null) {
-            countUntilReply(connection.socket(), session.allowance(), pending, hasDeposit, frameLength);
-            track(new TrackedRequest(connection, session, pending, receivedMillis));
-            subscriptions.submit(session, pending, frame.isCompact());
-        }
+        PendingRequest pending = session.requests().add(frame.id(), request, meters.nowNanos());
+        pending.onAdmitted(gateway.admission().begin(session.account(), request, cost));
+        countUntilReply(connection.socket(), pending, frameLength);
+        track(new TrackedRequest(connection, session, pending, receivedMillis));
+        subscriptions.submit(session, pending, frame.isCompact());
+        return true;
     }
 
-    /** A large request counts towards the buffer budget until its reply, and a deposit is returned then. */
-    private static void countUntilReply(
-            ClientSocket socket, Allowance allowance, PendingRequest pending, boolean hasDeposit, int frameLength) {
-        if (hasDeposit) {
-            allowance.onReadStarted();
-            pending.afterReply(allowance::onReadEnded);
-        }
+    /** A large request counts towards the buffer budget until its reply. */
+    private static void countUntilReply(ClientSocket socket, PendingRequest pending, int frameLength) {
         if (frameLength >= LARGE_FRAME_BYTES) {
             long bytes = (long) DECODED_FACTOR * frameLength;
             socket.addRequestBytes(bytes);
@@ -123,24 +110,27 @@ final class RequestHandler {
             connection.fail(frame, ErrorCode.MALFORMED, "another pending request has this id: use a new one");
             return false;
         }
-        if (earlier == null && session.requests().size() >= limits.inFlightPerSession()) {
+        if (earlier == null && !gateway.admission().hasRoomFor(session, request)) {
             String reason = "too many requests in flight (limits.inFlightPerSession): wait for some replies first";
             connection.refuseForRate(
-                    frame, new WorkLimits.Refusal(Limit.IN_FLIGHT_PER_SESSION, reason, "TOO_MANY_IN_FLIGHT", 0));
+                    session,
+                    frame,
+                    new Admission.Refusal(Limit.IN_FLIGHT_PER_SESSION, reason, "TOO_MANY_IN_FLIGHT", 0));
             return false;
         }
         return true;
     }
 
     /** Refuses a write that no storage could take, in the words of the shard. */
-    private boolean isStorable(ClientConnection connection, RequestFrame frame, Request request) {
+    private boolean isStorable(
+            ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
         Reply refusal = Metadata.validate(request, gateway.config().lockTable().metadataBytesMax());
         if (refusal == null) {
             return true;
         }
         Rejection rejection = Objects.requireNonNull(refusal.rejection());
         if (rejection.kind() == Rejection.Kind.METADATA_TOO_LARGE) {
-            meters.limitExceeded(Limit.METADATA_BYTES);
+            meters.limits().requestRefused(Limit.METADATA_BYTES, session.userId());
         }
         meters.countReply(frame.operation(), ErrorCode.of(rejection.kind()));
         StampedReply reply = new StampedReply(gateway.timers().utcMillis(), refusal);

@@ -7,9 +7,12 @@ import io.rtmlocks.lock.GrantRef;
 import io.rtmlocks.lock.LockView;
 import io.rtmlocks.wire.LoginOptions;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionGrants {
 
-    private final Map<GrantRef, Integer> shardsByGrant = new HashMap<>();
+    private static final Comparator<GrantRef> BY_LOCK = (one, other) -> {
+        int order = one.channel().name().compareTo(other.channel().name());
+        order = order != 0
+                ? order
+                : one.channel().type().compareTo(other.channel().type());
+        order = order != 0 ? order : one.lockName().compareTo(other.lockName());
+        return order != 0 ? order : Long.compare(one.fencingToken(), other.fencingToken());
+    };
+
+    private final NavigableMap<GrantRef, Integer> shardsByGrant = new TreeMap<>(BY_LOCK);
 
     /** The bootstrap in which each shard last confirmed the session. */
     private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
@@ -64,7 +76,21 @@ final class SessionGrants {
     }
 
     Stream<GrantRef> in(ChannelKey channel) {
-        return shardsByGrant.keySet().stream().filter(grant -> grant.channel().equals(channel));
+        return Stream.iterate(
+                shardsByGrant.ceilingKey(new GrantRef(channel, "", 0)),
+                grant -> grant != null && grant.channel().equals(channel),
+                shardsByGrant::higherKey);
+    }
+
+    /** @return null unless the session owns the lock */
+    @Nullable
+    GrantRef find(ChannelKey channel, String lockName) {
+        GrantRef next = shardsByGrant.ceilingKey(new GrantRef(channel, lockName, 0));
+        return next != null && next.channel().equals(channel) && next.lockName().equals(lockName) ? next : null;
+    }
+
+    int size() {
+        return shardsByGrant.size();
     }
 
     /** @return null when they are too many */

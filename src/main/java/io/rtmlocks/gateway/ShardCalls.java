@@ -68,6 +68,7 @@ final class ShardCalls {
 
     private record Attempt(
             Command.ClientRequest command,
+            String senderId,
             boolean hasKey,
             PendingRequest pending,
             long receivedMillis,
@@ -92,7 +93,7 @@ final class ShardCalls {
     }
 
     /** See {@link io.rtmlocks.api.Backend#call}. */
-    Future<Reply> call(Caller caller, String userId, Request request, boolean hasKey) {
+    Future<Reply> call(Caller caller, String userId, Request request, boolean hasKey, Admission.Admitted admitted) {
         if (isDraining) {
             return Future.failedFuture(
                     new Problem(ErrorCode.UNAVAILABLE, "this node is stopping: send the request to another one"));
@@ -110,10 +111,12 @@ final class ShardCalls {
         Call call = new Call(userId, address, retentionMillis, blockMillis);
         Attempt attempt = new Attempt(
                 new Command.ClientRequest(caller, request, call),
+                admitted.userId(),
                 hasKey,
                 new PendingRequest(caller.requestId(), request, false, meters.nowNanos()),
                 timers.millis(),
                 Promise.promise());
+        attempt.pending.onAdmitted(admitted);
         attemptsBySession.computeIfAbsent(sessionId, id -> new ArrayList<>(1)).add(attempt);
         shardSender.send(attempt.command, attempt.pending);
         return attempt.reply.future();
@@ -131,6 +134,12 @@ final class ShardCalls {
                 : attempts.stream()
                         .filter(each -> isMeant.test(each.command.caller()))
                         .toList();
+    }
+
+    /** @return the user who has sent a call; empty if it has ended */
+    String userOf(String sessionId) {
+        List<Attempt> attempts = attemptsBySession.get(sessionId);
+        return attempts == null ? "" : attempts.get(0).senderId;
     }
 
     private List<Attempt> all() {
@@ -169,6 +178,9 @@ final class ShardCalls {
         }
         Reply reply = effect.stampedReply().reply();
         Rejection rejection = reply.rejection();
+        if (rejection != null) {
+            meters.limits().onRejected(rejection, userOf(effect.sessionId()));
+        }
         Rejection.Cause cause = rejection == null || rejection.detail() == null
                 ? null
                 : rejection.detail().cause();
@@ -279,6 +291,7 @@ final class ShardCalls {
     }
 
     private void remove(Attempt attempt, @Nullable ErrorCode error) {
+        attempt.pending.onReply();
         behindBarrier.remove(attempt.command.caller());
         attemptsBySession.computeIfPresent(attempt.command.sessionId(), (id, attempts) -> {
             attempts.remove(attempt);

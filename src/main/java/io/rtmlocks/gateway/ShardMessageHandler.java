@@ -38,6 +38,33 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
     private static final String GRANTS_HELD_REASON =
             "the service lost most of its disks and grants no locks until all earlier grants have expired: try again later";
 
+    /** Why a leader does not take a request, named as {@code detail.cause}. */
+    private enum Shortage {
+        OVERLOADED(Limit.SHARD_BACKLOG, ErrorCode.UNAVAILABLE, "the service is overloaded: try again after a pause"),
+        DISK_FULL(
+                Limit.DISK_SPACE,
+                ErrorCode.UNAVAILABLE,
+                "the service's disk is full: try again once space has been freed"),
+        STATE_FULL(
+                Limit.STATE_BYTES,
+                ErrorCode.FAILED,
+                "the service has no room for another session (limits.stateBytes): try again later");
+
+        private final Limit limit;
+        private final ErrorCode code;
+        private final String reason;
+
+        Shortage(Limit limit, ErrorCode code, String reason) {
+            this.limit = limit;
+            this.code = code;
+            this.reason = reason;
+        }
+
+        static Shortage of(Effect.NotAccepted effect) {
+            return effect.isOverloaded() ? OVERLOADED : effect.isStateFull() ? STATE_FULL : DISK_FULL;
+        }
+    }
+
     private final Gateway gateway;
     private final SessionRegistry sessions;
     private final ShardSender shardSender;
@@ -164,6 +191,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (pending.isRightRevoked() && !(pending.isWaitingAcquire() && rejection == null)) {
             refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
         } else if (rejection != null) {
+            gateway.meters().limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
         } else if (pending.request().operation() == Operation.GET_TICKET) {
             sendTicket(session, pending, stampedReply);
@@ -231,15 +259,14 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
      */
     @Override
     public void notAccepted(Effect.NotAccepted effect) {
-        String cause = effect.isOverloaded() ? "OVERLOADED" : "DISK_FULL";
-        String reason = effect.isOverloaded()
-                ? "the service is overloaded: try again after a pause"
-                : "the service's disk is full: try again once space has been freed";
-        if (effect.isOverloaded()) {
-            gateway.meters().limitExceeded(Limit.SHARD_BACKLOG);
-        }
-        gateway.calls().onNotApplied(effect.sessionId(), effect.requestId(), reason, cause);
+        Shortage shortage = Shortage.of(effect);
         ClientSession session = sessions.byId(effect.sessionId());
+        String userId = session == null ? gateway.calls().userOf(effect.sessionId()) : session.userId();
+        gateway.meters().limits().requestRefused(shortage.limit, userId);
+        if (shortage == Shortage.OVERLOADED) {
+            gateway.admission().charge(gateway.accounts().ofUser(userId), Cost.SHED);
+        }
+        gateway.calls().onNotApplied(effect.sessionId(), effect.requestId(), shortage.reason, shortage.name());
         PendingRequest pending = session == null ? null : session.requests().complete(effect.requestId());
         if (session == null || pending == null) {
             return;
@@ -249,7 +276,12 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         if (isOutcomeUnknown) {
             session.requests().markOutcomeUnknown(effect.requestId());
         }
-        refuse(session, pending, isOutcomeUnknown ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAVAILABLE, reason, cause);
+        refuse(
+                session,
+                pending,
+                isOutcomeUnknown ? ErrorCode.OUTCOME_UNKNOWN : shortage.code,
+                shortage.reason,
+                shortage.name());
     }
 
     /** The request was not sent, see {@link ShardStream}. On a later connection the client repeats it, and that may succeed. */
@@ -271,16 +303,12 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
     private void complete(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
         Operation operation = pending.request().operation();
         gateway.meters().countReply(operation, error);
-        session.allowance().settle(Cost.ofBytesOut(frame.length()));
+        gateway.admission().settle(session.account(), Cost.ofBytesOut(frame.length()));
         gateway.subscriptions().beforeReply(session, pending.request().channel());
         if (pending.isWaitingAcquire()) {
             session.delivery().sendFirst(frame);
         } else {
-            long elapsedNanos = batchReceivedNanos - pending.receivedNanos();
-            gateway.meters().recordLatency(operation, elapsedNanos);
-            if (error == null && (operation == Operation.ACQUIRE_LOCK || operation == Operation.RELEASE_LOCK)) {
-                gateway.allowances().clock().onReply(elapsedNanos);
-            }
+            gateway.meters().recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
             session.delivery().sendIfConnected(frame);
         }
         gateway.subscriptions().onReply(session, pending, error != null);
@@ -338,7 +366,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         int cost = gateway.subscriptions().feeds().onEvent(effect.event(), batchCommittedNanos);
         String publisher = effect.event().publisher();
         if (cost > 0 && !publisher.isEmpty() && !publisher.equals(NameRules.OPERATOR)) {
-            gateway.allowances().ofUser(publisher).settle(cost);
+            gateway.admission().settle(gateway.accounts().ofUser(publisher), cost);
         }
     }
 

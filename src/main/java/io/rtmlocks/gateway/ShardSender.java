@@ -107,18 +107,17 @@ final class ShardSender {
         if (session.shards().register(shard)) {
             announceOnline(session, shard);
         }
-        long requestId = pending == null ? 0 : pending.id();
-        add(
-                shard,
-                new Command.ClientRequest(
-                        session.caller(requestId),
-                        request.forVersion(stream(shard).version())),
-                pending);
+        Caller caller = session.caller(pending == null ? 0 : pending.id());
+        int version = stream(shard).version();
+        long outputBytesMax = pending == null ? 0 : pending.outputBytesMax(version);
+        add(shard, new Command.ClientRequest(caller, request.forVersion(version), null, outputBytesMax), pending);
     }
 
     /** Sends or repeats a call. */
     void send(Command.ClientRequest call, PendingRequest pending) {
-        add(shardOf(call.request().channel()), call, pending);
+        int shard = shardOf(call.request().channel());
+        long outputBytesMax = pending.outputBytesMax(stream(shard).version());
+        add(shard, new Command.ClientRequest(call.caller(), call.request(), call.call(), outputBytesMax), pending);
     }
 
     /** Tells the shard of a call that its attempt is over. */

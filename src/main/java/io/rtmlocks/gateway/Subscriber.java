@@ -196,7 +196,7 @@ final class Subscriber {
         FirstSnapshot served = first;
         leaveState(State.CURRENT);
         TextFrame snapshot = frames.framesFor(options, isRenewing());
-        session.allowance().settle(Cost.ofBytesOut(snapshot.length()));
+        services.load().charge(session.account().allowance(), Cost.ofBytesOut(snapshot.length()));
         cursor = feed.fanOutFor(options).join(this, snapshot, frames.snapshot().seq());
         first = null;
         if (served != null) {

@@ -17,12 +17,12 @@ record SubscriptionLimits(GatewayLimits limits, GatewayMeters meters) {
     @Nullable
     String add(ClientSession session, int sessionCount) {
         if (sessionCount >= limits.subscriptionsPerSession()) {
-            meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_SESSION);
+            meters.limits().requestRefused(Limit.SUBSCRIPTIONS_PER_SESSION, session.userId());
             return "the session has " + sessionCount
                     + " subscriptions, the most that limits.subscriptionsPerSession allows: unsubscribe from a channel first";
         }
-        if (!session.allowance().addSubscription(limits.subscriptionsPerUser())) {
-            meters.limitExceeded(Limit.SUBSCRIPTIONS_PER_USER);
+        if (!session.account().addSubscription(limits.subscriptionsPerUser())) {
+            meters.limits().requestRefused(Limit.SUBSCRIPTIONS_PER_USER, session.userId());
             return "your sessions have " + limits.subscriptionsPerUser()
                     + " subscriptions, the most that limits.subscriptionsPerUser allows: unsubscribe from a channel first";
         }

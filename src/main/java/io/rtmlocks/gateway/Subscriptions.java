@@ -97,6 +97,10 @@ final class Subscriptions {
         return bySession.values().stream().mapToInt(Map::size).sum();
     }
 
+    boolean has(ClientSession session, ChannelKey channel) {
+        return channelsOf(session).containsKey(channel);
+    }
+
     private Map<ChannelKey, Subscription> channelsOf(ClientSession session) {
         return bySession.getOrDefault(session, Map.of());
     }
@@ -221,7 +225,7 @@ final class Subscriptions {
             if (ofSession.isEmpty()) {
                 bySession.remove(subscription.session);
             }
-            subscription.session.allowance().removeSubscription();
+            subscription.session.account().removeSubscription();
             subscription.subscriber.close();
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import java.util.Set;
+import io.rtmlocks.version.FormatVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Calls {
-
-    private static final Set<Operation> FREEING =
-            Set.of(Operation.REVOKE_LOCK, Operation.REMOVE_LOCK, Operation.REMOVE_METADATA);
 
     private final Command.ClientRequest command;
     private final Caller caller;
@@ -77,19 +74,26 @@ final class Calls {
             new RequestExecution(visitor, context).execute(request);
         } else if (blocks.refuses(call, context.moment.utcMillis())) {
             refuse(Rejection.of(Rejection.Kind.FORBIDDEN, "the user '" + call.userId() + "' has been signed out"));
+        } else if (isTakerBanned(request)) {
+            refuse(Rejection.of(Rejection.Kind.FORBIDDEN, "the user who takes this lease has been banned"));
         } else if (noRoom != null) {
             refuse(noRoom);
         } else if (known != null || StateAdmission.admitsSession(call.userId(), context.sessions, context.ledger)) {
             run(known == null ? addSession() : known);
-        } else if (keepsOrFrees(request)) {
+        } else if (Demand.of(request, Demand.Holdings.NONE) != Demand.GROWTH) {
             runWithoutRoom(visitor);
         } else {
             refuse(context.ledger.isAtShare(call.userId()) ? Rejection.shareFull() : Rejection.stateFull());
         }
     }
 
-    private static boolean keepsOrFrees(Request request) {
-        return request instanceof Request.OfLease || FREEING.contains(request.operation());
+    /** Its gateway may not have heard of the ban yet. */
+    private boolean isTakerBanned(Request request) {
+        Lease lease =
+                request instanceof Request.AcquireLock acquire ? acquire.terms().lease() : null;
+        return lease != null
+                && context.knows(FormatVersion.TAKER_EVICTION)
+                && blocks.bans(lease.takenBy(), context.moment.utcMillis());
     }
 
     private Session addSession() {

@@ -61,11 +61,17 @@ public sealed interface Command {
      * A request with its sender.
      *
      * @param call null for the request of a session that has logged in
+     * @param outputBytesMax the leader refuses the request if {@link LockTable#outputBytesOf} is more; 0 for no limit. Tables ignore it
      */
     record ClientRequest(
             Caller caller,
             Request request,
-            @Since(15) @Nullable Call call) implements Command {
+            @Since(15) @Nullable Call call,
+            @Since(16) long outputBytesMax) implements Command {
+
+        public ClientRequest(Caller caller, Request request, @Nullable Call call) {
+            this(caller, request, call, 0);
+        }
 
         public ClientRequest(Caller caller, Request request) {
             this(caller, request, null);

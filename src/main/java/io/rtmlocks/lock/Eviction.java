@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.version.FormatVersion;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -14,9 +16,16 @@ final class Eviction {
 
     private Eviction() {}
 
-    /** Logs out each session of the user that is online or has something. Its gateway hears of it as if it had asked for that. */
+    /**
+     * Logs out each session of the user that is online or has something, and the leases that the user has taken for others. A gateway hears
+     * of it as if it had asked for that.
+     */
     static void ofUser(UserBlock block, Sessions sessions, ApplyContext context) {
-        for (Session session : sessions.ofUser(block.userId())) {
+        List<Session> evicted = new ArrayList<>(sessions.ofUser(block.userId()));
+        if (context.knows(FormatVersion.TAKER_EVICTION)) {
+            evicted.addAll(sessions.delegatedBy(block.userId()));
+        }
+        for (Session session : evicted) {
             if (session.online || !session.ownedLocks.isEmpty() || !session.waiters.isEmpty()) {
                 sessions.logout(new Command.SessionLogout(session.id, session.epoch, block.revocation()), context);
                 context.effects.add(sessions.offlineApplied(session.id, session.epoch));

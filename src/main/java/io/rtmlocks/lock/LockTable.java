@@ -311,6 +311,21 @@ public final class LockTable {
         return waiter == null ? null : waiter.toWait();
     }
 
+    public Demand demandOf(Command.ClientRequest command) {
+        return Demand.of(command.request(), new SessionHoldings(sessions.get(command.sessionId()), channels, sessions));
+    }
+
+    /** Roughly the size of the locks or the storage that a request {@linkplain Request#copiesChannel copies}. */
+    public long outputBytesOf(Request request) {
+        Channel channel = channels.getNonEmpty(request.channel());
+        if (channel == null) {
+            return 0;
+        }
+        return request.operation().isStorage()
+                ? channel.metadata.outputBytes()
+                : (long) LockView.BYTES * channel.locks.size();
+    }
+
     /** Whether the session owns a lock or waits for one. */
     public boolean ownsOrWaits(String sessionId) {
         Session session = sessions.get(sessionId);

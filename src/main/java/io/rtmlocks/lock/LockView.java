@@ -27,6 +27,9 @@ public record LockView(
         List<OwnerView> holders)
         implements Described {
 
+    /** Roughly the heap that a view takes on its way to a client. */
+    static final int BYTES = 400;
+
     /** How many waiters {@code queue} shows at most. */
     static final int QUEUE_SHOWN_MAX = 100;
 

@@ -26,6 +26,8 @@ public final class Metadata {
 
     private static final int KEY_LENGTH_MAX = 32;
 
+    private static final int ITEM_OUTPUT_BYTES = 200;
+
     /** The reply and every event carry all items, and a short item takes ten times its size there. This bounds them. */
     private static final int KEYS_MAX = 500;
 
@@ -163,6 +165,13 @@ public final class Metadata {
 
     private static boolean isLegalKey(String key) {
         return !key.isEmpty() && key.length() <= KEY_LENGTH_MAX && key.chars().allMatch(c -> c >= ' ' && c <= '~');
+    }
+
+    /** Roughly the heap that a copy of all items takes on its way to a client. */
+    long outputBytes() {
+        return items.values().stream()
+                .mapToLong(item -> ITEM_OUTPUT_BYTES + item.value.length())
+                .sum();
     }
 
     private static long bytes(Map<String, Item> items) {

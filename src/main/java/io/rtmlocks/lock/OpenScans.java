@@ -16,7 +16,7 @@ import java.util.Set;
  * ---------------------------------------------+---------------------------------------------------------
  * a request                                    | its session and its channel
  * another command about a session              | the session, and the channels in which it owns or waits
- * the block of a user                          | the same for each session of the user
+ * the block of a user                          | the same for each session and each lease of the user
  * a deadline that runs, or moves to a new time | its session, or the channel of its lock
  * {@link Settlement}                           | each channel in which it may grant, or look for circles
  * </pre>
@@ -56,6 +56,7 @@ final class OpenScans {
             beforeChange(client.request().channel());
         } else if (command instanceof Command.UserBlocked blocked) {
             sessions.ofUser(blocked.block().userId()).forEach(this::beforeChangeOfAll);
+            sessions.delegatedBy(blocked.block().userId()).forEach(this::beforeChangeOfAll);
         } else if (session != null) {
             beforeChangeOfAll(session);
         }

@@ -57,6 +57,11 @@ public enum Operation {
         return failureName;
     }
 
+    /** Whether it makes a {@link Request}. The others concern only the session. */
+    public boolean concernsChannel() {
+        return compareTo(SUBSCRIBE) >= 0;
+    }
+
     /** Whether the operation works on channel storage, which has error codes of its own (protocol.md §6). */
     public boolean isStorage() {
         return compareTo(SET_METADATA) >= 0 && compareTo(GET_METADATA) <= 0;
@@ -70,7 +75,7 @@ public enum Operation {
         };
     }
 
-    /** Whether the operation adds something, so that a full disk does not take it. */
+    /** Whether the operation can add something; {@link Demand} says whether a request does. */
     public boolean needsSpace() {
         return switch (this) {
             case SET_LOCK, ACQUIRE_LOCK, ASK_FOR_LOCK, SET_METADATA, UPDATE_METADATA -> true;

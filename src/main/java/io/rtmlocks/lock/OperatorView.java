@@ -44,7 +44,7 @@ public final class OperatorView {
      * The filter of a list.
      *
      * @param channel only this channel, null for all
-     * @param text part of the name of the channel, of the lock or of its owner; empty for all
+     * @param text part of the name of the channel, of the lock, of its owner, or of the user who has leased it; empty for all
      * @param heldOnly only locks that have an owner
      * @param after only entries after this position, null for all
      * @param entriesMax how many entries are returned
@@ -83,9 +83,16 @@ public final class OperatorView {
      *
      * @param gateway the address of the node that has the session's connection
      * @param message the message of a waiter to the owner, or an empty text
+     * @param takenBy the user who has asked for a lease; empty unless it is one
      */
     public record SessionSummary(
-            String userId, String sessionId, String gateway, boolean online, long sinceUtcMillis, String message)
+            String userId,
+            String sessionId,
+            String gateway,
+            boolean online,
+            long sinceUtcMillis,
+            String message,
+            String takenBy)
             implements Described {
         @Override
         public void describe(FieldWriter out) {
@@ -94,7 +101,8 @@ public final class OperatorView {
                     .text("node", gateway)
                     .flag("online", online)
                     .number("since", sinceUtcMillis)
-                    .optionalText("message", message);
+                    .optionalText("message", message)
+                    .optionalText("takenBy", takenBy);
         }
     }
 
@@ -266,7 +274,9 @@ public final class OperatorView {
         return text.isEmpty()
                 || lock.channelKey().name().contains(text)
                 || lock.name().contains(text)
-                || lock.owners.toList().stream().anyMatch(owner -> owner.session.userId.contains(text));
+                || lock.owners.toList().stream()
+                        .anyMatch(owner -> owner.session.userId.contains(text)
+                                || takerOf(owner.terms).contains(text));
     }
 
     /**
@@ -281,13 +291,19 @@ public final class OperatorView {
         List<SessionSummary> queue = lock.queue.stream()
                 .limit(LockView.QUEUE_SHOWN_MAX)
                 .map(each -> sessionSummary(
-                        each.session, each.session.online, each.since().utcMillis(), each.message))
+                        each.session,
+                        each.terms,
+                        each.session.online,
+                        each.since().utcMillis(),
+                        each.message))
                 .toList();
         Owner owner = lock.owner();
         Deadline removal = owner == null ? lock.removal : null;
         return new LockDetail(
                 new LockSummary(key, LockView.of(lock, null, null, nowMillis)),
-                owner == null ? null : sessionSummary(owner.session, owner.isOnline(), owner.sinceUtcMillis, ""),
+                owner == null
+                        ? null
+                        : sessionSummary(owner.session, owner.terms, owner.isOnline(), owner.sinceUtcMillis, ""),
                 removal == null ? -1 : Math.max(0, removal.dueMillis() - nowMillis),
                 queue);
     }
@@ -312,7 +328,13 @@ public final class OperatorView {
                 .toList();
     }
 
-    private static SessionSummary sessionSummary(Session session, boolean online, long sinceUtcMillis, String message) {
-        return new SessionSummary(session.userId, session.id, session.gateway, online, sinceUtcMillis, message);
+    private static SessionSummary sessionSummary(
+            Session session, GrantTerms terms, boolean online, long sinceUtcMillis, String message) {
+        return new SessionSummary(
+                session.userId, session.id, session.gateway, online, sinceUtcMillis, message, takerOf(terms));
+    }
+
+    private static String takerOf(GrantTerms terms) {
+        return terms.lease() == null ? "" : terms.lease().takenBy();
     }
 }

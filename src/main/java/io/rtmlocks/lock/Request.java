@@ -50,6 +50,13 @@ public sealed interface Request {
         return terms != null && !terms.isOwn();
     }
 
+    /** Whether the reply, or an event, has all locks or the whole storage of the channel. */
+    default boolean copiesChannel() {
+        return this instanceof GetLock read
+                ? read.lockName.isEmpty() && read.only.isEmpty()
+                : operation().isStorage();
+    }
+
     /** The request without the fields that a table of this version would have to ignore. */
     default Request forVersion(int version) {
         return this;

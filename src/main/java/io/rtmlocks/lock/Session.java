@@ -94,12 +94,14 @@ final class Session implements Deadline.Subject {
     void addGrant(Owner owner) {
         ownedLocks.put(owner.lock, owner);
         usage.locks++;
+        usage.delegated.count(this, owner.terms, 1);
         charge(StateBytes.of(owner));
     }
 
     void removeGrant(Owner owner) {
         ownedLocks.remove(owner.lock);
         usage.locks--;
+        usage.delegated.count(this, owner.terms, -1);
         charge(-StateBytes.of(owner));
     }
 
@@ -150,6 +152,7 @@ final class Session implements Deadline.Subject {
     void addWaiter(Waiter waiter) {
         waiters.put(waiter.requestId, waiter);
         usage.waiters += waiter.locks.size();
+        usage.delegated.count(this, waiter.terms, 1);
         charge(StateBytes.of(waiter));
         waiter.lock.channel().totals.waiters += waiter.locks.size();
         waiter.lock.channel().waitCounts.merge(this, 1, Integer::sum);
@@ -158,6 +161,7 @@ final class Session implements Deadline.Subject {
     void removeWaiter(Waiter waiter) {
         waiters.remove(waiter.requestId);
         usage.waiters -= waiter.locks.size();
+        usage.delegated.count(this, waiter.terms, -1);
         charge(-StateBytes.of(waiter));
         waiter.lock.channel().totals.waiters -= waiter.locks.size();
         waiter.lock.channel().waitCounts.computeIfPresent(this, (session, count) -> count == 1 ? null : count - 1);
@@ -207,11 +211,13 @@ final class Session implements Deadline.Subject {
     static final class Usage {
         final String userId;
         final StateLedger ledger;
+        final DelegatedLeases delegated;
         final Set<Session> sessions = new LinkedHashSet<>(2);
         int locks;
         int waiters;
 
-        Usage(String userId, StateLedger ledger) {
+        Usage(String userId, StateLedger ledger, DelegatedLeases delegated) {
+            this.delegated = delegated;
             this.userId = userId;
             this.ledger = ledger;
         }

@@ -61,6 +61,7 @@ final class Sessions {
     private final OrderedMap<String, Session> byId = new OrderedMap<>();
     private final Map<String, Integer> onlineCountsByGateway = new HashMap<>();
     private final Map<String, Session.Usage> usageByUser = new HashMap<>();
+    private final DelegatedLeases delegated = new DelegatedLeases();
     private final LockRules rules;
     private final TableClock clock;
     private final StateLedger ledger;
@@ -102,11 +103,16 @@ final class Sessions {
         return usage == null ? List.of() : List.copyOf(usage.sessions);
     }
 
+    /** @return a copy of the sessions of other users for which this user has taken a lease, or waits for one */
+    List<Session> delegatedBy(String userId) {
+        return delegated.takenBy(userId);
+    }
+
     /** @return a new session, which is offline */
     Session add(String sessionId, String userId, long epoch, String gateway) {
         Session session = new Session(
                 sessionId,
-                usageByUser.computeIfAbsent(userId, user -> new Session.Usage(user, ledger)),
+                usageByUser.computeIfAbsent(userId, user -> new Session.Usage(user, ledger, delegated)),
                 epoch,
                 gateway,
                 clock);
@@ -124,7 +130,11 @@ final class Sessions {
     /** @return a session that only gets a reply, and that the table does not keep */
     Session unregistered(Caller caller, Call call) {
         return new Session(
-                caller.sessionId(), new Session.Usage(call.userId(), ledger), caller.epoch(), call.gateway(), clock);
+                caller.sessionId(),
+                new Session.Usage(call.userId(), ledger, delegated),
+                caller.epoch(),
+                call.gateway(),
+                clock);
     }
 
     /** @return the session if it may send requests in this epoch, else null */

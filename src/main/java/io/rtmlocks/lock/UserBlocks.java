@@ -60,11 +60,20 @@ public final class UserBlocks {
     /** A backend cannot act for a user who is banned, and a gateway not for one whose sign-out it has missed. */
     boolean refuses(Call call, long nowUtcMillis) {
         UserBlock block = byUser.get(call.userId());
+        boolean isMissed = block != null
+                && block.tokens() != null
+                && block.isInForce(nowUtcMillis)
+                && block.stampMillis() > call.blockStampMillis();
+        return isMissed || bans(call.userId(), nowUtcMillis);
+    }
+
+    boolean bans(String userId, long nowUtcMillis) {
+        UserBlock block = byUser.get(userId);
         UserBlock.RefusedTokens tokens = block == null ? null : block.tokens();
         return block != null
                 && tokens != null
                 && block.isInForce(nowUtcMillis)
-                && (block.stampMillis() > call.blockStampMillis() || nowUtcMillis < tokens.allUntilMillis());
+                && nowUtcMillis < tokens.allUntilMillis();
     }
 
     /** All blocks, ordered by user. */

@@ -51,10 +51,14 @@ final class UserSearch implements Search {
                 .toList();
     }
 
+    /** Includes the leases that the user has taken for others. */
     private Described holdingsOf(String userId) {
         List<Session> own = table.sessions.ofUser(userId);
-        int locks = own.isEmpty() ? 0 : own.get(0).usage.locks;
-        int waiters = own.isEmpty() ? 0 : own.get(0).usage.waiters;
+        List<Session> delegated = table.sessions.delegatedBy(userId);
+        int locks = (own.isEmpty() ? 0 : own.get(0).usage.locks)
+                + delegated.stream().mapToInt(lease -> lease.ownedLocks.size()).sum();
+        int waiters = (own.isEmpty() ? 0 : own.get(0).usage.waiters)
+                + delegated.stream().mapToInt(lease -> lease.waiters.size()).sum();
         long bytes = table.ledger.bytesOf(userId);
         return out -> out.text("userId", userId)
                 .number("locks", locks)

@@ -2,8 +2,8 @@
 package io.rtmlocks.log;
 
 import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Demand;
 import io.rtmlocks.lock.Moment;
-import io.rtmlocks.lock.Operation;
 import io.rtmlocks.lock.SnapshotScan;
 import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.time.ShardClock;
@@ -50,7 +50,7 @@ public interface ShardLog {
     }
 
     /**
-     * Whether the disk has no space for commands that {@linkplain Operation#needsSpace add something}. The log takes the others, for which
+     * Whether the disk has no space for commands that {@linkplain Demand#GROWTH add something}. The log takes the others, for which
      * space is kept.
      */
     default boolean isFull() {

@@ -6,7 +6,7 @@ import io.rtmlocks.admin.AdminException;
 import io.rtmlocks.api.Problem;
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
@@ -156,8 +156,8 @@ final class Gateways {
         return all.stream().map(GatewayVerticle::users).toList();
     }
 
-    Allowances allowances() {
-        return first.allowances();
+    Accounts accounts() {
+        return first.accounts();
     }
 
     /** See {@link GatewayVerticle#drain}. */

@@ -5,7 +5,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.rtmlocks.admin.Admin;
 import io.rtmlocks.admin.AdminNode;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
+import io.rtmlocks.budget.ConnectionGuard;
 import io.rtmlocks.budget.HttpRequestGate;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
@@ -69,7 +70,7 @@ public final class Node {
                         config.management().host(), config.management().port(), service::state, parts.metrics())
                 .monitorAlso(parts.threads().gatewayVertx())
                 .limitConnectionsWith(
-                        each -> HttpRequestGate.install(each, parts.gateways().buffers(), null, () -> {}))
+                        each -> HttpRequestGate.install(each, parts.gateways().buffers(), ConnectionGuard.NONE))
                 .refreshMetricsWith(gauges::refresh)
                 .administerWith(admin);
     }
@@ -357,8 +358,8 @@ public final class Node {
         }
 
         @Override
-        public Allowances allowances() {
-            return parts.gateways().allowances();
+        public Accounts accounts() {
+            return parts.gateways().accounts();
         }
 
         @Override

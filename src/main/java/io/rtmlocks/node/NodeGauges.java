@@ -69,9 +69,7 @@ final class NodeGauges {
         ofClients(Metric.CONNECTIONS, Counts::connections);
         ofClients(Metric.HTTP_CONNECTIONS, Counts::httpConnections);
         meters.observe(Metric.BUFFER_BYTES, () -> node.gateways().buffers().usedBytes());
-        meters.observe(
-                Metric.ALLOWANCE_REFILL,
-                () -> Math.round(100 * node.gateways().allowances().clock().speed()));
+        ofClients(Metric.OVERLOADED_THREADS, Counts::overloaded);
         ofClients(Metric.SUBSCRIPTIONS, Counts::subscriptions);
         ofClients(Metric.REQUESTS_IN_FLIGHT, Counts::pendingRequests);
         ofClients(Metric.LOGINS_QUEUED, Counts::queuedLogins);

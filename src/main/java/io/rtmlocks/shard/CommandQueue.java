@@ -3,9 +3,10 @@ package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Demand;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Times;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.version.FormatVersion;
@@ -17,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commands of gateways that a leader has taken and its log has not, and the rule for which requests it takes.
  *
- * <p>Once the backlog fills the {@linkplain ShardLog#room room of the log}, requests that would add to it are refused at once. What keeps
- * or frees locks is always taken, and waits here in order: reports about sessions, releases, and the requests of owners and waiters. So an
- * overloaded shard stays quick for those who have something to lose. Confined to the shard's context.
+ * <p>Once the backlog fills the {@linkplain ShardLog#room room of the log}, requests that would add to it are refused at once. The others
+ * are always taken, and wait here in order: reports about sessions, what keeps or frees a lock, removals, and the requests of owners and
+ * waiters. So an overloaded shard stays quick for those who have something to lose. Confined to the shard's context.
  */
 final class CommandQueue {
 
@@ -40,19 +41,29 @@ final class CommandQueue {
     /** @return null if the queue takes the request */
     @Nullable
     Effect refusalOf(Command.ClientRequest command) {
-        boolean isDiskFull = log.isFull() && command.request().operation().needsSpace();
-        boolean isOverloaded =
-                entries.size() >= log.room() && mayBeShed(command) && !table.ownsOrWaits(command.sessionId());
+        boolean isDiskFull = log.isFull() && table.demandOf(command) == Demand.GROWTH;
+        boolean isOverloaded = (isOverBacklog(command) || isOverOutputLimit(command)) && mayBeShed(command);
         return (isDiskFull || isOverloaded) && !table.isRetry(command.caller())
                 ? new Effect.NotAccepted(command.sessionId(), command.caller().requestId(), !isDiskFull, false)
                 : null;
     }
 
+    private boolean isOverBacklog(Command.ClientRequest command) {
+        return entries.size() >= log.room() && !table.ownsOrWaits(command.sessionId());
+    }
+
+    private boolean isOverOutputLimit(Command.ClientRequest command) {
+        return command.outputBytesMax() > 0 && table.outputBytesOf(command.request()) > command.outputBytesMax();
+    }
+
     private boolean mayBeShed(Command.ClientRequest command) {
-        Operation operation = command.request().operation();
+        Demand demand = table.demandOf(command);
+        // The session may get the lock that it releases from a command in this queue. A lease exists before its id is
+        // known.
+        boolean isFutileOrRead = command.isReadOnly() || command.request() instanceof Request.OfLease;
         return table.version() >= FormatVersion.READS
                 && command.caller().requestId() != 0
-                && (operation.needsSpace() || command.isReadOnly());
+                && (demand == Demand.GROWTH || (demand == Demand.OTHER && isFutileOrRead));
     }
 
     void add(CommandBatch batch, Command command) {

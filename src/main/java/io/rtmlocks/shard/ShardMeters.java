@@ -17,7 +17,6 @@ import io.rtmlocks.telemetry.Metric;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** The metrics of the shards that a node leads. All shards of a node share them. */
 public final class ShardMeters {
@@ -85,7 +84,7 @@ public final class ShardMeters {
         }
         Reply plainReply = reply.reply();
         Rejection rejection = plainReply.rejection();
-        Limit limit = rejection == null ? null : limitOf(rejection);
+        Limit limit = rejection == null ? null : Limit.of(rejection);
         if (limit != null) {
             refusals.increment(limit);
         } else if (plainReply instanceof Reply.Granted granted) {
@@ -99,41 +98,6 @@ public final class ShardMeters {
         if (waitedMillis > 0) {
             waitTimes.record(waitedMillis, TimeUnit.MILLISECONDS);
         }
-    }
-
-    private static @Nullable Limit limitOf(Rejection rejection) {
-        if (rejection.kind() == Rejection.Kind.METADATA_TOO_LARGE) {
-            return Limit.METADATA_BYTES;
-        }
-        Rejection.Cause cause =
-                rejection.detail() == null ? null : rejection.detail().cause();
-        if (cause == null) {
-            return null;
-        }
-        return switch (cause) {
-            case QUEUE_FULL -> Limit.WAITERS_PER_LOCK;
-            case TOO_MANY_LOCKS -> Limit.LOCKS_PER_CHANNEL;
-            case TOO_MANY_CHANNELS -> Limit.CHANNELS_PER_SHARD;
-            case TOO_MANY_HELD -> Limit.LOCKS_PER_USER;
-            case TOO_MANY_WAITS -> Limit.WAITERS_PER_USER;
-            case TOO_MANY_PLACES -> Limit.PLACES_PER_USER;
-            case STATE_FULL -> Limit.STATE_BYTES;
-            case SHARE_FULL -> Limit.STATE_PER_USER;
-            case BUSY,
-                    DEADLINE,
-                    TIMEOUT,
-                    CANCELLED,
-                    UNSUBSCRIBED,
-                    LOGOUT,
-                    OFFLINE,
-                    REMOVED,
-                    NO_SUCH_KEY,
-                    OTHER_MODE,
-                    PARTLY_OWNED,
-                    NOT_WAITING,
-                    TOO_MANY_IN_CHANNEL,
-                    INTERNAL_ERROR -> null;
-        };
     }
 
     private void count(LockEvent event) {

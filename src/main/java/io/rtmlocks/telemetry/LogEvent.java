@@ -55,6 +55,8 @@ public enum LogEvent {
             Level.WARN,
             "refused a page: its origin is not in http.allowedOrigins and does not match the request's Host header"),
     CONNECTION_LIMITED(Level.WARN, "refused or closed a connection that exceeded a limit"),
+    REQUEST_LIMITED(Level.WARN, "refused a request that exceeded a limit"),
+    CLIENT_DELAYED(Level.WARN, "made a client wait because of a limit"),
     NO_WEBSOCKET(
             Level.WARN,
             "a request to /rtm was not a WebSocket upgrade: check that the proxy forwards the Upgrade and Connection headers"),

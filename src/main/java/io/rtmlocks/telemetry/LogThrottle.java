@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.telemetry;
 
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +26,11 @@ public final class LogThrottle {
     /** @param entry what makes the line different from others */
     public synchronized boolean shouldLog(String entry) {
         long nowNanos = monotonicNanos.getAsLong();
-        loggedAtNanos
-                .values()
-                .removeIf(loggedNanos -> nowNanos - loggedNanos >= TimeUnit.SECONDS.toNanos(REPEAT_AFTER_SECONDS));
+        long repeatAfterNanos = TimeUnit.SECONDS.toNanos(REPEAT_AFTER_SECONDS);
+        Iterator<Long> oldestFirst = loggedAtNanos.values().iterator();
+        while (oldestFirst.hasNext() && nowNanos - oldestFirst.next() >= repeatAfterNanos) {
+            oldestFirst.remove();
+        }
         return loggedAtNanos.size() < ENTRIES_MAX && loggedAtNanos.putIfAbsent(entry, nowNanos) == null;
     }
 }

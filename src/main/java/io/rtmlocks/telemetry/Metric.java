@@ -14,8 +14,10 @@ public enum Metric {
     HTTP_CONNECTIONS(
             Kind.GAUGE, "rtm_http_connections", "Client connections that use the HTTP fallback instead of a WebSocket"),
     BUFFER_BYTES(Kind.GAUGE, "rtm_buffer_bytes", "Bytes that connections hold of limits.bufferBytes"),
-    ALLOWANCE_REFILL(
-            Kind.GAUGE, "rtm_allowance_refill_percent", "How fast allowances refill; below 100 while replies are late"),
+    OVERLOADED_THREADS(
+            Kind.GAUGE,
+            "rtm_overloaded_threads",
+            "Threads for clients that are overloaded, so that their heaviest users are refused"),
     CONNECTIONS_OPENED(Kind.COUNTER, "rtm_connections_opened_total", "Connections opened by clients"),
     CONNECTIONS_CLOSED(
             Kind.COUNTER, "rtm_connections_closed_total", "Closed connections by close code", Label.CLOSE_CODE),
@@ -45,6 +47,11 @@ public enum Metric {
             Kind.COUNTER,
             "rtm_refusals_total",
             "Requests refused and connections closed because of a limit",
+            Label.LIMIT),
+    DELAYS(
+            Kind.COUNTER,
+            "rtm_delays_total",
+            "Times that a connection was not read, or a login waited for its turn, because of a limit",
             Label.LIMIT),
     FELL_BEHIND(
             Kind.COUNTER,

@@ -44,6 +44,12 @@ public final class FormatVersion {
     /** The version since which a release is not executed again after its reply has been dropped to save memory. */
     public static final int RELEASES_ONCE = 16;
 
+    /** The version since which a sign-out also ends the leases that the user has taken for others. */
+    public static final int TAKER_EVICTION = 16;
+
+    /** The version since which a gateway can limit the size of what a request yields. */
+    public static final int OUTPUT_LIMIT = 16;
+
     /** The version that this process uses. Tests make a node behave like one of an earlier release. */
     public static final int OWN = Integer.getInteger("rtm.format.version", CURRENT);
 

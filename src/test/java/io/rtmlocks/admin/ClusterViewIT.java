@@ -5,7 +5,7 @@ import static io.rtmlocks.admin.AdminTest.fieldValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
@@ -165,7 +165,7 @@ class ClusterViewIT {
         }
 
         @Override
-        public Allowances allowances() {
+        public Accounts accounts() {
             throw new UnsupportedOperationException();
         }
 

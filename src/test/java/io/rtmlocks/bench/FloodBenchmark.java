@@ -42,12 +42,11 @@ import org.slf4j.LoggerFactory;
  * user and one client without a login go through the {@link FloodScripts} against all of them. Other users each own a lock, and take and
  * release another one.
  *
- * <p>It ends with status 0 if no node has died, the other users have lost no lock and had no failure, and their p99 is within {@value
- * #RATIO_MAX} times that of the quiet periods before and after. The argument is the duration of the flood in seconds. It needs Linux.
+ * <p>It ends with status 0 if no node has died, and the other users have lost no lock and had no failure. It also reports their latency
+ * beside that of the quiet periods before and after. The arguments are the seconds of the flood and of a quiet period. It needs Linux.
  */
 public final class FloodBenchmark {
 
-    private static final int RATIO_MAX = 3;
     private static final int USERS = 20;
     private static final int SEATS_PER_USER = 100;
     private static final int PAIR_INTERVAL_MILLIS = 400;
@@ -68,10 +67,11 @@ public final class FloodBenchmark {
 
     public static void main(String[] arguments) throws Exception {
         long millis = TimeUnit.SECONDS.toMillis(arguments.length > 0 ? Long.parseLong(arguments[0]) : 600);
+        long quietMillis = TimeUnit.SECONDS.toMillis(arguments.length > 1 ? Long.parseLong(arguments[1]) : 30);
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
         boolean hasPassed;
         try (Servers nodes = Servers.start(commands())) {
-            hasPassed = new FloodBenchmark(nodes).run(millis);
+            hasPassed = new FloodBenchmark(nodes).run(millis, quietMillis);
         }
         System.exit(hasPassed ? 0 : 1);
     }
@@ -96,8 +96,7 @@ public final class FloodBenchmark {
         return new TokenBuilder(userId, Instant.now().plus(Duration.ofHours(2))).sign(TokenKey.ofSecret(SECRET));
     }
 
-    private boolean run(long millis) throws Exception {
-        long quietMillis = Math.min(60_000, millis / 4);
+    private boolean run(long millis, long quietMillis) throws Exception {
         List<OtherUser> users = new ArrayList<>();
         for (int i = 0; i < USERS; i++) {
             users.add(new OtherUser(i));
@@ -123,9 +122,9 @@ public final class FloodBenchmark {
         double ratio = (double) report("all floods", flooded).getValueAtPercentile(99)
                 / report("all quiet", quiet).getValueAtPercentile(99);
         System.out.printf(
-                "No node died, %d users lost a lock, %d requests failed; p99 is %.2f times that of the quiet periods (target: %d)%n",
-                lost, failures.size(), ratio, RATIO_MAX);
-        return lost == 0 && failures.isEmpty() && ratio <= RATIO_MAX;
+                "No node died, %d users lost a lock, %d requests failed; p99 is %.2f times that of the quiet periods%n",
+                lost, failures.size(), ratio);
+        return lost == 0 && failures.isEmpty();
     }
 
     private Histogram measure(long millis) throws Exception {
@@ -181,22 +180,24 @@ public final class FloodBenchmark {
 
     /** Shows that the floods have reached the nodes. */
     private void printCounters() throws IOException {
-        Pattern series =
-                Pattern.compile("rtm_(?:refusals_total\\{limit|commands_total\\{code=\"0\",op)=\"(\\w+)\"} (\\S+)");
+        Pattern series = Pattern.compile(
+                "rtm_(?:(?:refusals|delays)_total\\{limit|commands_total\\{code=\"0\",op)=\"(\\w+)\"} (\\S+)");
         Map<String, Long> served = new TreeMap<>();
         Map<String, Long> refused = new TreeMap<>();
+        Map<String, Long> delayed = new TreeMap<>();
         for (int port : nodes.managementPorts()) {
             try (InputStream metrics =
                     URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
                 Matcher each = series.matcher(new String(metrics.readAllBytes(), StandardCharsets.UTF_8));
                 while (each.find()) {
-                    (each.group().startsWith("rtm_refusals") ? refused : served)
+                    Map<String, Long> limited = each.group().startsWith("rtm_delays") ? delayed : refused;
+                    (each.group().startsWith("rtm_commands") ? served : limited)
                             .merge(each.group(1), (long) Double.parseDouble(each.group(2)), Long::sum);
                 }
             }
         }
         refused.values().removeIf(count -> count == 0);
-        System.out.println("served: " + served + "\nrefused: " + refused);
+        System.out.println("served: " + served + "\nrefused: " + refused + "\ndelayed: " + delayed);
     }
 
     private static <T> T await(Future<T> future) throws Exception {

@@ -73,7 +73,17 @@ final class FloodScripts {
                         login + frames(0, 100, id -> request(id, "getLock", HALL)),
                         n -> null,
                         Reading.NOTHING));
+        all.put(
+                "renewals",
+                requests(
+                        100,
+                        own,
+                        id -> request(
+                                id, "acquireLock", "\"channel\":\"own\",\"lockName\":\"l\",\"mode\":\"shared\"")));
+        all.put("heartbeats", requests(100, login, id -> "{\"op\":\"heartbeat\",\"n\":0}"));
         all.putAll(writesOfUser(loginText));
+        all.put("lists over the API", calls(token, n -> "GET /v1/channels/hall/locks", ""));
+        all.put("invented leases", calls(token, n -> "PATCH /v1/channels/own/leases/none." + n, "{\"seconds\":9}"));
         return all;
     }
 
@@ -179,6 +189,12 @@ final class FloodScripts {
     private static Script requests(int sessions, String opening, LongFunction<String> request) {
         return new Script(
                 sessions, true, opening, n -> frames(n * REQUESTS_PER_WRITE, REQUESTS_PER_WRITE, request), Reading.ALL);
+    }
+
+    private static Script calls(String token, LongFunction<String> methodAndPath, String body) {
+        String rest = " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + token + "\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
+        return new Script(200, false, "", n -> methodAndPath.apply(n) + rest, Reading.ALL);
     }
 
     /** Leaves out the ids of the opening. */

@@ -36,7 +36,7 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
             }
         });
         ConnectionBuffers buffers =
-                new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), null, this, () -> {});
+                new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), this, ConnectionGuard.NONE);
         channel.pipeline().addLast(buffers);
         isFull = true;
         buffers.update();

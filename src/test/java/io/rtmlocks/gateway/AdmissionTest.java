@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway resumes few sessions at a time, and passes a shard's refusal on. The shard of these tests answers only when it is told to. */
@@ -79,6 +80,21 @@ class AdmissionTest {
         gateway.deliver(1, 0, new Effect.NotAccepted(alice.sessionId, id, true, false));
 
         assertOverloaded(alice.reply(id));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, -14009, DISK_FULL", "true, -14001, STATE_FULL"})
+    void shardHasNoRoom_replyNamesWhatIsFull(boolean isStateFull, int code, String cause) {
+        TestClient alice = gateway.login("alice");
+        long id = alice.send("acquireLock", "channel", "c", "lockName", "l");
+        alice.awaitReplies();
+
+        gateway.deliver(1, 0, new Effect.NotAccepted(alice.sessionId, id, false, isStateFull));
+
+        assertThat(TestClient.assertRefused(code, alice.reply(id))
+                        .getJsonObject("detail")
+                        .getString("cause"))
+                .isEqualTo(cause);
     }
 
     /** The client repeats the wait as soon as it has the reply to its login, and that copy may be granted. */

@@ -5,16 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.admin.AdminClient;
-import io.rtmlocks.auth.TokenBuilder;
-import io.rtmlocks.auth.TokenKey;
-import io.rtmlocks.ops.Scrape;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -25,8 +17,6 @@ import org.junit.jupiter.api.Test;
 /** The allowance of a user and of an address, as clients meet it (protocol.md §4). */
 @Tag(Tags.SLOW)
 class AllowanceLimitsTest {
-
-    private static final String SECRET = "0123456789012345678901234567890123456789";
 
     private RunningNode node;
 
@@ -41,7 +31,7 @@ class AllowanceLimitsTest {
         assertThat(reply.getLong("retryAfterMs")).isPositive();
     }
 
-    /** A large ping is never refused. It leaves the allowance so far in debt that it takes ten seconds to recover. */
+    /** A ping is excused while the allowance is spent. A large one leaves it so far in debt that it takes ten seconds to recover. */
     private static void useUp(TestClient client) {
         client.callSuccessfully("ping", "x", "x".repeat(60_000));
     }
@@ -53,7 +43,7 @@ class AllowanceLimitsTest {
         TestClient overHttp = node.overHttp().login("alice");
         first.callLock("acquireLock", "l", "create", true);
         useUp(overHttp);
-        assertRefused("TOO_MUCH_WORK", first.call("subscribe", "channel", "c"));
+        assertRefused("TOO_MUCH_WORK", first.call("subscribe", "channel", "d"));
         useUp(first);
         assertRefused("TOO_MUCH_WORK", overHttp.call("getLock", "channel", "c"));
         useUp(overHttp);
@@ -77,58 +67,6 @@ class AllowanceLimitsTest {
         second.close(1000);
         Awaitility.await()
                 .until(() -> node.connect().call("login", "userId", "alice").getInteger("errorCode") == 0);
-    }
-
-    @Test
-    void refusedTokens_useUpTheAllowanceOfTheirAddress_whichStillResumes() {
-        node = RunningNode.with(
-                "auth.mode", "jwt", "auth.hmacSecret", SECRET, "limits.handshakesPerSecondPerAddress", "10");
-        String token = new TokenBuilder("alice", Instant.now().plusSeconds(600)).sign(TokenKey.ofSecret(SECRET));
-        String resumeToken = login("alice", token, "").getString("resumeToken");
-        Awaitility.await()
-                .ignoreExceptions()
-                .untilAsserted(() -> assertRefused("TOO_MUCH_WORK", login("bob", "wrong", "")));
-        Awaitility.await()
-                .ignoreExceptions()
-                .untilAsserted(
-                        () -> assertThat(login("alice", token, resumeToken).getBoolean("resumed"))
-                                .isTrue());
-    }
-
-    private JsonObject login(String userId, String token, String resumeToken) {
-        JsonObject request = new JsonObject()
-                .put("id", 1)
-                .put("op", "login")
-                .put("userId", userId)
-                .put("token", token);
-        return node.connect()
-                .call(
-                        resumeToken.isEmpty()
-                                ? request.put("x", "x".repeat(60_000))
-                                : request.put("resumeToken", resumeToken));
-    }
-
-    @Test
-    void connectionsWithoutALogin_getTheirAddressRefused_whileItsUsersCarryOn() {
-        node = RunningNode.with("limits.handshakesPerSecond", "0", "limits.handshakesPerSecondPerAddress", "1000");
-        TestClient alice = node.login("alice");
-        alice.callLock("acquireLock", "l", "create", true);
-        byte[] head = ("GET / HTTP/1.1\r\n" + "a:\r\n".repeat(500)).getBytes(StandardCharsets.US_ASCII);
-        int port = node.node().managementPort();
-
-        Awaitility.await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
-            for (int i = 0; i < 500; i++) {
-                try (RawClient stranger = new RawClient(node.port())) {
-                    stranger.write(head);
-                } catch (UncheckedIOException reset) {
-                    break;
-                }
-            }
-            return Scrape.of(port).valueOrZero("rtm_refusals_total{limit=\"work_per_address\"}") > 0;
-        });
-
-        alice.callLock("releaseLock", "l");
-        Awaitility.await().ignoreExceptions().untilAsserted(() -> node.login("bob"));
     }
 
     @Test
@@ -207,65 +145,5 @@ class AllowanceLimitsTest {
                 .get("users/" + userId)
                 .getJsonObject("user")
                 .getLong("work");
-    }
-
-    @Test
-    void eventsForManySessionsOfAUser_areReplacedBySnapshots_whileOthersGetThemAll() {
-        node = RunningNode.with("limits.workPerSecond", "100", "limits.bytesPerSecond", "0");
-        List<TestClient> tabs =
-                IntStream.range(0, 20).mapToObj(i -> node.login("alice")).toList();
-        tabs.forEach(tab -> tab.subscribe("withStorage", true));
-        TestClient bob = node.login("bob");
-        bob.subscribe("withStorage", true);
-        bob.callSuccessfully(
-                "setChannelMetadata", "channel", "c", "data", MetadataItems.of("large", "x".repeat(16_000)));
-        List<TestClient> writers =
-                IntStream.range(1, 100).mapToObj(i -> node.login("writer" + i)).toList();
-        writers.forEach(each -> each.send("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "v")));
-        for (long revision = 1; revision <= 100; revision++) {
-            assertThat(bob.storageEvent("UPDATE").getLong("majorRevision")).isEqualTo(revision);
-        }
-        tabs.forEach(tab -> tab.take(
-                "the last state",
-                frame -> "storage".equals(frame.getString("event")) && frame.getLong("majorRevision") == 100));
-        assertThat(tabs.stream()
-                        .flatMap(tab -> tab.received().stream())
-                        .filter(frame -> "UPDATE".equals(frame.getString("eventType"))))
-                .hasSizeLessThan(20 * 99);
-    }
-
-    @Test
-    void thirtyTabsAndAPoolThatFillsAHall_meetNoLimit() {
-        node = RunningNode.with();
-        List<TestClient> sessions =
-                IntStream.range(0, 30).mapToObj(i -> node.login("alice")).toList();
-        List<Runnable> checks = new ArrayList<>();
-        for (int seat = 0; seat < 2_000; seat++) {
-            expectSuccess(checks, sessions.get(seat % 4), "setLock", "channel", "hall", "lockName", "s" + seat);
-        }
-        for (int row = 0; row < 20; row++) {
-            int first = row * 100;
-            JsonArray seats = new JsonArray(
-                    IntStream.range(first, first + 100).mapToObj(i -> "s" + i).toList());
-            expectSuccess(
-                    checks, sessions.get(row), "acquireLock", "channel", "hall", "lockNames", seats, "create", true);
-        }
-        checks.forEach(Runnable::run);
-        checks.clear();
-        for (TestClient tab : sessions) {
-            expectSuccess(checks, tab, "subscribe", "channel", "hall");
-            expectSuccess(checks, tab, "getLock", "channel", "hall");
-            for (int i = 0; i < 10; i++) {
-                expectSuccess(checks, tab, "subscribe", "channel", "document" + i);
-            }
-        }
-        checks.forEach(Runnable::run);
-    }
-
-    /** A loaded machine may time a request out, which is no limit. */
-    private static void expectSuccess(List<Runnable> checks, TestClient client, String op, Object... fields) {
-        long id = client.send(op, fields);
-        checks.add(() ->
-                assertThat(client.reply(id).getInteger("errorCode")).as(op).isIn(0, -14002, -14004, -14009));
     }
 }

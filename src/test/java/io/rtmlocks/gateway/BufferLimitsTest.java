@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.ops.Scrape;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -135,10 +136,13 @@ class BufferLimitsTest {
     void framesThatAClientOverHttpDoesNotFetch_closeItsConnection() {
         start(BUDGET_BYTES, "limits.queuedBytesPerConnection", "100000000");
         TestClient alice = node.login("alice");
-        alice.callSuccessfully("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "x".repeat(16_000)));
         StringBuilder body = new StringBuilder("{\"received\":0}\n{\"id\":1,\"op\":\"login\",\"userId\":\"slow\"}");
         for (int id = 2; id < 100; id++) {
-            body.append("\n{\"id\":").append(id).append(",\"op\":\"getChannelMetadata\",\"channel\":\"c\"}");
+            alice.callSuccessfully(
+                    "setChannelMetadata", "channel", "c" + id, "data", MetadataItems.of("k", "x".repeat(16_000)));
+            body.append('\n')
+                    .append(JsonObject.of("id", id, "op", "getChannelMetadata", "channel", "c" + id)
+                            .encode());
         }
         send(node.port(), post(body.length()) + body);
         awaitEviction();

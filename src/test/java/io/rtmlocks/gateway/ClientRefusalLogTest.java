@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** An operator finds in the log why a client was refused. */
 class ClientRefusalLogTest {
-    private final Logger logger = (Logger) LoggerFactory.getLogger(ClientRefusalLog.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ClientRefusalLog.class.getPackageName());
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
@@ -49,6 +49,24 @@ class ClientRefusalLogTest {
 
             awaitLine("login-refused", "user=\"alice\"", "from=\"127.0.0.1\"", "why=");
             assertThat(log.list).hasSize(1);
+        }
+    }
+
+    @Test
+    void refusedRequests_areLoggedOnceForEachUserAndSetting() {
+        try (RunningNode node =
+                RunningNode.with("limits.locksPerChannel", "1", "limits.subscriptionsPerSession", "1")) {
+            TestClient alice = node.login("alice");
+            alice.callLock("setLock", "l");
+            alice.subscribe();
+            for (int i = 0; i < 3; i++) {
+                alice.callRefused(-14001, alice.lockRequest("setLock", "m"));
+                alice.callRefused(-14001, "subscribe", "channel", "d");
+            }
+
+            awaitLine("request-limited", "user=\"alice\"", "setting=\"limits.locksPerChannel\"");
+            awaitLine("request-limited", "user=\"alice\"", "setting=\"limits.subscriptionsPerSession\"");
+            assertThat(log.list).hasSize(2);
         }
     }
 

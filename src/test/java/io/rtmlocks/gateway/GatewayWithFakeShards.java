@@ -95,6 +95,7 @@ final class GatewayWithFakeShards implements AutoCloseable {
                         deliveryTimeoutMs,
                         replyTimeoutMs,
                         RESUMES_MAX,
+                        Integer.MAX_VALUE,
                         FanOutLimits.STANDARD),
                 (user, token) -> Future.succeededFuture(
                         Access.withoutToken(user, token == null ? Rights.ALL : Rights.of(List.of(token)), null)),

@@ -107,7 +107,8 @@ class LimitScenarioTest {
                         Limit.WORK_PER_ADDRESS,
                         Limit.SESSIONS_PER_USER,
                         Limit.BUFFER_BYTES,
-                        Limit.LOGIN_QUEUE);
+                        Limit.LOGIN_QUEUE,
+                        Limit.DISK_SPACE);
     }
 
     /** A client that exceeds no limit, and gets all its replies and events. */

@@ -5,12 +5,12 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
 /** The {@code data} of storage writes. */
-final class MetadataItems {
+public final class MetadataItems {
 
     private MetadataItems() {}
 
     /** @param keysAndValues in turn */
-    static JsonArray of(String... keysAndValues) {
+    public static JsonArray of(String... keysAndValues) {
         JsonArray data = new JsonArray();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             data.add(new JsonObject().put("key", keysAndValues[i]).put("value", keysAndValues[i + 1]));

@@ -1172,7 +1172,7 @@ final class Oracle implements Command.Visitor {
                 || waitersOf(known).stream().anyMatch(waiter -> waiter.requestId != id)
                 || (known != null && !known.userId.equals(call.userId()))) {
             sendReply(here, id, new StampedReply(moment.utcMillis(), reusedIdReply(request)));
-        } else if (isNew && isBlocked(call)) {
+        } else if (isNew && (isBlocked(call) || isTakerBanned(request))) {
             reject(here, request, Rejection.Kind.FORBIDDEN, null, null);
         } else if (isNew && noRoom != null) {
             reject(here, request, Rejection.Kind.FAILED, noRoom, null);
@@ -1199,6 +1199,11 @@ final class Oracle implements Command.Visitor {
                         && block.endMillis() > moment.utcMillis())
                 .anyMatch(block -> block.stampMillis() > call.blockStampMillis()
                         || block.tokens().allUntilMillis() > moment.utcMillis());
+    }
+
+    private boolean isTakerBanned(Request request) {
+        return request instanceof Request.AcquireLock acquire
+                && isBlocked(new Call(acquire.terms().lease().takenBy(), "", 1, Long.MAX_VALUE));
     }
 
     private void beginAttempt(ModelSession session, Call call) {
@@ -2754,13 +2759,27 @@ final class Oracle implements Command.Visitor {
         }
         blocks.removeIf(other -> other.userId().equals(block.userId()) || other.endMillis() < block.stampMillis());
         blocks.add(block);
-        for (ModelSession session : sessions) {
+        List<ModelSession> evicted = Stream.concat(
+                        sessions.stream().filter(session -> session.userId.equals(block.userId())),
+                        sessions.stream()
+                                .filter(session ->
+                                        !session.userId.equals(block.userId()) && isTakenBy(block.userId(), session))
+                                .sorted(Comparator.comparing(session -> session.id)))
+                .toList();
+        for (ModelSession session : evicted) {
             boolean hasAnything =
                     !waitersOf(session).isEmpty() || holders.stream().anyMatch(holder -> holder.session == session);
-            if (block.tokens() != null && session.userId.equals(block.userId()) && (session.online || hasAnything)) {
+            if (block.tokens() != null && (session.online || hasAnything)) {
                 sessionLogout(new Command.SessionLogout(session.id, session.epoch, block.revocation()));
             }
         }
+    }
+
+    private boolean isTakenBy(String userId, ModelSession session) {
+        return Stream.concat(
+                        holdersOf(session).stream().map(holder -> holder.lease),
+                        waitersOf(session).stream().map(waiter -> waiter.terms.lease()))
+                .anyMatch(lease -> lease != null && lease.takenBy().equals(userId));
     }
 
     @Override

@@ -152,7 +152,7 @@ final class RandomCommands {
 
     private Command command(String session) {
         if (random.nextInt(BLOCK_ONE_IN) == 0) {
-            return block(config.userOf(session));
+            return block(chance(80) ? config.userOf(session) : "shop");
         }
         if (chance(25) && option("calls", 50)) {
             return calls.isEmpty() || chance(70) ? newCall(session) : followUp(recent(calls));
@@ -183,8 +183,9 @@ final class RandomCommands {
     /** Mostly a new sign-out; else one that is repeated, late or lifted. */
     private Command block(String user) {
         long stampMillis = utcOffsetMillis + monotonicMillis - (chance(80) ? 0 : random.nextLong(100_000));
+        long bannedUntilMillis = chance(80) ? 0 : stampMillis + random.nextLong(20_000);
         UserBlock.RefusedTokens tokens =
-                chance(85) ? new UserBlock.RefusedTokens(stampMillis, random.nextInt(2), random.nextInt(2)) : null;
+                chance(85) ? new UserBlock.RefusedTokens(stampMillis, random.nextInt(2), bannedUntilMillis) : null;
         UserBlock fresh =
                 new UserBlock(user, stampMillis, stampMillis + random.nextLong(1, 600_000), tokens, revocation());
         blocks.add(blocks.isEmpty() || chance(80) ? fresh : pick(blocks));
@@ -212,8 +213,8 @@ final class RandomCommands {
             case SUBSCRIBE, UNSUBSCRIBE, ASK_FOR_LOCK -> false;
             default -> true;
         };
-        calls.add(
-                new Command.ClientRequest(caller, isOfHttpApi ? request : lease(caller), call(config.userOf(session))));
+        calls.add(new Command.ClientRequest(
+                caller, isOfHttpApi ? request : lease(caller), call(config.userOf(session)), calls.size() % 2));
         return calls.get(calls.size() - 1);
     }
 
@@ -226,7 +227,7 @@ final class RandomCommands {
         Request.AcquireLock plain = acquire(pick(config.channels()), pick(config.locks()));
         Lease lease = new Lease(
                 Lease.idOf(caller),
-                pick(List.of("shop", "import")),
+                pick(List.of("shop", "import", config.userOf(pick(config.sessions())))),
                 chance(50) ? "" : "order",
                 Math.max(1, plain.lockNames().size()));
         return new Request.AcquireLock(

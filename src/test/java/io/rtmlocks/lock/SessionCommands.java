@@ -98,7 +98,9 @@ final class SessionCommands {
     private static Command block(String user, boolean isLifted, ScriptLine line) {
         long stampMillis = stampMillis(Long.parseLong(line.word()));
         long endMillis = stampMillis + ScriptLine.millis(line.option("for", "1h"));
-        UserBlock.RefusedTokens tokens = isLifted ? null : new UserBlock.RefusedTokens(stampMillis, 0, 0);
+        long bannedUntilMillis = stampMillis(line.number("bannedUntil", 0));
+        UserBlock.RefusedTokens tokens =
+                isLifted ? null : new UserBlock.RefusedTokens(stampMillis, 0, bannedUntilMillis);
         return new Command.UserBlocked(new UserBlock(user, stampMillis, endMillis, tokens, revocation(line)));
     }
 

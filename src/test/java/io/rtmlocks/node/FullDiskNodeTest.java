@@ -79,8 +79,9 @@ class FullDiskNodeTest {
         assertDiskFull(-12019, fillDisk());
         assertDiskFull(-14009, alice.call(alice.lockRequest("setLock", "l")));
         assertDiskFull(-14009, alice.call(alice.lockRequest("acquireLock", "l").put("create", true)));
-        assertDiskFull(
-                -14009, alice.call(alice.lockRequest("acquireLock", "held").put("retry", true)));
+        TestClient bob = node.login("bob");
+        assertDiskFull(-14009, bob.call(bob.lockRequest("acquireLock", "held").put("retry", true)));
+        alice.callLock("acquireLock", "held");
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.admin.Admin;
 import io.rtmlocks.admin.AdminNode;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Member;
@@ -105,8 +105,8 @@ public final class NodeCore implements AdminNode {
     }
 
     @Override
-    public Allowances allowances() {
-        return parts.gateways().allowances();
+    public Accounts accounts() {
+        return parts.gateways().accounts();
     }
 
     @Override

@@ -75,14 +75,15 @@ class CommandQueueTest implements ShardLog {
 
     @ParameterizedTest
     @CsvSource({
-        "acquireLock, false, true",
-        "getLock, false, true",
-        "acquireLock, true, false",
-        "releaseLock, false, false"
+        "stranger, acquireLock, false, true",
+        "owner, getLock, false, true",
+        "stranger, acquireLock, true, false",
+        "owner, acquireLock, false, false",
+        "owner, releaseLock, false, false"
     })
-    void timedOutRequest_isDroppedUnlessItWaitsOrFrees(String op, boolean waits, boolean isDropped)
-            throws BadFrameException {
-        CommandQueue.Entry entry = new CommandQueue.Entry(BATCH, request("owner", op, waits), 0);
+    void timedOutRequest_isDroppedUnlessItWaitsOrKeepsOrFrees(
+            String session, String op, boolean waits, boolean isDropped) throws BadFrameException {
+        CommandQueue.Entry entry = new CommandQueue.Entry(BATCH, request(session, op, waits), 0);
 
         assertThat(queue.isAbandoned(entry, Times.REPLY_MILLIS - 1)).isFalse();
         assertThat(queue.isAbandoned(entry, Times.REPLY_MILLIS)).isEqualTo(isDropped);

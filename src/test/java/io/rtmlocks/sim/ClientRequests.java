@@ -228,6 +228,7 @@ final class ClientRequests {
             sendLater(pendingRequest, RETRY_MILLIS);
         } else if (code == RATE_LIMITED) {
             simulation.count("requests refused for their allowance");
+            simulation.notifyInvariants(invariant -> invariant.onRateLimited(client, pendingRequest.frame, reply));
             sendLater(pendingRequest, reply.getLong("retryAfterMs"));
         } else if (REFUSED.contains(code)) {
             simulation.count("definite refusals");

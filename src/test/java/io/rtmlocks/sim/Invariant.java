@@ -53,6 +53,9 @@ interface Invariant {
     /** A client was told that its request had no effect. */
     default void onRefused(Client client, long requestId) {}
 
+    /** A request of a client was refused for a rate or for the allowance. */
+    default void onRateLimited(Client client, JsonObject request, JsonObject reply) {}
+
     /** A client got a new session, although it may have asked for its former one. */
     default void onNewSession(Client client, String formerSessionId) {}
 

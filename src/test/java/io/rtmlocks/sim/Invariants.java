@@ -45,6 +45,7 @@ final class Invariants {
                 new EventInvariants.LockLostBeforeNextGrant(simulation),
                 new EventInvariants.StorageConverges(simulation),
                 new CallInvariants(simulation),
+                new GuardsSpareHonestClients(simulation),
                 simulation.signOuts(),
                 simulation.receiver().invariant(),
                 new ReplicasAgree(simulation));

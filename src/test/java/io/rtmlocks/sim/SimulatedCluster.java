@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.lock.ChannelKey;
+import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.raft.RestartRequest;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.webhook.WebhookEndpoint;
@@ -133,6 +136,19 @@ public final class SimulatedCluster {
                 "n" + number, nodes.keySet().stream().map(each -> "n" + each).toList(), true, true, millis);
     }
 
+    /** Holds a node up until what this action sends has arrived, so that the node reads all of it in one turn. */
+    void sendInOneTurn(int number, Runnable sending) {
+        nodes.get(number).process().pause();
+        sending.run();
+        runFor(SimulatedConnection.DELAY_MILLIS_MAX);
+        nodes.get(number).process().resume();
+    }
+
+    /** The disk of a node has no more space than it uses now. */
+    void fillDisk(int number) {
+        disks.get(number).setCapacity(disks.get(number).usedBytes());
+    }
+
     /** Makes the replicas of a shard on these nodes give up their state at the same moment. */
     public void restartReplicas(int shard, int... numbers) {
         Map<String, byte[]> requests = new HashMap<>();
@@ -195,6 +211,22 @@ public final class SimulatedCluster {
         return call(nodes.get(number).platform()::accept, HttpMethod.GET, "/v1/" + path, query);
     }
 
+    /**
+     * Sends a request to the HTTP API without waiting.
+     *
+     * @param path below that of the channel
+     * @return completes with the body, and the status in its field {@code httpStatus}
+     */
+    Future<JsonObject> startApiCall(int number, String method, String channel, String path, JsonObject body) {
+        Promise<JsonObject> response = Promise.promise();
+        Worker.Job job = new Worker.Job("", method, path, new ChannelKey(ChannelType.MESSAGE, channel), body, false);
+        SimulatedCall call =
+                new SimulatedCall(job, "", (status, fields) -> response.complete(fields.put("httpStatus", status)));
+        ScriptedNode node = nodes.get(number);
+        node.process().run(() -> node.platform().accept(call.asRequest()));
+        return response.future();
+    }
+
     /** Calls the administration API without a body, and expects success. */
     public JsonObject admin(int number, HttpMethod method, String path) {
         return call(nodes.get(number).core().admin(), method, "/admin/api/v1/" + path, "");
@@ -229,11 +261,14 @@ public final class SimulatedCluster {
         return new JsonObject(text);
     }
 
+    Scrape metrics(int number) {
+        return resultOf(nodes.get(number).core().metrics());
+    }
+
     /** The sum of a metric over these nodes. */
     public double metric(String series, int... numbers) {
         return IntStream.of(numbers)
-                .mapToDouble(
-                        number -> resultOf(nodes.get(number).core().metrics()).value(series))
+                .mapToDouble(number -> metrics(number).value(series))
                 .sum();
     }
 
@@ -263,7 +298,7 @@ public final class SimulatedCluster {
         return true;
     }
 
-    private <T> T resultOf(Future<T> future) {
+    <T> T resultOf(Future<T> future) {
         runUntil(future::isComplete, 1, TIMEOUT_MILLIS);
         if (!future.succeeded()) {
             throw new AssertionError("the call has failed or timed out", future.cause());

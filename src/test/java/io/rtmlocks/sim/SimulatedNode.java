@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.StateBudget;
@@ -29,7 +31,9 @@ import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.webhook.Webhooks;
 import java.lang.reflect.Proxy;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +60,8 @@ final class SimulatedNode {
     static final long REPLY_RETENTION_MILLIS = 60_000;
 
     private static final int SNAPSHOT_EVERY_BYTES = 5_000;
+    private static final int SCARCE_BUFFER_BYTES = 2_000;
+    private static final int SCARCE_BACKLOG = 3;
     private static final int UNLIMITED = 1_000_000;
     private static final Map<String, Config> CONFIGS = new ConcurrentHashMap<>();
 
@@ -317,19 +323,22 @@ final class SimulatedNode {
 
     /** On every second node, a few clients make a crowd. */
     private GatewaySettings settings(String node) {
-        int workPerSecond = simulation.workPerSecond();
+        Config.UserLimit work = simulation.workPerSecond();
+        int bufferBytes = simulation.isOverloaded() ? SCARCE_BUFFER_BYTES : 0;
         return new GatewaySettings(
-                CONFIGS.computeIfAbsent(node + " " + workPerSecond, key -> config(node, workPerSecond)),
+                CONFIGS.computeIfAbsent(node + work + bufferBytes, key -> config(node, work, bufferBytes)),
                 UNLIMITED,
                 List.of("secret"),
                 Times.DELIVERY_MILLIS,
                 Times.REPLY_MILLIS,
                 simulation.isOverloaded() ? 1 : UNLIMITED,
+                simulation.isOverloaded() || simulation.hasScarceAllowance() ? SCARCE_BACKLOG : UNLIMITED,
                 node.hashCode() % 2 == 0 ? FanOutLimits.STANDARD : new FanOutLimits(2, 2));
     }
 
-    private static Config config(String node, int workPerSecond) {
-        return Config.of(Map.ofEntries(
+    /** The rates of a session have their defaults. No settings yield an allowance that is both small and not strict. */
+    private static Config config(String node, Config.UserLimit work, int bufferBytes) {
+        Config config = Config.of(Map.ofEntries(
                 Map.entry("node.name", node),
                 Map.entry("data.dir", "simulated"),
                 Map.entry("cluster.shards", "" + Simulation.SHARDS),
@@ -337,14 +346,29 @@ final class SimulatedNode {
                 Map.entry("session.offlineAfterMs", "" + OFFLINE_AFTER_MILLIS),
                 Map.entry("session.leaveGraceMs", "1s"),
                 Map.entry("session.rememberedMs", "" + SESSION_RETENTION_MILLIS),
-                Map.entry("limits.acquirePerSecond", "0"),
-                Map.entry("limits.opsPerSecond", "0"),
-                Map.entry("limits.requestBurst", "0"),
-                Map.entry("limits.workPerSecond", "" + workPerSecond),
+                Map.entry("limits.requestBurst", work.value() < Simulation.DEFAULT_WORK_PER_SECOND ? "0" : "1000"),
                 Map.entry("limits.subscriptionsPerUser", "" + UNLIMITED),
                 Map.entry("limits.inFlightPerSession", "1000"),
                 Map.entry("limits.refusalsInARow", "" + UNLIMITED),
-                Map.entry("limits.queuedBytesPerConnection", "" + 160 * 1024),
-                Map.entry("limits.bytesPerSecond", "0")));
+                Map.entry("limits.queuedBytesPerConnection", "" + 160 * 1024)));
+        Config.GatewayLimits limits = with(config.limits(), "workPerSecond", work);
+        return with(config, "limits", bufferBytes == 0 ? limits : with(limits, "bufferBytes", bufferBytes));
+    }
+
+    /** A copy of a record in which one component has another value. */
+    @SuppressWarnings("unchecked")
+    private static <R extends Record> R with(R record, String name, Object value) {
+        RecordComponent[] components = record.getClass().getRecordComponents();
+        return assertDoesNotThrow(() -> {
+            Object[] values = new Object[components.length];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = components[i].getName().equals(name)
+                        ? value
+                        : components[i].getAccessor().invoke(record);
+            }
+            Class<?>[] types =
+                    Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+            return (R) record.getClass().getConstructor(types).newInstance(values);
+        });
     }
 }

@@ -7,6 +7,7 @@ import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
+import io.rtmlocks.config.Config.UserLimit;
 import io.rtmlocks.lock.ChannelKey;
 import io.rtmlocks.lock.ChannelType;
 import io.rtmlocks.lock.Command;
@@ -61,6 +62,8 @@ final class Simulation {
     /** Fewer than clients, so that some users have several sessions. */
     static final List<String> USERS = List.of("u0", "u1", "u2", "u3", "u4");
 
+    static final int DEFAULT_WORK_PER_SECOND = 1_500;
+
     private static final boolean TRACE = Boolean.getBoolean("rtm.trace");
     private static final int CLIENTS = 8;
     private static final int WORKERS = 3;
@@ -99,7 +102,8 @@ final class Simulation {
     /** In one seed of five, clients send bursts to nodes that can take little work at a time. */
     private final boolean isOverloaded;
 
-    private final int workPerSecond;
+    /** In two seeds of seven, a few busy clients spend the allowance. In one of them it is strict. */
+    private final UserLimit workPerSecond;
 
     /** In two seeds of seven, the clients use up the budget for state. */
     private final boolean hasLittleMemory;
@@ -161,7 +165,9 @@ final class Simulation {
         this.hasSeveralGateways = Math.floorMod(seed, 3) == 0;
         this.hasClientsOverHttp = Math.floorMod(seed, 4) == 3;
         this.isOverloaded = Math.floorMod(seed, 5) == 4;
-        this.workPerSecond = Math.floorMod(seed, 7) >= 5 ? SCARCE_WORK_PER_SECOND : 0;
+        this.workPerSecond = new UserLimit(
+                Math.floorMod(seed, 7) >= 5 ? SCARCE_WORK_PER_SECOND : DEFAULT_WORK_PER_SECOND,
+                Math.floorMod(seed, 7) == 5);
         this.hasLittleMemory = Math.floorMod(seed, 7) >= 5;
         this.hasLoadFaults = hasDisks && Math.floorMod(seed, 11) < 3;
         this.hasSignOuts = Math.floorMod(seed, 5) == 3;
@@ -275,9 +281,12 @@ final class Simulation {
         return isOverloaded;
     }
 
-    /** The allowance of a user: none, or one that a few busy clients use up. */
-    int workPerSecond() {
+    UserLimit workPerSecond() {
         return workPerSecond;
+    }
+
+    boolean hasScarceAllowance() {
+        return workPerSecond.value() < DEFAULT_WORK_PER_SECOND;
     }
 
     boolean hasClientsOverHttp() {

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Tags.MUTATION)
 class SimulationMutationTest {
 
+    private static final int RATE_LIMITED = -10_021;
     private static final int UNAVAILABLE = -14_009;
 
     static Stream<Arguments> mutations() {
@@ -46,6 +47,7 @@ class SimulationMutationTest {
                 mutation("getLock is never answered", "EveryRequestIsAnswered", run -> ignoringRequests("getLock")),
                 mutation("a reply differs from the log", "RepliesAreCommitted", run -> changedReplies()),
                 mutation("a grant is called a refusal", "RefusedRequestsHaveNoEffect", run -> falseRefusals()),
+                mutation("the allowance refuses releases", "GuardsSpareHonestClients", run -> rateLimitedReplies()),
                 mutation("a reply is sent twice", "OneReply", run -> doubledReplies()),
                 mutation("a repeated request gets another reply", "OneOutcome", run -> changedSecondReplies()),
                 mutation("a heartbeat omits grants", "HeartbeatsListGrants", run -> emptyHeartbeats()),
@@ -192,6 +194,12 @@ class SimulationMutationTest {
 
     private static boolean isLoss(JsonObject frame) {
         return "LOCK_LOST".equals(frame.getString("type"));
+    }
+
+    private static Defect rateLimitedReplies() {
+        return replacing(
+                frame -> "RTMReleaseLockOperation".equals(frame.getString("operation")),
+                (client, frame) -> with(with(frame, "errorCode", RATE_LIMITED).get(0), "retryAfterMs", 1));
     }
 
     private static Defect changedReplies() {

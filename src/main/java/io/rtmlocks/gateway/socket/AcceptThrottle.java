@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.ConnectionBuffers;
 import io.rtmlocks.budget.RateLimit;
 import io.rtmlocks.config.Config.GatewayLimits;
@@ -116,14 +116,14 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         private static final long SWEEP_MILLIS = 1_000;
 
         private final int acceptsPerSecondPerAddress;
-        private final Predicate<String> canPay;
+        private final Predicate<String> isProxy;
         private final RateLimit totalLimit;
         private final Map<String, RateLimit> addressLimits = new HashMap<>();
         private long lastSweepMillis;
 
-        /** @param canPay charges an address for a connection, if it is not too deep in debt */
-        AcceptRate(GatewayLimits limits, Predicate<String> canPay, long nowMillis) {
-            this.canPay = canPay;
+        /** @param isProxy whether an address is a trusted proxy, to which only the limit for all applies */
+        AcceptRate(GatewayLimits limits, Predicate<String> isProxy, long nowMillis) {
+            this.isProxy = isProxy;
             this.acceptsPerSecondPerAddress = acceptsPerSecond(limits.handshakesPerSecondPerAddress());
             this.totalLimit = new RateLimit(acceptsPerSecond(limits.handshakesPerSecond()), nowMillis);
             this.lastSweepMillis = nowMillis;
@@ -138,14 +138,11 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         Limit admitConnection(String address, long nowMillis) {
             sweep(nowMillis);
             RateLimit addressLimit = addressLimits.computeIfAbsent(
-                    Allowances.networkOf(address), key -> new RateLimit(acceptsPerSecondPerAddress, nowMillis));
-            if (!addressLimit.allows(nowMillis)) {
+                    Accounts.networkOf(address), key -> new RateLimit(acceptsPerSecondPerAddress, nowMillis));
+            if (!addressLimit.allows(nowMillis) && !isProxy.test(address)) {
                 return Limit.HANDSHAKES_PER_ADDRESS;
             }
-            if (!totalLimit.allows(nowMillis)) {
-                return Limit.HANDSHAKES_PER_SECOND;
-            }
-            return canPay.test(address) ? null : Limit.WORK_PER_ADDRESS;
+            return totalLimit.allows(nowMillis) ? null : Limit.HANDSHAKES_PER_SECOND;
         }
 
         private void sweep(long nowMillis) {

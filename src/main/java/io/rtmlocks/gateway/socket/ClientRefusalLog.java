@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.LogThrottle;
 import java.util.function.LongSupplier;
@@ -38,12 +37,6 @@ public final class ClientRefusalLog {
                     .addKeyValue("host", host)
                     .addKeyValue("from", address)
                     .log();
-        }
-    }
-
-    void limitExceeded(Limit limit, String address) {
-        if (throttle.shouldLog("limit " + address + limit)) {
-            LogEvent.CONNECTION_LIMITED.log(LOG, "limit", limit, "from", address);
         }
     }
 

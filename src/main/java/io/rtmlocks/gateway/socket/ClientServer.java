@@ -57,6 +57,7 @@ public final class ClientServer {
     private final SocketMeters meters;
     private final HttpApi api;
     private final ConnectionHandler connectionHandler;
+    private final NodeLimits nodeLimits;
     private final OriginPolicy originPolicy;
     private final HandshakeGuard handshakeGuard;
     private final WriteCoalescer writeCoalescer;
@@ -78,6 +79,7 @@ public final class ClientServer {
         this.context = context;
         this.timers = timers;
         this.config = config;
+        this.nodeLimits = nodeLimits;
         this.meters = meters;
         this.api = api;
         this.connectionHandler = connectionHandler;
@@ -152,9 +154,11 @@ public final class ClientServer {
         if (!PATH.equals(request.path())) {
             otherPaths.handle(request);
         } else if (request.method().equals(HttpMethod.POST)) {
-            String address = request.remoteAddress().hostAddress();
+            String address = addressOf(request);
             httpConnections.onRequest(
-                    request, () -> isOriginAllowed(request.headers(), request.isSSL(), address), this::open);
+                    request,
+                    new HttpConnections.Client(
+                            address, () -> isOriginAllowed(request.headers(), request.isSSL(), address), this::open));
         } else if (request.method().equals(HttpMethod.OPTIONS)) {
             listMethods(request);
         } else {
@@ -162,9 +166,14 @@ public final class ClientServer {
         }
     }
 
+    private String addressOf(HttpServerRequest request) {
+        return nodeLimits.proxies().clientOf(request.remoteAddress(), request.headers());
+    }
+
     /** A body may be as large as a frame. The rest of a larger one is read and dropped, so that the client gets to see the response. */
     private void onApiRequest(HttpServerRequest request) {
         int bytesMax = config.http().frameBytesMax();
+        String address = addressOf(request);
         Buffer body = Buffer.buffer();
         request.handler(part -> {
             if (body.length() <= bytesMax) {
@@ -175,9 +184,8 @@ public final class ClientServer {
             handshakeGuard.onRequestComplete(request);
             if (body.length() > bytesMax) {
                 HttpApi.refuseAsTooLarge(request);
-            } else if (isOriginAllowed(
-                    request.headers(), request.isSSL(), request.remoteAddress().hostAddress())) {
-                api.onRequest(request, body);
+            } else if (isOriginAllowed(request.headers(), request.isSSL(), address)) {
+                api.onRequest(request, body, address);
             } else {
                 HttpApi.refuse(request, new Problem(ErrorCode.FORBIDDEN, CloseCode.ORIGIN_REFUSED.reason()));
             }
@@ -202,7 +210,7 @@ public final class ClientServer {
 
     /** Such a request comes from a browser's address bar, or through a proxy that drops the headers of the handshake. */
     private void requireUpgrade(HttpServerRequest request) {
-        meters.refusalLog().noWebSocket(request.remoteAddress().hostAddress());
+        meters.refusalLog().noWebSocket(addressOf(request));
         request.response()
                 .setStatusCode(HttpResponseStatus.UPGRADE_REQUIRED.code())
                 .putHeader(HttpHeaders.UPGRADE, "websocket")
@@ -214,7 +222,8 @@ public final class ClientServer {
 
     private void onHandshake(ServerWebSocketHandshake handshake) {
         HttpResponseStatus refusal = handshake.path().equals(PATH)
-                ? handshakeGuard.refusalStatus(handshake.remoteAddress().hostAddress())
+                ? handshakeGuard.refusalStatus(
+                        nodeLimits.proxies().clientOf(handshake.remoteAddress(), handshake.headers()))
                 : HttpResponseStatus.NOT_FOUND;
         if (refusal == null) {
             handshake.accept();
@@ -224,14 +233,16 @@ public final class ClientServer {
     }
 
     private void onWebSocket(ServerWebSocket webSocket) {
-        handshakeGuard.onUpgraded(webSocket);
-        FrameTransport transport =
-                new WebSocketTransport(webSocket, writeCoalescer, task -> ((ContextInternal) context).dispatch(task));
-        open(transport, isOriginAllowed(webSocket.headers(), webSocket.isSsl(), transport.remoteAddress()));
+        String address = nodeLimits.proxies().clientOf(webSocket.remoteAddress(), webSocket.headers());
+        handshakeGuard.onUpgraded(webSocket, address);
+        FrameTransport transport = new WebSocketTransport(
+                webSocket, address, writeCoalescer, task -> ((ContextInternal) context).dispatch(task));
+        open(transport, isOriginAllowed(webSocket.headers(), webSocket.isSsl(), address));
     }
 
     private void open(FrameTransport transport, boolean isOriginAllowed) {
-        connectionHandler.onConnection(new ClientSocket(transport, config, timers, meters), isOriginAllowed);
+        connectionHandler.onConnection(
+                new ClientSocket(transport, config, timers, meters, nodeLimits.accounts()), isOriginAllowed);
     }
 
     private boolean isOriginAllowed(MultiMap headers, boolean isTls, String remoteAddress) {

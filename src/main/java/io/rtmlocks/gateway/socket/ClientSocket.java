@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.rtmlocks.budget.Account;
+import io.rtmlocks.budget.Accounts;
+import io.rtmlocks.budget.Cost;
+import io.rtmlocks.budget.JunkBrake;
+import io.rtmlocks.budget.JunkShare;
 import io.rtmlocks.budget.RateLimit;
-import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,23 +81,28 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private final Config config;
     private final TimerWheel timers;
     private final SocketMeters meters;
+    private final Accounts accounts;
+    private final JunkBrake brake;
     private final ViolationLimits violations;
     private final RateLimit inboundByteLimit;
     private final IdleTimeout idleTimeout;
     private final PartialMessage message = new PartialMessage();
 
     private Listener listener;
+    private @Nullable Account user;
     private boolean isOverByteRate;
     private int framesAfterClose;
     private boolean isClosed;
     private boolean isPaused;
-    private int delays;
+    private boolean isBraked;
     private boolean wasJammed;
     private long queuedBytes;
     private Timer heartbeatTimer = Timer.NONE;
 
     @SuppressWarnings("NullAway.Init")
-    ClientSocket(FrameTransport transport, Config config, TimerWheel timers, SocketMeters meters) {
+    ClientSocket(FrameTransport transport, Config config, TimerWheel timers, SocketMeters meters, Accounts accounts) {
+        this.accounts = accounts;
+        this.brake = new JunkBrake(timers.monotonicMillis());
         this.transport = transport;
         this.config = config;
         this.timers = timers;
@@ -118,14 +126,23 @@ public final class ClientSocket implements FrameTransport.Receiver {
         return isClosed;
     }
 
-    /** The address of the client, or of the proxy that it comes through. */
+    /** The address of the client, or of a proxy that is not trusted. */
     public String remoteAddress() {
         return transport.remoteAddress();
     }
 
     /** A token has been accepted, see {@link FrameTransport#onLoggedIn}. */
-    public void onLoggedIn(Supplier<TimeShare> user) {
-        transport.onLoggedIn(user);
+    public void onAuthenticated() {
+        transport.onLoggedIn();
+    }
+
+    /** The connection has a session, whose user pays for its junk from now on. */
+    public void onLoggedIn(Account account) {
+        user = account;
+    }
+
+    private @Nullable String userId() {
+        return user == null ? null : user.userId();
     }
 
     /** @param bytes of a request that is under way, for the buffer budget; negative when it has its reply */
@@ -144,24 +161,30 @@ public final class ClientSocket implements FrameTransport.Receiver {
         readOn();
     }
 
-    /** Stops reading for a while, and runs the action before the next frame, unless the connection is over by then. */
-    public void delayReading(long millis, Runnable action) {
-        delays++;
-        transport.pauseReading();
-        timers.after(millis, () -> {
-            try {
-                if (!isClosed) {
-                    action.run();
-                }
-            } finally {
-                delays--;
+    /**
+     * The client has sent junk, and is not read for a while if that goes on: see {@link JunkBrake}.
+     *
+     * @param cost in units of {@link Cost}
+     */
+    public void onJunk(int cost) {
+        long nowMillis = timers.monotonicMillis();
+        JunkShare share = user == null ? accounts.junkOf(remoteAddress()) : user.junk();
+        brake.charge(cost, share, nowMillis);
+        long delayMillis = isBraked || isClosed ? 0 : brake.delayMillis(share, nowMillis);
+        if (delayMillis > 0) {
+            meters.limits()
+                    .delayed(user == null ? Limit.WORK_PER_ADDRESS : Limit.WORK_PER_USER, userId(), remoteAddress());
+            isBraked = true;
+            transport.pauseReading();
+            timers.after(delayMillis, () -> {
+                isBraked = false;
                 readOn();
-            }
-        });
+            });
+        }
     }
 
     private void readOn() {
-        if (!isClosed && !isPaused && delays == 0) {
+        if (!isClosed && !isPaused && !isBraked) {
             transport.resumeReading();
         }
     }
@@ -206,9 +229,19 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
         if (isOverByteRate && message.isEmpty()) {
             isOverByteRate = false;
-            meters.limitExceeded(Limit.BYTES_PER_SECOND, remoteAddress());
+            onOverByteRate();
             onRateLimited();
         }
+        onJunk(Cost.FRAME);
+    }
+
+    /** A frame that belongs to no session, or is no request, has exceeded the rate. */
+    public void onOverByteRate() {
+        report(Limit.BYTES_PER_SECOND);
+    }
+
+    private void report(Limit limit) {
+        meters.limits().connectionRefused(limit, userId(), remoteAddress());
     }
 
     /** @return when the last frame came */
@@ -240,6 +273,8 @@ public final class ClientSocket implements FrameTransport.Receiver {
             closeForLimit(Limit.FRAME_BYTES, CloseCode.FRAME_TOO_LARGE);
         } else if (isFinal) {
             onMessage(message.finish(fragment));
+        } else {
+            onJunk(Cost.FRAME);
         }
     }
 
@@ -292,7 +327,8 @@ public final class ClientSocket implements FrameTransport.Receiver {
     }
 
     private void closeAsSlow() {
-        meters.slowConsumerClosed(remoteAddress());
+        meters.slowConsumerClosed();
+        report(Limit.QUEUED_BYTES);
         close(CloseCode.OVERLOADED);
     }
 
@@ -343,7 +379,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     /** Closes the connection, and counts the limit that it exceeds. */
     public void closeForLimit(Limit limit, CloseCode code) {
         if (!isClosed) {
-            meters.limitExceeded(limit, remoteAddress());
+            report(limit);
             close(code);
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import static io.rtmlocks.budget.Allowances.networkOf;
+import static io.rtmlocks.budget.Accounts.networkOf;
 
 import io.rtmlocks.budget.RateLimit;
 import io.rtmlocks.config.Config.GatewayLimits;
@@ -9,6 +9,7 @@ import io.rtmlocks.telemetry.Limit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A connection a little over a limit gets an HTTP status in place of the upgrade ({@link #admitHandshake}); far over it, it is closed
  * at once ({@link #admitConnection}). Forgets an address that has no connection once its rate limit has recovered, so memory is bounded
- * by the connections. The gateways of a node share one, so it is thread-safe.
+ * by the connections. A trusted proxy has no limits of its own, because those of its clients apply.
+ *
+ * <p>The gateways of a node share one, so it is thread-safe.
  */
 public final class ConnectionLimits {
 
@@ -28,13 +31,15 @@ public final class ConnectionLimits {
 
     private final GatewayLimits limits;
     private final int connectionsMax;
+    private final Predicate<String> isProxy;
     private final RateLimit handshakeLimit;
     private final Map<String, ClientAddress> clients = new HashMap<>();
     private int openConnections;
     private int idleConnections;
 
     /** @param connectionsMax in all. The node accepts an eighth more, to refuse them with a reason */
-    public ConnectionLimits(GatewayLimits limits, int connectionsMax, long nowMillis) {
+    public ConnectionLimits(GatewayLimits limits, int connectionsMax, Predicate<String> isProxy, long nowMillis) {
+        this.isProxy = isProxy;
         this.limits = limits;
         this.connectionsMax = connectionsMax;
         this.handshakeLimit = new RateLimit(limits.handshakesPerSecond(), nowMillis);
@@ -47,7 +52,7 @@ public final class ConnectionLimits {
             return Limit.CONNECTIONS;
         }
         ClientAddress client = clients.computeIfAbsent(networkOf(address), key -> new ClientAddress(nowMillis));
-        if (isOverAddressLimit(client.connections, withHeadroom(limits.connectionsPerAddress()) - 1)) {
+        if (isOverAddressLimit(address, client.connections, withHeadroom(limits.connectionsPerAddress()) - 1)) {
             return Limit.CONNECTIONS_PER_ADDRESS;
         }
         openConnections++;
@@ -68,7 +73,8 @@ public final class ConnectionLimits {
         ClientAddress client = clients.get(networkOf(address));
         if (client == null
                 || idleConnections >= connectionsMax / IDLE_DIVISOR
-                || isOverAddressLimit(client.idleConnections + 1, limits.connectionsPerAddress() / IDLE_DIVISOR)) {
+                || isOverAddressLimit(
+                        address, client.idleConnections + 1, limits.connectionsPerAddress() / IDLE_DIVISOR)) {
             return false;
         }
         idleConnections++;
@@ -84,16 +90,15 @@ public final class ConnectionLimits {
         }
     }
 
-    /** @return the limit that refuses the upgrade of a counted connection now, or null */
+    /** @return the limit that refuses a client at this address now, or null */
     @Nullable
     synchronized Limit admitHandshake(String address, long nowMillis) {
-        ClientAddress client = clients.get(networkOf(address));
-        if (client != null
-                && isOverAddressLimit(
-                        Math.max(client.connections, client.clients + 1), limits.connectionsPerAddress())) {
+        ClientAddress client = clients.computeIfAbsent(networkOf(address), key -> new ClientAddress(nowMillis));
+        if (isOverAddressLimit(
+                address, Math.max(client.connections, client.clients + 1), limits.connectionsPerAddress())) {
             return Limit.CONNECTIONS_PER_ADDRESS;
         }
-        if (client != null && !client.handshakeLimit.allows(nowMillis)) {
+        if (!client.handshakeLimit.allows(nowMillis) && !isProxy.test(address)) {
             return Limit.HANDSHAKES_PER_ADDRESS;
         }
         return handshakeLimit.allows(nowMillis) ? null : Limit.HANDSHAKES_PER_SECOND;
@@ -120,8 +125,8 @@ public final class ConnectionLimits {
         return clients.size();
     }
 
-    private boolean isOverAddressLimit(int connections, int limit) {
-        return limits.connectionsPerAddress() > 0 && connections > limit;
+    private boolean isOverAddressLimit(String address, int connections, int limit) {
+        return limits.connectionsPerAddress() > 0 && connections > limit && !isProxy.test(address);
     }
 
     /** The limit plus the connections that are accepted only to refuse them with a reason. */

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.TimeShare;
 import io.vertx.core.buffer.Buffer;
-import java.util.function.Supplier;
 
 /**
  * Carries the texts of one connection: a WebSocket, or HTTP requests.
@@ -44,7 +42,7 @@ interface FrameTransport {
      */
     void open(Receiver receiver, int queuedBytesMax);
 
-    /** The address of the client, or of the proxy that it comes through. */
+    /** The address of the client, or of a proxy that is not trusted. */
     String remoteAddress();
 
     boolean isOpen();
@@ -63,8 +61,8 @@ interface FrameTransport {
     /** Flushes what is written in this turn before what others are sent. */
     void flushFirst();
 
-    /** From now on the connection is among the last that the buffer budget closes, and a WebSocket is read at the user's expense. */
-    void onLoggedIn(Supplier<TimeShare> user);
+    /** From now on the connection is among the last that the buffer budget closes. */
+    void onLoggedIn();
 
     /** @param bytes of a request that is under way, for the buffer budget; negative when it has its reply */
     void addRequestBytes(long bytes);

@@ -7,9 +7,7 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.budget.BufferBudget;
-import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.HttpRequestGate;
-import io.rtmlocks.budget.ReadThrottle;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.socket.AcceptThrottle.AcceptRate;
 import io.rtmlocks.telemetry.Limit;
@@ -60,8 +58,7 @@ final class HandshakeGuard {
 
     void onConnection(HttpConnection connection) {
         Channel channel = channelOf(connection);
-        long acceptMicros = Cost.toMicros(Cost.ofConnection(connection.isSsl()));
-        installAcceptThrottle(channel.parent(), acceptMicros);
+        installAcceptThrottle(channel.parent());
         String address = connection.remoteAddress().hostAddress();
         Limit exceededLimit = connectionLimits.admitConnection(address, timers.monotonicMillis());
         if (exceededLimit != null) {
@@ -81,8 +78,7 @@ final class HandshakeGuard {
         HttpRequestGate.install(
                 connection,
                 nodeLimits.buffers(),
-                new ReadThrottle(() -> nodeLimits.allowances().ofTraffic(address), acceptMicros, nodeLimits.nanos()),
-                () -> meters.limitExceeded(Limit.BUFFER_BYTES, address));
+                new HttpGuard(address, nodeLimits, meters.limits(), timers::monotonicMillis));
         channel.closeFuture()
                 .addListener(done -> afterCurrentTurn.execute(() -> {
                     timeout.cancel();
@@ -94,17 +90,14 @@ final class HandshakeGuard {
      * Vert.x gives no access to the listening channel but through its connections, so the first connection installs the throttle. The
      * gateways of a node share the channel.
      */
-    private void installAcceptThrottle(Channel listener, long acceptMicros) {
+    private void installAcceptThrottle(Channel listener) {
         if (listener.equals(throttledListener)) {
             return;
         }
         throttledListener = listener;
         synchronized (connectionLimits) {
             if (listener.pipeline().get(AcceptThrottle.class) == null) {
-                AcceptRate rate = new AcceptRate(
-                        limits,
-                        address -> nodeLimits.allowances().ofTraffic(address).admitConnection(acceptMicros),
-                        timers.monotonicMillis());
+                AcceptRate rate = new AcceptRate(limits, nodeLimits.proxies()::contains, timers.monotonicMillis());
                 listener.pipeline()
                         .addFirst(new AcceptThrottle(
                                 rate, timers::monotonicMillis, meters::limitExceeded, afterCurrentTurn));
@@ -149,14 +142,13 @@ final class HandshakeGuard {
     }
 
     /** The connection is a WebSocket now; its {@link ClientSocket} has timeouts of its own. */
-    void onUpgraded(ServerWebSocket webSocket) {
+    void onUpgraded(ServerWebSocket webSocket, String address) {
         Channel channel =
                 ((WebSocketInternal) webSocket).channelHandlerContext().channel();
         RequestTimeout timeout = channel.pipeline().get(RequestTimeout.class);
         if (timeout != null) {
             timeout.cancel();
             channel.pipeline().remove(timeout);
-            String address = webSocket.remoteAddress().hostAddress();
             connectionLimits.addClient(address, timers.monotonicMillis());
             channel.closeFuture().addListener(done -> connectionLimits.removeClient(address));
         }

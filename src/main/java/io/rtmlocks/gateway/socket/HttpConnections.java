@@ -55,6 +55,13 @@ public final class HttpConnections {
         void open(FrameTransport transport, boolean isOriginAllowed);
     }
 
+    /**
+     * The sender of a request.
+     *
+     * @param originCheck tells whether the page may connect, and logs it if not
+     */
+    record Client(String address, BooleanSupplier originCheck, Opener opener) {}
+
     /** How a body begins that is a form. Its only field has the lines in base64url. */
     private static final String FORM_START = "lines=";
 
@@ -136,8 +143,7 @@ public final class HttpConnections {
                 "the request body exceeds " + bodyBytesMax + " bytes: send less in one request");
     }
 
-    /** @param originCheck tells whether the page may connect, and logs it if not */
-    void onRequest(HttpServerRequest request, BooleanSupplier originCheck, Opener opener) {
+    void onRequest(HttpServerRequest request, Client client) {
         Buffer body = Buffer.buffer();
         long announcedBytes = announcedBytes(request);
         request.handler(part -> {
@@ -152,9 +158,9 @@ public final class HttpConnections {
             handshakeGuard.onRequestComplete(request);
             addHeaders(request);
             if (isForm(body)) {
-                onForm(request, body, originCheck, opener);
+                onForm(request, body, client);
             } else {
-                onBody(request, body, originCheck, opener);
+                onBody(request, body, client);
             }
         });
     }
@@ -165,7 +171,7 @@ public final class HttpConnections {
                 && body.getString(0, FORM_START.length()).equals(FORM_START);
     }
 
-    private void onForm(HttpServerRequest request, Buffer form, BooleanSupplier originCheck, Opener opener) {
+    private void onForm(HttpServerRequest request, Buffer form, Client client) {
         byte[] lines;
         try {
             lines = Base64.getUrlDecoder().decode(form.getBytes(FORM_START.length(), form.length()));
@@ -176,7 +182,7 @@ public final class HttpConnections {
                     "'lines' must be the only field, in base64url without padding");
             return;
         }
-        onBody(request, Buffer.buffer(lines), originCheck, opener);
+        onBody(request, Buffer.buffer(lines), client);
     }
 
     /** For browsers, any page may read the response: by it a page of another origin learns that it may not connect. */
@@ -198,7 +204,7 @@ public final class HttpConnections {
                 .end(reason + '\n');
     }
 
-    private void onBody(HttpServerRequest request, Buffer body, BooleanSupplier originCheck, Opener opener) {
+    private void onBody(HttpServerRequest request, Buffer body, Client client) {
         Lines lines;
         try {
             lines = Lines.of(body);
@@ -207,9 +213,9 @@ public final class HttpConnections {
             return;
         }
         String connection = lines.envelope.connection();
-        boolean isOriginAllowed = isClosingBeacon(request, lines) || originCheck.getAsBoolean();
+        boolean isOriginAllowed = isClosingBeacon(request, lines) || client.originCheck.getAsBoolean();
         if (connection == null) {
-            open(request, lines, isOriginAllowed, opener);
+            open(request, lines, isOriginAllowed, client);
         } else if (!isOriginAllowed) {
             refuse(request, HttpResponseStatus.FORBIDDEN, CloseCode.ORIGIN_REFUSED.reason());
         } else {
@@ -230,8 +236,8 @@ public final class HttpConnections {
                 && (lines.envelope.connection() != null || lines.frames.size() == 1);
     }
 
-    private void open(HttpServerRequest request, Lines lines, boolean isOriginAllowed, Opener opener) {
-        String address = request.remoteAddress().hostAddress();
+    private void open(HttpServerRequest request, Lines lines, boolean isOriginAllowed, Client client) {
+        String address = client.address;
         HttpResponseStatus refusal = handshakeGuard.refusalStatus(address);
         if (refusal != null) {
             refuse(request, refusal, "too many connections: try again later");
@@ -251,7 +257,7 @@ public final class HttpConnections {
             handshakeGuard.onClosedOverHttp(address);
         });
         transports.put(id, transport);
-        opener.open(transport, isOriginAllowed);
+        client.opener.open(transport, isOriginAllowed);
         transport.onRequest(lines.envelope, lines.frames, responseTo(request, transport::isLoggedIn));
     }
 

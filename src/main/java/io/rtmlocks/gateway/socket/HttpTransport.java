@@ -2,7 +2,6 @@
 package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.budget.BufferBudget;
-import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.Envelope;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,7 +163,7 @@ final class HttpTransport implements FrameTransport {
     }
 
     @Override
-    public void onLoggedIn(Supplier<TimeShare> user) {
+    public void onLoggedIn() {
         isLoggedIn = true;
         holder.setLoggedIn(true);
     }

@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.time.NodeClocks;
 import java.util.function.LongSupplier;
 
-/**
- * What the limits count for a whole node. Its gateways share it.
- *
- * @param nanos the clock by which the time for reading is measured
- */
+/** What the limits count for a whole node. Its gateways share it. */
 public record NodeLimits(
-        ConnectionLimits connections, Allowances allowances, BufferBudget buffers, LongSupplier nanos) {
+        ConnectionLimits connections, Accounts accounts, BufferBudget buffers, TrustedProxies proxies) {
 
     /** The budget has room for a few of the largest messages, however large those are set. */
     private static final long FRAMES_IN_BUDGET_MIN = 8;
@@ -24,10 +20,11 @@ public record NodeLimits(
         long bufferBytes = Math.max(
                 config.limits().bufferBytes(),
                 FRAMES_IN_BUDGET_MIN * config.http().frameBytesMax());
+        TrustedProxies proxies = new TrustedProxies(config.http().trustedProxies());
         return new NodeLimits(
-                new ConnectionLimits(config.limits(), connectionsMax, monotonicMillis.getAsLong()),
-                new Allowances(config.limits(), monotonicMillis),
+                new ConnectionLimits(config.limits(), connectionsMax, proxies::contains, monotonicMillis.getAsLong()),
+                new Accounts(config.limits(), monotonicMillis),
                 new BufferBudget(bufferBytes, monotonicMillis),
-                clocks.nanos());
+                proxies);
     }
 }

@@ -5,13 +5,12 @@ import io.micrometer.core.instrument.Counter;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.telemetry.Meters;
-import io.rtmlocks.telemetry.Meters.Counters;
 import io.rtmlocks.telemetry.Metric;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Counts connections, frames, and what the limits of connections refuse. Logs the latter. */
+/** Counts connections and frames, and has the reports about refused clients. */
 public final class SocketMeters {
 
     private final Counter connectionsOpened;
@@ -22,7 +21,7 @@ public final class SocketMeters {
     private final Counter bytesIn;
     private final Counter bytesOut;
     private final Counter slowConsumersClosed;
-    private final Counters<Limit> refusals;
+    private final LimitReports limits;
     private final ClientRefusalLog refusalLog;
 
     public SocketMeters(Meters meters, LongSupplier monotonicNanos) {
@@ -39,7 +38,7 @@ public final class SocketMeters {
         bytesIn = meters.counter(Metric.FRAME_BYTES, Label.IN);
         bytesOut = meters.counter(Metric.FRAME_BYTES, Label.OUT);
         slowConsumersClosed = meters.counter(Metric.SLOW_CONSUMER_CUTS);
-        refusals = meters.counters(Metric.REFUSALS, Limit.class);
+        limits = new LimitReports(meters, monotonicNanos);
     }
 
     public ClientRefusalLog refusalLog() {
@@ -70,13 +69,16 @@ public final class SocketMeters {
         bytesOut.increment(bytes);
     }
 
-    void limitExceeded(Limit limit, String address) {
-        refusals.increment(limit);
-        refusalLog.limitExceeded(limit, address);
+    public LimitReports limits() {
+        return limits;
     }
 
-    void slowConsumerClosed(String address) {
+    /** For a connection without a login. */
+    void limitExceeded(Limit limit, String address) {
+        limits.connectionRefused(limit, null, address);
+    }
+
+    void slowConsumerClosed() {
         slowConsumersClosed.increment();
-        limitExceeded(Limit.QUEUED_BYTES, address);
     }
 }

@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.budget.ConnectionBuffers;
-import io.rtmlocks.budget.TimeShare;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
@@ -16,13 +15,13 @@ import io.vertx.core.http.WebSocketFrameType;
 import io.vertx.core.internal.http.WebSocketInternal;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A WebSocket. For speed, whole texts go past Vert.x: see {@link InboundFrameHandler}, {@link WriteCoalescer} and {@link TextFrame}. */
 final class WebSocketTransport implements FrameTransport {
 
     private final ServerWebSocket webSocket;
+    private final String remoteAddress;
     private final WriteCoalescer.SocketWriter writer;
     private final Consumer<Runnable> dispatcher;
 
@@ -34,8 +33,13 @@ final class WebSocketTransport implements FrameTransport {
 
     /** @param dispatcher runs a task at once, as a turn of the gateway's context */
     @SuppressWarnings("NullAway.Init")
-    WebSocketTransport(ServerWebSocket webSocket, WriteCoalescer writeCoalescer, Consumer<Runnable> dispatcher) {
+    WebSocketTransport(
+            ServerWebSocket webSocket,
+            String remoteAddress,
+            WriteCoalescer writeCoalescer,
+            Consumer<Runnable> dispatcher) {
         this.webSocket = webSocket;
+        this.remoteAddress = remoteAddress;
         this.writer = writeCoalescer.new SocketWriter();
         this.dispatcher = dispatcher;
         this.buffers = channelContext().pipeline().get(ConnectionBuffers.class);
@@ -91,7 +95,7 @@ final class WebSocketTransport implements FrameTransport {
 
     @Override
     public String remoteAddress() {
-        return webSocket.remoteAddress().hostAddress();
+        return remoteAddress;
     }
 
     @Override
@@ -118,9 +122,9 @@ final class WebSocketTransport implements FrameTransport {
     }
 
     @Override
-    public void onLoggedIn(Supplier<TimeShare> user) {
+    public void onLoggedIn() {
         if (buffers != null) {
-            buffers.onLoggedIn(user);
+            buffers.setLoggedIn(true);
         }
     }
 

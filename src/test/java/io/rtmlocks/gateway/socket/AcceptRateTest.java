@@ -19,10 +19,11 @@ class AcceptRateTest {
     private static final int LIMIT = 40;
     private static final int ADMITTED_MAX = LIMIT + LIMIT / 8 + 16;
     private static final String BUSY_ADDRESS = "192.0.2.1";
+    private static final String PROXY = "10.9.9.9";
     private static final String OTHER_ADDRESS = "192.0.2.2";
 
     private static AcceptThrottle.AcceptRate acceptLimits(int perSecond, int perSecondPerAddress) {
-        return new AcceptThrottle.AcceptRate(limits(perSecond, perSecondPerAddress), address -> true, 0);
+        return new AcceptThrottle.AcceptRate(limits(perSecond, perSecondPerAddress), PROXY::equals, 0);
     }
 
     static GatewayLimits limits(int perSecond, int perSecondPerAddress) {
@@ -57,6 +58,13 @@ class AcceptRateTest {
         assertThat(admitted).isEqualTo(Math.min(attempts, ADMITTED_MAX));
         assertThat(acceptLimits.admitConnection(OTHER_ADDRESS, 0))
                 .isEqualTo(attempts < ADMITTED_MAX ? null : Limit.HANDSHAKES_PER_SECOND);
+    }
+
+    @Test
+    void trustedProxy_hasOnlyTheTotalLimit() {
+        AcceptThrottle.AcceptRate acceptLimits = acceptLimits(800, LIMIT);
+        assertThat(IntStream.range(0, 2_000).filter(i -> acceptLimits.admitConnection(PROXY, 0) == null))
+                .hasSize(800 + 100 + 16);
     }
 
     @Test

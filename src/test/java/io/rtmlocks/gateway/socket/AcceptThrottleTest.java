@@ -24,7 +24,7 @@ class AcceptThrottleTest {
     private final List<Limit> exceededLimits = new ArrayList<>();
     private final Queue<Runnable> servingLoop = new ArrayDeque<>();
     private final EmbeddedChannel listener = new EmbeddedChannel(new AcceptThrottle(
-            new AcceptThrottle.AcceptRate(AcceptRateTest.limits(0, LIMIT), address -> true, 0),
+            new AcceptThrottle.AcceptRate(AcceptRateTest.limits(0, LIMIT), address -> false, 0),
             () -> 0,
             (limit, address) -> exceededLimits.add(limit),
             servingLoop::add));

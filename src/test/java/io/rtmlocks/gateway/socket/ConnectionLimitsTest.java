@@ -3,7 +3,7 @@ package io.rtmlocks.gateway.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.budget.Allowances;
+import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.telemetry.Limit;
@@ -27,7 +27,7 @@ class ConnectionLimitsTest {
                 "limits.connectionsPerAddress", "" + perAddress,
                 "limits.handshakesPerSecond", "" + perSecond,
                 "limits.handshakesPerSecondPerAddress", "" + perSecondPerAddress);
-        return new ConnectionLimits(Config.of(settings).limits(), connections, 0);
+        return new ConnectionLimits(Config.of(settings).limits(), connections, address -> false, 0);
     }
 
     @Test
@@ -83,7 +83,7 @@ class ConnectionLimitsTest {
     @Test
     void thousandClientsReturnAtOnce_defaultLimitsAdmitAll() {
         GatewayLimits defaults = Config.of(Map.of()).limits();
-        ConnectionLimits connectionLimits = new ConnectionLimits(defaults, defaults.connections(), 0);
+        ConnectionLimits connectionLimits = new ConnectionLimits(defaults, defaults.connections(), address -> false, 0);
         AcceptThrottle.AcceptRate acceptRate = new AcceptThrottle.AcceptRate(defaults, address -> true, 0);
 
         assertThat(IntStream.range(0, 1_000))
@@ -134,11 +134,9 @@ class ConnectionLimitsTest {
 
     @Test
     void ipv6AddressesOfOneNetwork_countAsOne() {
-        assertThat(Allowances.networkOf("2001:db8:1:2:3:4:5:6"))
-                .isEqualTo(Allowances.networkOf("2001:db8:1:2:9:9:9:9"));
-        assertThat(Allowances.networkOf("2001:db8:1:2:3:4:5:6"))
-                .isNotEqualTo(Allowances.networkOf("2001:db8:1:3:3:4:5:6"));
-        assertThat(Allowances.networkOf("192.0.2.1")).isEqualTo("192.0.2.1");
-        assertThat(Allowances.networkOf("::1")).isEqualTo("::1");
+        assertThat(Accounts.networkOf("2001:db8:1:2:3:4:5:6")).isEqualTo(Accounts.networkOf("2001:db8:1:2:9:9:9:9"));
+        assertThat(Accounts.networkOf("2001:db8:1:2:3:4:5:6")).isNotEqualTo(Accounts.networkOf("2001:db8:1:3:3:4:5:6"));
+        assertThat(Accounts.networkOf("192.0.2.1")).isEqualTo("192.0.2.1");
+        assertThat(Accounts.networkOf("::1")).isEqualTo("::1");
     }
 }

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.budget;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** What the limits count for one user at this node, across all gateways and transports. Thread-safe. */
+public final class Account {
+
+    private final String userId;
+    private final Allowance allowance;
+    private final JunkShare junk;
+    private final AtomicInteger sessions = new AtomicInteger();
+    private final AtomicInteger subscriptions = new AtomicInteger();
+
+    Account(String userId, Allowance allowance, JunkShare junk) {
+        this.userId = userId;
+        this.allowance = allowance;
+        this.junk = junk;
+    }
+
+    public String userId() {
+        return userId;
+    }
+
+    public Allowance allowance() {
+        return allowance;
+    }
+
+    public JunkShare junk() {
+        return junk;
+    }
+
+    /** The number of sessions that have a connection. */
+    public int sessions() {
+        return sessions.get();
+    }
+
+    void onConnected() {
+        sessions.incrementAndGet();
+    }
+
+    /** Follows {@link Accounts#onConnected}. */
+    public void onDisconnected() {
+        sessions.decrementAndGet();
+    }
+
+    /** Counts a subscription, unless there are that many already. */
+    public boolean addSubscription(int subscriptionsMax) {
+        return subscriptions.getAndUpdate(count -> count < subscriptionsMax ? count + 1 : count) < subscriptionsMax;
+    }
+
+    public void removeSubscription() {
+        subscriptions.decrementAndGet();
+    }
+
+    Accounts.Usage usage() {
+        return new Accounts.Usage(userId, sessions(), allowance.workOfMinute(), allowance.refusalsOfMinute());
+    }
+
+    /** Whether a new account would do as well as this one. */
+    boolean isUnused() {
+        return sessions() == 0 && subscriptions.get() == 0 && allowance.hasRecovered() && junk.hasRecovered();
+    }
+}

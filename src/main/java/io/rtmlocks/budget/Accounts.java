@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.budget;
+
+import io.rtmlocks.config.Config.GatewayLimits;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Account} of each user at this node, and the {@link JunkShare} of each address. Unused ones are forgotten. Thread-safe. */
+public final class Accounts {
+
+    /** How often {@link #sweep} is to be called. */
+    public static final int SWEEP_MILLIS = 5_000;
+
+    /** A user can save up for the bursts of a few sessions, however large those are set. */
+    private static final int UNITS_PER_BURST_REQUEST = 4 * Cost.REQUEST;
+
+    private static final int IPV6_GROUPS = 4;
+
+    /**
+     * What a user does at this node.
+     *
+     * @param sessions those with a connection
+     * @param work the units that it has caused in about the last minute
+     * @param refusals the requests in that time that were refused for its allowance
+     */
+    public record Usage(String userId, int sessions, long work, long refusals) {}
+
+    private final GatewayLimits limits;
+    private final LongSupplier monotonicMillis;
+    private final ConcurrentMap<String, Account> users = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, JunkShare> addresses = new ConcurrentHashMap<>();
+
+    public Accounts(GatewayLimits limits, LongSupplier monotonicMillis) {
+        this.limits = limits;
+        this.monotonicMillis = monotonicMillis;
+    }
+
+    /** Ask again for each request: without a session, the account may be replaced by an equal one. */
+    public Account ofUser(String userId) {
+        return users.computeIfAbsent(userId, this::newAccount);
+    }
+
+    private Account newAccount(String userId) {
+        int perSecond = limits.workPerSecond().value();
+        return new Account(
+                userId,
+                new Allowance(perSecond, limits.requestBurst() * UNITS_PER_BURST_REQUEST, monotonicMillis),
+                new JunkShare(perSecond, monotonicMillis));
+    }
+
+    /** @return null if the user has used nothing lately. For a user id that nobody has proved yet */
+    public @Nullable Account findUser(String userId) {
+        return users.get(userId);
+    }
+
+    /** For what an address sends without a login. Ask again each time. */
+    public JunkShare junkOf(String address) {
+        return addresses.computeIfAbsent(
+                networkOf(address), key -> new JunkShare(limits.handshakesPerSecondPerAddress(), monotonicMillis));
+    }
+
+    /** A session of the user has got a connection. The account stays the user's until {@link Account#onDisconnected}. */
+    public Account onConnected(String userId) {
+        return users.compute(userId, (key, known) -> {
+            Account account = known == null ? newAccount(userId) : known;
+            account.onConnected();
+            return account;
+        });
+    }
+
+    public Usage usageOf(String userId) {
+        Account account = users.get(userId);
+        return account == null ? new Usage(userId, 0, 0, 0) : account.usage();
+    }
+
+    /** The users that come last in this order, such as {@code comparingLong(Usage::work)}, beginning with the very last. */
+    public List<Usage> top(Comparator<Usage> order, int count) {
+        return users.values().stream()
+                .map(Account::usage)
+                .sorted(order.reversed())
+                .limit(count)
+                .toList();
+    }
+
+    public void sweep() {
+        for (String userId : users.keySet()) {
+            users.computeIfPresent(userId, (same, account) -> account.isUnused() ? null : account);
+        }
+        addresses.values().removeIf(JunkShare::hasRecovered);
+    }
+
+    int size() {
+        return users.size() + addresses.size();
+    }
+
+    /** The unit that limits count: an IPv4 address, or the /64 network that an IPv6 customer has for itself. */
+    public static String networkOf(String address) {
+        if (address.indexOf(':') < 0) {
+            return address;
+        }
+        String[] groups = address.split(":", -1);
+        if (groups.length <= IPV6_GROUPS || address.startsWith("::")) {
+            return address;
+        }
+        StringBuilder prefix = new StringBuilder();
+        for (int i = 0; i < IPV6_GROUPS && !groups[i].isEmpty(); i++) {
+            prefix.append(groups[i]).append(':');
+        }
+        return prefix.toString();
+    }
+}

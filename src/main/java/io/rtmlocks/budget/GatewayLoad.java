@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.budget;
+
+import io.rtmlocks.lock.ChannelKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures whether a gateway is overloaded, and decides which users give way then.
+ *
+ * <pre>
+ * resource              | is short while
+ * ----------------------+---------------------------------------------------------------------------------------
+ * the queues of shards  | the work that the gateway has admitted and that is not done exceeds its room
+ * the gateway's thread  | its last two ticks both came more than a tenth of a second late
+ * </pre>
+ *
+ * <p>The room is generous, so that no ordinary burst fills it. A flood would keep it full, and everybody would wait behind that. So for ten
+ * seconds after an overload, the gateway is <em>strained</em> and has only an eighth of its room.
+ *
+ * <p>How long a reply takes is no measure: a slow disk or a distant node raises that as well, and refusing work cures neither. Nor is the
+ * share of time for which the thread is busy, because a thread that is never idle harms nobody while its turns are short.
+ *
+ * <p>Confined to the gateway's context.
+ */
+public final class GatewayLoad {
+
+    /** How often {@link #onTick} is to be called. */
+    public static final int TICK_MILLIS = 250;
+
+    private static final int LATE_MILLIS = 100;
+
+    /** One late tick may be a pause of the process. */
+    private static final int LATE_TICKS_MIN = 2;
+
+    private static final int STRAINED_MILLIS = 10_000;
+    private static final int STRAINED_DIVISOR = 8;
+
+    /** Something that has been admitted. It counts until it is {@linkplain #finish finished}, or its time is over. */
+    public final class Work {
+        private final int cost;
+        private final long endMillis;
+        private @Nullable String repeatingUser;
+        private boolean isOver;
+
+        private Work(int cost, long endMillis) {
+            this.cost = cost;
+            this.endMillis = endMillis;
+        }
+
+        /** Does nothing when it is called again. */
+        public void finish() {
+            if (!isOver) {
+                isOver = true;
+                backlog -= cost;
+                if (repeatingUser != null) {
+                    repeatsByUser.computeIfPresent(repeatingUser, (user, count) -> count == 1 ? null : count - 1);
+                }
+            }
+        }
+    }
+
+    private final int room;
+    private final LongSupplier monotonicMillis;
+    private final List<Work> admitted = new ArrayList<>();
+
+    /** The weight of the heaviest user. */
+    private final FadingSum heaviest;
+
+    private final Set<ChannelKey> channelsOfTick = new HashSet<>();
+    private final Map<String, Integer> repeatsByUser = new HashMap<>();
+    private long backlog;
+    private int lateTicks;
+    private boolean isStrained;
+    private long overloadedAtMillis;
+
+    /** @param room the backlog, in units of {@link Cost}, beyond which the gateway is overloaded */
+    public GatewayLoad(int room, LongSupplier monotonicMillis) {
+        this.room = room;
+        this.monotonicMillis = monotonicMillis;
+        this.heaviest = new FadingSum(Allowance.WEIGHT_MILLIS, monotonicMillis.getAsLong());
+    }
+
+    public boolean isOverloaded() {
+        return backlog > (isStrained ? room / STRAINED_DIVISOR : room) || lateTicks >= LATE_TICKS_MIN;
+    }
+
+    /** Whether the user gets no more than the allowance now: the gateway is overloaded and the user is heavy, or was a moment ago. */
+    public boolean enforces(Allowance user) {
+        if (isOverloaded() && isHeavy(user)) {
+            user.enforce();
+            strain();
+        }
+        return user.isEnforced();
+    }
+
+    private void strain() {
+        isStrained = true;
+        overloadedAtMillis = monotonicMillis.getAsLong();
+    }
+
+    /** Whether the user has lately asked for at least half as much work as the heaviest one. */
+    private boolean isHeavy(Allowance user) {
+        return 2 * user.weight() >= heaviest.at(monotonicMillis.getAsLong());
+    }
+
+    /** @return how much of another kind of room this user gets now */
+    public long shareOf(long otherRoom, Allowance user) {
+        return isStrained && isHeavy(user) ? otherRoom / STRAINED_DIVISOR : otherRoom;
+    }
+
+    public void onRefused(Allowance user) {
+        user.onRefused();
+        heaviest.raiseTo(user.weight(), monotonicMillis.getAsLong());
+    }
+
+    /** Counts work that is done already, such as a large reply. */
+    public void charge(Allowance user, int cost) {
+        if (cost > 0) {
+            user.charge(cost);
+            heaviest.raiseTo(user.weight(), monotonicMillis.getAsLong());
+        }
+    }
+
+    /** @param millisMax for how long the work counts as backlog if nobody finishes it; it ends with a tick */
+    public Work begin(Allowance user, int cost, long millisMax) {
+        charge(user, cost);
+        Work work = new Work(cost, monotonicMillis.getAsLong() + millisMax);
+        admitted.add(work);
+        backlog += cost;
+        return work;
+    }
+
+    /**
+     * Notes that this work yields a copy of its channel, whose size only the shard knows. The first such request for a channel in a tick is
+     * no repeat, so those that are none add up to the size of the state at most.
+     *
+     * @return how many repeats the user has under way with this one; 0 if it is none
+     */
+    public int countRepeats(Work work, String userId, ChannelKey channel) {
+        if (channelsOfTick.add(channel)) {
+            return 0;
+        }
+        work.repeatingUser = userId;
+        return repeatsByUser.merge(userId, 1, Integer::sum);
+    }
+
+    /** @param lateMillis for how long the tick has waited for the thread */
+    public void onTick(long lateMillis) {
+        lateTicks = lateMillis > LATE_MILLIS ? Math.min(LATE_TICKS_MIN, lateTicks + 1) : 0;
+        channelsOfTick.clear();
+        long nowMillis = monotonicMillis.getAsLong();
+        if (isOverloaded()) {
+            strain();
+        } else if (nowMillis - overloadedAtMillis >= STRAINED_MILLIS) {
+            isStrained = false;
+        }
+        admitted.stream().filter(work -> work.endMillis <= nowMillis).forEach(Work::finish);
+        admitted.removeIf(work -> work.isOver);
+    }
+}

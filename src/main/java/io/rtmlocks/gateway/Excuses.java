@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway;
+
+import io.rtmlocks.gateway.PendingRequests.PendingRequest;
+import io.rtmlocks.lock.ChannelKey;
+import io.rtmlocks.lock.Demand;
+import io.rtmlocks.lock.GrantRef;
+import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.Request;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lets requests that keep or free a lock pass a limit, and bounds them by what their senders have: each grant, wait, subscription or lease
+ * excuses {@value #USES_MAX} requests of each operation in a second. Only requests that would be refused otherwise come here.
+ *
+ * <p>Confined to the gateway's context.
+ */
+final class Excuses {
+
+    private static final int USES_MAX = 5;
+
+    private static final int PERIOD_MILLIS = 1_000;
+
+    /** @param holding names one thing that the sender has */
+    private record Excuse(String sender, Operation operation, Object holding) {}
+
+    private final Subscriptions subscriptions;
+    private final ShardSender shardSender;
+    private Map<Excuse, Integer> uses = new HashMap<>();
+    private long periodStartMillis;
+
+    Excuses(Subscriptions subscriptions, ShardSender shardSender, long nowMillis) {
+        this.shardSender = shardSender;
+        this.subscriptions = subscriptions;
+        this.periodStartMillis = nowMillis;
+    }
+
+    /** Uses an excuse, if the session has one for this request. */
+    Demand demandOf(ClientSession session, Request request) {
+        return Demand.of(request, new SessionHoldings(session, request.operation()));
+    }
+
+    /** The same for a request of the HTTP API. Only its shard knows whether a lease exists, so any id will do here. */
+    Demand demandOf(String userId, Request request) {
+        return Demand.of(request, new Demand.Holdings() {
+            @Override
+            public boolean hasLease(Request.OfLease ofLease) {
+                return use(userId, request.operation(), ofLease.leaseId());
+            }
+        });
+    }
+
+    /** For a frame that keeps the session itself alive. */
+    Demand demandOf(ClientSession session, Operation operation) {
+        return use(session.id(), operation, session) ? Demand.KEEPS : Demand.OTHER;
+    }
+
+    private boolean use(String sender, Operation operation, Object holding) {
+        return uses.merge(new Excuse(sender, operation, holding), 1, Integer::sum) <= USES_MAX;
+    }
+
+    void sweep(long nowMillis) {
+        if (nowMillis - periodStartMillis >= PERIOD_MILLIS) {
+            periodStartMillis = nowMillis;
+            uses = uses.isEmpty() ? uses : new HashMap<>();
+        }
+    }
+
+    private final class SessionHoldings implements Demand.Holdings {
+        private final ClientSession session;
+        private final Operation operation;
+
+        SessionHoldings(ClientSession session, Operation operation) {
+            this.session = session;
+            this.operation = operation;
+        }
+
+        /** The gateway does not know the grants in a shard that was down at the login, and believes the client. */
+        @Override
+        public boolean owns(ChannelKey channel, String lockName) {
+            GrantRef grant = session.shards().isUnreported(shardSender.shardOf(channel))
+                    ? new GrantRef(channel, lockName, 0)
+                    : session.grants().find(channel, lockName);
+            return grant != null && use(session.id(), operation, List.of(grant, lockName));
+        }
+
+        @Override
+        public boolean ownsAnyIn(ChannelKey channel) {
+            return session.grants().in(channel).findAny().isPresent() && use(session.id(), operation, channel);
+        }
+
+        @Override
+        public boolean awaits(ChannelKey channel, String lockName) {
+            PendingRequest acquire = session.requests().pendingAcquireOf(channel, lockName);
+            return acquire != null && use(session.id(), operation, List.of(acquire.id(), lockName));
+        }
+
+        @Override
+        public boolean isSubscribedTo(ChannelKey channel) {
+            return subscriptions.has(session, channel) && use(session.id(), operation, channel);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.socket;
+
+import io.netty.handler.codec.http.HttpRequest;
+import io.rtmlocks.budget.ConnectionGuard;
+import io.rtmlocks.budget.JunkBrake;
+import io.rtmlocks.telemetry.Limit;
+import java.util.function.LongSupplier;
+
+/** Charges the unauthenticated requests of a TCP connection to the address of their client, and reports what the budgets do to it. */
+final class HttpGuard implements ConnectionGuard {
+
+    private final String peer;
+    private final NodeLimits limits;
+    private final LimitReports reports;
+    private final LongSupplier monotonicMillis;
+    private final JunkBrake brake;
+
+    /** That of the latest request: a proxy sends those of many clients on one connection. */
+    private String client;
+
+    HttpGuard(String peer, NodeLimits limits, LimitReports reports, LongSupplier monotonicMillis) {
+        this.peer = peer;
+        this.limits = limits;
+        this.reports = reports;
+        this.monotonicMillis = monotonicMillis;
+        this.brake = new JunkBrake(monotonicMillis.getAsLong());
+        this.client = peer;
+    }
+
+    @Override
+    public long delayMillis(HttpRequest head) {
+        client = limits.proxies().clientOf(peer, head.headers()::getAll);
+        long delayMillis = brake.delayMillis(limits.accounts().junkOf(client), monotonicMillis.getAsLong());
+        if (delayMillis > 0) {
+            reports.delayed(Limit.WORK_PER_ADDRESS, null, client);
+        }
+        return delayMillis;
+    }
+
+    @Override
+    public void onJunk(int cost) {
+        brake.charge(cost, limits.accounts().junkOf(client), monotonicMillis.getAsLong());
+    }
+
+    @Override
+    public void onStoppedForBudget() {
+        reports.delayed(Limit.BUFFER_BYTES, null, client);
+    }
+
+    @Override
+    public void onEvicted() {
+        reports.connectionRefused(Limit.BUFFER_BYTES, null, client);
+    }
+}

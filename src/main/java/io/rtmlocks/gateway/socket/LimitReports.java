@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.socket;
+
+import io.micrometer.core.instrument.Counter;
+import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.telemetry.Label;
+import io.rtmlocks.telemetry.Limit;
+import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.telemetry.LogThrottle;
+import io.rtmlocks.telemetry.Meters;
+import io.rtmlocks.telemetry.Meters.Counters;
+import io.rtmlocks.telemetry.Metric;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** Makes each act of a limit visible: in a metric, and in a log line that is repeated only now and then. Thread-safe. */
+public final class LimitReports {
+    private static final Logger LOG = LoggerFactory.getLogger(LimitReports.class);
+
+    private static final Set<Limit> DELAYING =
+            EnumSet.of(Limit.WORK_PER_USER, Limit.WORK_PER_ADDRESS, Limit.BUFFER_BYTES, Limit.LOGIN_QUEUE);
+
+    private final Counters<Limit> refusals;
+    private final Map<Limit, Counter> delays = new EnumMap<>(Limit.class);
+
+    // Apart, so that strangers cannot crowd out the lines about users.
+    private final LogThrottle userLines;
+    private final LogThrottle strangerLines;
+
+    LimitReports(Meters meters, LongSupplier monotonicNanos) {
+        refusals = meters.counters(Metric.REFUSALS, Limit.class);
+        DELAYING.forEach(limit -> delays.put(limit, meters.counter(Metric.DELAYS, Label.lowerCaseName(limit))));
+        userLines = new LogThrottle(monotonicNanos);
+        strangerLines = new LogThrottle(monotonicNanos);
+    }
+
+    public void requestRefused(Limit limit, String userId) {
+        refusals.increment(limit);
+        log(LogEvent.REQUEST_LIMITED, limit, userId, null);
+    }
+
+    /** Logs a rejection that is due to a limit. The shard has counted it. */
+    public void onRejected(Rejection rejection, String userId) {
+        Limit limit = Limit.of(rejection);
+        if (limit != null) {
+            log(LogEvent.REQUEST_LIMITED, limit, userId, null);
+        }
+    }
+
+    /** @param userId null before a login */
+    void connectionRefused(Limit limit, @Nullable String userId, String address) {
+        refusals.increment(limit);
+        log(LogEvent.CONNECTION_LIMITED, limit, userId, address);
+    }
+
+    /** @param userId null before a login */
+    public void delayed(Limit limit, @Nullable String userId, String address) {
+        Objects.requireNonNull(delays.get(limit)).increment();
+        log(LogEvent.CLIENT_DELAYED, limit, userId, address);
+    }
+
+    private void log(LogEvent event, Limit limit, @Nullable String userId, @Nullable String address) {
+        // Thousands of users wait for their logins after a failover, and none of them is the cause.
+        String subject = limit == Limit.LOGIN_QUEUE ? "" : userId == null ? address : userId;
+        if (!(userId == null ? strangerLines : userLines).shouldLog(event + " " + limit + " " + subject)) {
+            return;
+        }
+        LoggingEventBuilder line = event.on(LOG).addKeyValue("limit", limit);
+        line = limit.setting() == null ? line : line.addKeyValue("setting", limit.setting());
+        line = userId == null ? line : line.addKeyValue("user", userId);
+        (address == null ? line : line.addKeyValue("from", address)).log();
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds the leases that a user has taken, or waits for, in the name of other users. It follows from the grants and waits of a table. */
+final class DelegatedLeases {
+
+    /** In an order that does not depend on whether the table was restored from a snapshot. */
+    private static final Comparator<Session> BY_ID = Comparator.comparing(session -> session.id);
+
+    /** The number of grants and waits of each session. */
+    private final Map<String, Map<Session, Integer>> byTaker = new HashMap<>();
+
+    /**
+     * The session has gained or lost a grant or a wait with these terms.
+     *
+     * @param change 1 or -1
+     */
+    void count(Session session, GrantTerms terms, int change) {
+        Lease lease = terms.lease();
+        if (lease == null || lease.takenBy().equals(session.userId)) {
+            return;
+        }
+        Map<Session, Integer> counts = byTaker.computeIfAbsent(lease.takenBy(), taker -> new TreeMap<>(BY_ID));
+        counts.merge(session, change, (count, added) -> count + added == 0 ? null : count + added);
+        if (counts.isEmpty()) {
+            byTaker.remove(lease.takenBy());
+        }
+    }
+
+    /** @return a copy */
+    List<Session> takenBy(String userId) {
+        return List.copyOf(byTaker.getOrDefault(userId, Map.of()).keySet());
+    }
+}

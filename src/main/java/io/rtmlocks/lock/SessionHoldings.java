@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The grants and the lease of a request's sender, as a table has them. Its waits and subscriptions are left out, because a shard refuses
+ * none of the requests that end those.
+ *
+ * @param session null if the table does not know it
+ */
+record SessionHoldings(@Nullable Session session, Channels channels, Sessions sessions) implements Demand.Holdings {
+
+    @Override
+    public boolean owns(ChannelKey channel, String lockName) {
+        return session != null && channels.findGrant(channel, lockName, session) != null;
+    }
+
+    @Override
+    public boolean hasLease(Request.OfLease request) {
+        Session holder = sessions.get(Lease.sessionIdOf(request.leaseId()));
+        return holder != null && !holder.ownedLocks.isEmpty();
+    }
+}
