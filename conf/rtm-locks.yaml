@@ -255,9 +255,10 @@ limits:
   # high, many pages that open at the same time delay all clients.
   requestBurst: 1000
   # The allowance of a user on this node: the work that all its sessions together can always cause per second. A release costs 1 unit, an
-  # acquire 2, and the snapshot of 2,000 locks about 100. A user can save up for ten seconds. If it is empty, a user may do more while the
-  # node has room, and the allowance is 50 times the sum of the two rates above and at least 1500, or unlimited if one of them is 0. A
-  # number is a limit that applies on an idle node too; 0 for no limit.
+  # acquire 2, and the snapshot of 2,000 locks about 100. A user can save up ten seconds' worth, and at least 8 times requestBurst.
+  # A number is a fixed limit, which applies on an idle node too; 0 for no limit.
+  # Empty is a limit that applies only while the node is overloaded. It is 1500, or 50 times the sum of the two rates above if that is more.
+  # If one of those rates is 0, there is no limit.
   workPerSecond: ""
   # The number of sessions with which a user can be connected to this node. Empty means 1000, but only while more than half of
   # limits.connections are in use. A number always applies.
@@ -303,6 +304,8 @@ limits:
   # as many as fit into the heap: about 18,700 with 512 MiB.
   connections: 0
   # The number of connections from one address, or from one /64 network for IPv6; any more are refused with 429. 0 for no limit.
+  # It counts WebSockets and clients of the HTTP fallback. Other HTTP connections are only closed at an eighth above it, and not at all
+  # behind a trusted proxy.
   # Behind a proxy, all clients have the same address unless you list the proxy in http.trustedProxies.
   connectionsPerAddress: 10000
   # The number of new WebSockets per second; any more are refused with 503. Once the rate is an eighth above the limit, TCP connections are

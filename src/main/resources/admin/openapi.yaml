@@ -527,6 +527,7 @@ components:
         mode: { type: string, enum: [shared], description: "Present while the owners share the lock." }
         holderCount: { type: integer }
         holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
+        takenBy: { type: string, description: "The user who has asked for the lease, if the first owner has one." }
     Holder:
       type: object
       additionalProperties: false
@@ -568,6 +569,7 @@ components:
         mode: { type: string, enum: [shared], description: "Present while the owners share the lock." }
         holderCount: { type: integer }
         holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
+        takenBy: { type: string, description: "The user who has asked for the lease, if the first owner has one." }
         heldBy: { $ref: "#/components/schemas/Party" }
         expiresInMs: { type: integer, description: The time until the lock expires. Present only while its owner is offline. }
         endsInMs: { type: integer, description: How much longer the owner may keep the lock. Omitted if there is no limit. }

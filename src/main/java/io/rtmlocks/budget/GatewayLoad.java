@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The room is generous, so that no ordinary burst fills it. A flood would keep it full, and everybody would wait behind that. So for ten
- * seconds after an overload, the gateway is <em>strained</em> and has only an eighth of its room.
+ * seconds after an overload, the gateway is <em>strained</em>: work beyond the allowances may then fill only an eighth of the room.
  *
  * <p>How long a reply takes is no measure: a slow disk or a distant node raises that as well, and refusing work cures neither. Nor is the
  * share of time for which the thread is busy, because a thread that is never idle harms nobody while its turns are short.
@@ -45,11 +45,13 @@ public final class GatewayLoad {
     /** Something that has been admitted. It counts until it is {@linkplain #finish finished}, or its time is over. */
     public final class Work {
         private final int cost;
+        private final boolean isExcess;
         private final long endMillis;
         private @Nullable String repeatingUser;
         private boolean isOver;
 
-        private Work(int cost, long endMillis) {
+        private Work(int cost, boolean isExcess, long endMillis) {
+            this.isExcess = isExcess;
             this.cost = cost;
             this.endMillis = endMillis;
         }
@@ -59,6 +61,7 @@ public final class GatewayLoad {
             if (!isOver) {
                 isOver = true;
                 backlog -= cost;
+                excessBacklog -= isExcess ? cost : 0;
                 if (repeatingUser != null) {
                     repeatsByUser.computeIfPresent(repeatingUser, (user, count) -> count == 1 ? null : count - 1);
                 }
@@ -76,6 +79,10 @@ public final class GatewayLoad {
     private final Set<ChannelKey> channelsOfTick = new HashSet<>();
     private final Map<String, Integer> repeatsByUser = new HashMap<>();
     private long backlog;
+
+    /** The part that was admitted under strain, though its user had spent the allowance. */
+    private long excessBacklog;
+
     private int lateTicks;
     private boolean isStrained;
     private long overloadedAtMillis;
@@ -88,7 +95,7 @@ public final class GatewayLoad {
     }
 
     public boolean isOverloaded() {
-        return backlog > (isStrained ? room / STRAINED_DIVISOR : room) || lateTicks >= LATE_TICKS_MIN;
+        return backlog > room || excessBacklog > room / STRAINED_DIVISOR || lateTicks >= LATE_TICKS_MIN;
     }
 
     /** Whether the user gets no more than the allowance now: the gateway is overloaded and the user is heavy, or was a moment ago. */
@@ -130,10 +137,11 @@ public final class GatewayLoad {
 
     /** @param millisMax for how long the work counts as backlog if nobody finishes it; it ends with a tick */
     public Work begin(Allowance user, int cost, long millisMax) {
+        Work work = new Work(cost, isStrained && user.waitMillis() > 0, monotonicMillis.getAsLong() + millisMax);
         charge(user, cost);
-        Work work = new Work(cost, monotonicMillis.getAsLong() + millisMax);
         admitted.add(work);
         backlog += cost;
+        excessBacklog += work.isExcess ? cost : 0;
         return work;
     }
 

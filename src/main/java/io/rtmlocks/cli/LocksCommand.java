@@ -53,7 +53,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         @Option(
                 names = "--contains",
                 paramLabel = "TEXT",
-                description = "Only locks whose channel, name or owner contains this text.")
+                description =
+                        "Only locks whose channel, name or owner contains this text, or the user who has leased them.")
         private @Nullable String contains;
 
         @Option(names = "--held", description = "Only locks that have an owner.")
@@ -127,7 +128,12 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
     private static String displayedOwner(JsonObject lock) {
         return lock.getString("owner").isEmpty()
                 ? "-"
-                : LockReport.user(lock, "owner", "ownerOnline") + otherOwners(lock);
+                : LockReport.user(lock, "owner", "ownerOnline") + taker(lock) + otherOwners(lock);
+    }
+
+    private static String taker(JsonObject lock) {
+        String takenBy = lock.getString("takenBy", lock.getString("owner"));
+        return takenBy.equals(lock.getString("owner")) ? "" : " (leased by " + LockReport.textOf(lock, "takenBy") + ")";
     }
 
     private static String otherOwners(JsonObject lock) {

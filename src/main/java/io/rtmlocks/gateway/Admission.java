@@ -200,14 +200,14 @@ final class Admission {
         charge(accounts.ofUser(userId), cost + tokenCheckCost + Cost.ofBytesIn(requestBytes));
     }
 
-    /** For work that the gateway does by itself. */
+    /** For work that is done already, such as a reply or an event. */
     void charge(Account user, int cost) {
-        load.begin(user.allowance(), cost, 0);
+        load.charge(user.allowance(), cost);
     }
 
-    /** For a reply, a snapshot or an event, whose cost turns out only afterwards. */
-    void settle(Account user, int cost) {
-        load.charge(user.allowance(), cost);
+    /** An overloaded shard has refused a request of the user. That counts as backlog until the next tick. */
+    void onShed(String userId) {
+        load.begin(accounts.ofUser(userId).allowance(), Cost.SHED, 0);
     }
 
     /** For a request that goes to a shard. The more copies of channels a user has under way, the smaller each further one must be. */

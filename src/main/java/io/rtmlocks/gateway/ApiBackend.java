@@ -56,7 +56,7 @@ final class ApiBackend implements Backend {
 
     @Override
     public void onResponse(Access access, int bodyBytes) {
-        admission.settle(accountOf(access), Cost.ofBytesOut(bodyBytes));
+        admission.charge(accountOf(access), Cost.ofBytesOut(bodyBytes));
     }
 
     @Override

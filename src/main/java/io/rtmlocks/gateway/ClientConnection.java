@@ -151,12 +151,14 @@ final class ClientConnection implements ClientSocket.Listener {
         if (!demand.keepsOrFrees()) {
             refuseForRate(session, frame, refusal);
         }
-        if (demand != Demand.FREES) {
+        if (!demand.keepsOrFrees()
+                || (demand == Demand.KEEPS && frame.operation().concernsChannel())) {
             socket.onJunk(Cost.FRAME + Cost.ofBytesIn(length) + Cost.ofItems(frame.lockCount() + frame.itemCount()));
         }
         return demand.keepsOrFrees();
     }
 
+    /** What concerns only the session leaves no backlog by which a flood of it would show, so it counts as junk as well. */
     private void onRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
         int cost = admission.costOf(frame, length);
         if (frame.operation().concernsChannel()) {
@@ -166,6 +168,7 @@ final class ClientConnection implements ClientSocket.Listener {
             return;
         }
         admission.charge(session.account(), cost);
+        socket.onJunk(cost);
         switch (frame.operation()) {
             case HEARTBEAT -> {
                 socket.onHeartbeatReply(frame.isVisible());

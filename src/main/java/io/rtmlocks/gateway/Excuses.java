@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets requests that keep or free a lock pass a limit, and bounds them by what their senders have: each grant, wait, subscription or lease
+ * Lets requests that keep or free a lock pass a limit, and bounds them by what their senders have: each grant, wait or lease
  * excuses {@value #USES_MAX} requests of each operation in a second. Only requests that would be refused otherwise come here.
  *
  * <p>Confined to the gateway's context.
@@ -26,14 +26,12 @@ final class Excuses {
     /** @param holding names one thing that the sender has */
     private record Excuse(String sender, Operation operation, Object holding) {}
 
-    private final Subscriptions subscriptions;
     private final ShardSender shardSender;
     private Map<Excuse, Integer> uses = new HashMap<>();
     private long periodStartMillis;
 
-    Excuses(Subscriptions subscriptions, ShardSender shardSender, long nowMillis) {
+    Excuses(ShardSender shardSender, long nowMillis) {
         this.shardSender = shardSender;
-        this.subscriptions = subscriptions;
         this.periodStartMillis = nowMillis;
     }
 
@@ -95,11 +93,6 @@ final class Excuses {
         public boolean awaits(ChannelKey channel, String lockName) {
             PendingRequest acquire = session.requests().pendingAcquireOf(channel, lockName);
             return acquire != null && use(session.id(), operation, List.of(acquire.id(), lockName));
-        }
-
-        @Override
-        public boolean isSubscribedTo(ChannelKey channel) {
-            return subscriptions.has(session, channel) && use(session.id(), operation, channel);
         }
     }
 }

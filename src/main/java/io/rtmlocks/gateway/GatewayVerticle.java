@@ -206,7 +206,7 @@ public final class GatewayVerticle extends VerticleBase {
                         shared.settings,
                         shared.limits.accounts(),
                         load,
-                        new Excuses(subscriptions, shardSender, timers.millis()),
+                        new Excuses(shardSender, timers.millis()),
                         meters.limits(),
                         shared.clients::get),
                 bus,

@@ -264,7 +264,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         String userId = session == null ? gateway.calls().userOf(effect.sessionId()) : session.userId();
         gateway.meters().limits().requestRefused(shortage.limit, userId);
         if (shortage == Shortage.OVERLOADED) {
-            gateway.admission().charge(gateway.accounts().ofUser(userId), Cost.SHED);
+            gateway.admission().onShed(userId);
         }
         gateway.calls().onNotApplied(effect.sessionId(), effect.requestId(), shortage.reason, shortage.name());
         PendingRequest pending = session == null ? null : session.requests().complete(effect.requestId());
@@ -303,7 +303,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
     private void complete(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
         Operation operation = pending.request().operation();
         gateway.meters().countReply(operation, error);
-        gateway.admission().settle(session.account(), Cost.ofBytesOut(frame.length()));
+        gateway.admission().charge(session.account(), Cost.ofBytesOut(frame.length()));
         gateway.subscriptions().beforeReply(session, pending.request().channel());
         if (pending.isWaitingAcquire()) {
             session.delivery().sendFirst(frame);
@@ -366,7 +366,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         int cost = gateway.subscriptions().feeds().onEvent(effect.event(), batchCommittedNanos);
         String publisher = effect.event().publisher();
         if (cost > 0 && !publisher.isEmpty() && !publisher.equals(NameRules.OPERATOR)) {
-            gateway.admission().settle(gateway.accounts().ofUser(publisher), cost);
+            gateway.admission().charge(gateway.accounts().ofUser(publisher), cost);
         }
     }
 

@@ -97,10 +97,6 @@ final class Subscriptions {
         return bySession.values().stream().mapToInt(Map::size).sum();
     }
 
-    boolean has(ClientSession session, ChannelKey channel) {
-        return channelsOf(session).containsKey(channel);
-    }
-
     private Map<ChannelKey, Subscription> channelsOf(ClientSession session) {
         return bySession.getOrDefault(session, Map.of());
     }

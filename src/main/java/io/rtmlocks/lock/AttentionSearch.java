@@ -51,7 +51,7 @@ final class AttentionSearch implements Search {
 
     private static Supplier<Described> entry(String list, Lock lock) {
         return () -> {
-            LockSummary summary = new LockSummary(lock.channelKey(), LockView.of(lock, null, null, null));
+            LockSummary summary = LockSummary.of(lock, null);
             return out -> out.text("list", list).fieldsOf(summary);
         };
     }

@@ -16,9 +16,9 @@ import java.util.List;
  * </pre>
  */
 public enum Demand {
-    /** Ends a grant, a wait or a subscription of its sender. That can succeed only once. */
+    /** Ends a grant or a wait of its sender. That can succeed only once. */
     FREES,
-    /** Renews, extends or confirms a grant of its sender. */
+    /** Renews, extends or confirms a grant of its sender, or must pass for another reason. It can be repeated. */
     KEEPS,
     /** Reads or removes something, or names a lock that its sender does not have. */
     OTHER,
@@ -44,10 +44,6 @@ public enum Demand {
             return false;
         }
 
-        default boolean isSubscribedTo(ChannelKey channel) {
-            return false;
-        }
-
         default boolean hasLease(Request.OfLease request) {
             return false;
         }
@@ -61,12 +57,13 @@ public enum Demand {
         ChannelKey channel = request.channel();
         return switch (request.operation()) {
             case RELEASE_LOCK, COMMIT_LOCK, CANCEL_ACQUIRE -> namesAnyOf(sender, request) ? FREES : OTHER;
-            case UNSUBSCRIBE -> sender.isSubscribedTo(channel) ? FREES : OTHER;
             // A list is either renewed whole or refused, so its first lock decides.
             case ACQUIRE_LOCK -> sender.owns(channel, request.lockName()) ? KEEPS : GROWTH;
             // By reading its own lock, a client proves that it still has it.
             case GET_LOCK ->
                 request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
+            // A retry could undo a later subscribe. Without a subscription, it costs no more than a refusal would.
+            case UNSUBSCRIBE -> KEEPS;
             // It stops the ttl that an unsubscribe has started.
             case SUBSCRIBE -> sender.ownsAnyIn(channel) ? KEEPS : OTHER;
             default -> request.operation().needsSpace() ? GROWTH : OTHER;

@@ -70,11 +70,25 @@ public final class OperatorView {
         }
     }
 
-    /** A lock in a list. */
-    public record LockSummary(ChannelKey channel, LockView lock) implements Described {
+    /**
+     * A lock in a list.
+     *
+     * @param takenBy the user who has asked for the lease of its first owner; empty unless that is a lease
+     */
+    public record LockSummary(ChannelKey channel, LockView lock, String takenBy) implements Described {
+
+        /** @param nowMillis the monotonic time, null to leave out countdowns */
+        static LockSummary of(Lock lock, @Nullable Long nowMillis) {
+            Owner owner = lock.owner();
+            return new LockSummary(
+                    lock.channelKey(),
+                    LockView.of(lock, null, null, nowMillis),
+                    owner == null ? "" : takerOf(owner.terms));
+        }
+
         @Override
         public void describe(FieldWriter out) {
-            out.channel(channel).fieldsOf(lock);
+            out.channel(channel).fieldsOf(lock).optionalText("takenBy", takenBy);
         }
     }
 
@@ -219,9 +233,7 @@ public final class OperatorView {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
                 if ((lock.owner() != null || !query.heldOnly) && matchesText(lock, query.text)) {
-                    listing.offer(
-                            new Cursor(channel.key, lock.name()),
-                            () -> new LockSummary(channel.key, LockView.of(lock, null, null, null)));
+                    listing.offer(new Cursor(channel.key, lock.name()), () -> LockSummary.of(lock, null));
                 }
             }
         });
@@ -300,7 +312,7 @@ public final class OperatorView {
         Owner owner = lock.owner();
         Deadline removal = owner == null ? lock.removal : null;
         return new LockDetail(
-                new LockSummary(key, LockView.of(lock, null, null, nowMillis)),
+                LockSummary.of(lock, nowMillis),
                 owner == null
                         ? null
                         : sessionSummary(owner.session, owner.terms, owner.isOnline(), owner.sinceUtcMillis, ""),

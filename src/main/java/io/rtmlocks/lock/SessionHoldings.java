@@ -4,7 +4,7 @@ package io.rtmlocks.lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grants and the lease of a request's sender, as a table has them. Its waits and subscriptions are left out, because a shard refuses
+ * The grants and the lease of a request's sender, as a table has them. Its waits are left out, because a shard refuses
  * none of the requests that end those.
  *
  * @param session null if the table does not know it

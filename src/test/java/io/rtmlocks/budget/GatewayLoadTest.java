@@ -47,20 +47,22 @@ class GatewayLoadTest {
     }
 
     @Test
-    void afterAnOverload_theRoomIsAnEighth_untilItHasSufficedForTenSeconds() {
-        load.begin(mallory, 101, 0);
+    void afterAnOverload_workBeyondTheAllowanceGetsAnEighth_untilThatHasSufficedForTenSeconds() {
+        load.begin(mallory, 1_000, 0);
         tick(0);
+        load.begin(alice, 50, 60_000);
         load.begin(mallory, 12, 60_000);
         assertThat(load.isOverloaded()).isFalse();
         assertThat(load.shareOf(800, mallory)).isEqualTo(100);
         assertThat(load.shareOf(800, alice)).isEqualTo(800);
 
         IntStream.range(0, 39).forEach(i -> tick(0));
+        load.charge(mallory, 1_000);
         GatewayLoad.Work excess = load.begin(mallory, 1, 60_000);
         assertThat(load.isOverloaded()).isTrue();
         excess.finish();
         tick(0);
-        load.begin(mallory, 88, 60_000);
+        load.begin(mallory, 38, 60_000);
         assertThat(load.isOverloaded()).isFalse();
     }
 

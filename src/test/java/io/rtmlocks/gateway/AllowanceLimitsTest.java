@@ -50,6 +50,7 @@ class AllowanceLimitsTest {
         assertRefused("TOO_MUCH_WORK", node.connect().call("login", "userId", "alice"));
         TestClient resumed = node.resume("alice", first);
         resumed.callSuccessfully("getLock", "channel", "c", "only", "l");
+        resumed.callSuccessfully("unsubscribe", "channel", "never subscribed to");
         resumed.callLock("releaseLock", "l");
         node.login("bob").callLock("acquireLock", "l");
     }

@@ -221,6 +221,8 @@ final class ClientRequests {
             }
         } else if (UNKNOWN_OUTCOME.contains(code) && text.contains("use a new id")) {
             simulation.count("replies dropped for memory");
+            // A release may have taken effect, so the client cannot go back to trusting its grant.
+            client.heldLocks().releases().onSucceeded(id, client.lastId());
             giveUp(pendingRequest);
         } else if (UNKNOWN_OUTCOME.contains(code) || mayBeApplied(pendingRequest, reply)) {
             pendingRequest.wasForbidden |= code == FORBIDDEN;
@@ -233,9 +235,11 @@ final class ClientRequests {
         } else if (REFUSED.contains(code)) {
             simulation.count("definite refusals");
             simulation.notifyInvariants(invariant -> invariant.onRefused(client, id));
+            client.heldLocks().releases().forget(id);
             giveUp(pendingRequest);
         } else if (code == FORBIDDEN) {
             simulation.count("requests without a right");
+            client.heldLocks().releases().forget(id);
             giveUp(pendingRequest);
         } else if (isOutcome) {
             pendingRequests.remove(id);
@@ -274,7 +278,6 @@ final class ClientRequests {
 
     private void giveUp(PendingRequest pendingRequest) {
         pendingRequests.remove(pendingRequest.id());
-        client.heldLocks().releases().forget(pendingRequest.id());
         client.heldLocks().ends().onAcquireEnded(pendingRequest.id());
         JsonObject subscription = wantedSubscriptions.get(Frames.channelOf(pendingRequest.frame));
         if (pendingRequest.op().equals("subscribe") && subscription != null) {

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.TestClient;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -136,7 +137,7 @@ class HeavyUsersTest {
 
         String heartbeat = JsonObject.of("op", "heartbeat", "n", 0, "padding", "x".repeat(60_000))
                 .encode();
-        IntStream.range(0, 1_000).forEach(i -> flooder.sendText(heartbeat));
+        IntStream.range(0, 300).forEach(i -> flooder.sendText(heartbeat));
         long ping = flooder.send("ping");
         tab.callLock("releaseLock", "l");
         assertThat(flooder.received()).isEmpty();
@@ -156,5 +157,23 @@ class HeavyUsersTest {
         assertThat(refusal.getJsonObject("detail").getString("cause")).isEqualTo("TOO_MANY_SESSIONS");
         cluster.resume(0, pool.get(0));
         cluster.login(0, "alice");
+    }
+
+    @Test
+    void leasesTakenForOthers_areShownAsThoseOfTheirTaker() {
+        cluster = SimulatedCluster.of(1);
+        JsonObject terms = JsonObject.of("lockName", "seat", "create", true, "seconds", 600, "for", "guest");
+        cluster.resultOf(cluster.startApiCall(0, "POST", "hall", "leases", terms));
+
+        JsonObject listed = Frames.objectsOf(cluster.admin(0, HttpMethod.GET, "locks"), "locks")
+                .get(0);
+        JsonObject shown =
+                cluster.admin(0, HttpMethod.GET, "locks/MESSAGE/hall/seat").getJsonObject("lock");
+        assertThat(List.of(listed, shown.getJsonObject("heldBy")))
+                .allMatch(view -> "backend".equals(view.getString("takenBy")));
+        assertThat(cluster.admin(0, HttpMethod.GET, "users/backend")
+                        .getJsonObject("user")
+                        .getLong("locks"))
+                .isEqualTo(1);
     }
 }
