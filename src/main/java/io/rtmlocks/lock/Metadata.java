@@ -26,7 +26,10 @@ public final class Metadata {
 
     private static final int KEY_LENGTH_MAX = 32;
 
-    private static final int ITEM_OUTPUT_BYTES = 200;
+    private static final int ITEM_OUTPUT_BYTES = 400;
+
+    /** A value goes to several gateways, and is copied several times on each way: to encode it, to send it, and to make it a frame. */
+    private static final int OUTPUT_COPIES = 16;
 
     /** The reply and every event carry all items, and a short item takes ten times its size there. This bounds them. */
     private static final int KEYS_MAX = 500;
@@ -167,10 +170,10 @@ public final class Metadata {
         return !key.isEmpty() && key.length() <= KEY_LENGTH_MAX && key.chars().allMatch(c -> c >= ' ' && c <= '~');
     }
 
-    /** Roughly the heap that a copy of all items takes on its way to a client. */
+    /** Roughly the heap that all items take on their way to clients. */
     long outputBytes() {
         return items.values().stream()
-                .mapToLong(item -> ITEM_OUTPUT_BYTES + item.value.length())
+                .mapToLong(item -> ITEM_OUTPUT_BYTES + (long) OUTPUT_COPIES * item.value.length())
                 .sum();
     }
 

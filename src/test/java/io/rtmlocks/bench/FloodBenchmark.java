@@ -107,12 +107,13 @@ public final class FloodBenchmark {
         failures.clear();
         Histogram quiet = report("quiet", measure(quietMillis));
         Histogram flooded = flood(millis);
-        if (!nodes.deaths().isEmpty()) {
-            nodes.deaths().forEach(System.out::println);
-            return false;
-        }
         measure(quietMillis / 3);
         quiet.add(report("quiet", measure(quietMillis)));
+        List<String> deaths = nodes.deaths();
+        if (!deaths.isEmpty()) {
+            deaths.forEach(System.out::println);
+            return false;
+        }
         long lost = 0;
         for (OtherUser user : users) {
             lost += await(user.finish()) ? 0 : 1;
@@ -142,7 +143,7 @@ public final class FloodBenchmark {
         Flood stranger = new Flood("127.0.0.3", nodes.endpoints());
         long phaseMillis = Math.min(PHASE_MILLIS_MAX, millis / ofUser.size());
         Histogram all = new Histogram(3);
-        for (int phase = 0; phase < millis / phaseMillis && nodes.deaths().isEmpty(); phase++) {
+        for (int phase = 0; phase < millis / phaseMillis && nodes.areAlive(); phase++) {
             var first = ofUser.get(phase % ofUser.size());
             var second = ofStranger.get((phase + phase / ofUser.size()) % ofStranger.size());
             List<Callable<Flood>> both = List.of(

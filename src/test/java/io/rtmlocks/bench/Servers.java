@@ -133,6 +133,10 @@ final class Servers implements AutoCloseable {
         processes.get(number).destroyForcibly();
     }
 
+    boolean areAlive() {
+        return processes.stream().allMatch(Process::isAlive);
+    }
+
     /** For each process that has ended, its status and the end of what it wrote. */
     List<String> deaths() throws IOException {
         List<String> deaths = new ArrayList<>();

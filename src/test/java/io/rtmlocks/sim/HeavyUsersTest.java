@@ -88,6 +88,18 @@ class HeavyUsersTest {
     }
 
     @Test
+    void copiesOfALargeStorage_takeASmallPartOfTheBuffers_becauseEachIsCopiedOnItsWay() {
+        cluster = SimulatedCluster.of(1, "limits.bufferBytes", "4000000");
+        TestClient mallory = cluster.login(0, "mallory");
+        JsonArray text = JsonArray.of(JsonObject.of("key", "k", "value", "x".repeat(16_000)));
+        mallory.callSuccessfully("setChannelMetadata", "channel", "c", "data", text);
+
+        Map<String, Long> reads = outcomes(mallory, send(200, i -> mallory.send("getChannelMetadata", "channel", "c")));
+        assertThat(reads).containsOnlyKeys("0", "OVERLOADED");
+        assertThat(reads.get("0")).isBetween(10L, 60L);
+    }
+
+    @Test
     void grant_excusesAFewRequestsOfEachKind_andNoneForOtherLocks() {
         cluster = SimulatedCluster.of(
                 1, "limits.acquirePerSecond", "1", "limits.opsPerSecond", "1", "limits.requestBurst", "1");
