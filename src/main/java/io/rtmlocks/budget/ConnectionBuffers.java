@@ -42,6 +42,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     /** A client on a slow line can still answer heartbeats and release locks. */
     private static final int UNWRITABLE_READ_BYTES_MAX = 16 * 1024;
 
+    /**
+     * When a client hangs up, Netty reads all that the kernel has for it in one turn, even if reading has stopped. That can be megabytes
+     * for each connection. This much is enough to find the close frame behind an honest client's last requests.
+     */
+    private static final int STOPPED_READ_BYTES_MAX = 64 * 1024;
+
     private static final int WRITE_OVERHEAD_BYTES = 128;
 
     /** Nothing reports that the client has read a part of what is queued, or that the budget has room again. */
@@ -54,6 +60,10 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private long queuedBytes;
     private long requestBytes;
     private long unwritableReadBytes;
+
+    /** Those of the present turn. */
+    private long stoppedReadBytes;
+
     private boolean isStopped;
     private boolean isRecheckScheduled;
 
@@ -76,10 +86,16 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
                                 .maxMessagesPerRead(1));
     }
 
-    /** Resets the connection, so that the kernel drops what it holds as well. */
     private void evict() {
         if (channel.isActive()) {
             guard.onEvicted();
+            reset();
+        }
+    }
+
+    /** Closes the connection so that the kernel drops what it holds as well. */
+    private void reset() {
+        if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             Future<?> unused = channel.pipeline().firstContext().close();
         }
@@ -118,7 +134,11 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (holder.isClosed()) {
+        stoppedReadBytes += isStopped ? bytes.readableBytes() : 0;
+        if (stoppedReadBytes > STOPPED_READ_BYTES_MAX) {
+            bytes.release();
+            reset();
+        } else if (holder.isClosed()) {
             bytes.release();
         } else {
             unwritableReadBytes += channel.isWritable() ? 0 : bytes.readableBytes();
@@ -126,6 +146,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
             context.fireChannelRead(bytes);
         }
         update();
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        stoppedReadBytes = 0;
+        context.fireChannelReadComplete();
     }
 
     /** A decoder asks for more when it has a part of a message. */

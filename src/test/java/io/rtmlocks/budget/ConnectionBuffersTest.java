@@ -3,19 +3,23 @@ package io.rtmlocks.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 
-/** A connection that was not read for a while is read again. */
+/** What becomes of a connection that is not read for a while. */
 class ConnectionBuffersTest implements ConnectionBuffers.Intake {
 
     private boolean isFull;
     private int reads;
+    private long decodedBytes;
 
     @Override
-    public void onBytes(int count) {}
+    public void onBytes(int count) {
+        decodedBytes += count;
+    }
 
     @Override
     public long heldBytes() {
@@ -35,9 +39,7 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
                 reads++;
             }
         });
-        ConnectionBuffers buffers =
-                new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), this, ConnectionGuard.NONE);
-        channel.pipeline().addLast(buffers);
+        ConnectionBuffers buffers = install(channel);
         isFull = true;
         buffers.update();
         reads = 0;
@@ -48,5 +50,55 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
         buffers.update();
 
         assertThat(reads).isPositive();
+    }
+
+    @Test
+    void clientHangsUpWhileReadingIsStopped_littleOfItsBacklogIsDecoded() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        install(channel);
+        isFull = true;
+
+        readInOneTurn(channel, 1_000);
+
+        assertThat(decodedBytes).isBetween(16_000L, 100_000L);
+        assertThat(channel.isActive()).isFalse();
+    }
+
+    @Test
+    void clientHangsUpWhileItIsRead_allOfItsBacklogIsDecoded() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        install(channel);
+
+        readInOneTurn(channel, 1_000);
+
+        assertThat(decodedBytes).isEqualTo(1_000_000);
+    }
+
+    @Test
+    void singleReadsWhileReadingIsStopped_neverCloseTheConnection() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        install(channel);
+        isFull = true;
+
+        for (int i = 0; i < 100; i++) {
+            readInOneTurn(channel, 4);
+        }
+
+        assertThat(decodedBytes).isEqualTo(400_000);
+        assertThat(channel.isActive()).isTrue();
+    }
+
+    private ConnectionBuffers install(EmbeddedChannel channel) {
+        ConnectionBuffers buffers =
+                new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), this, ConnectionGuard.NONE);
+        channel.pipeline().addLast(buffers);
+        return buffers;
+    }
+
+    private static void readInOneTurn(EmbeddedChannel channel, int kilobytes) {
+        for (int i = 0; i < kilobytes; i++) {
+            channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(new byte[1_000]));
+        }
+        channel.pipeline().fireChannelReadComplete();
     }
 }
