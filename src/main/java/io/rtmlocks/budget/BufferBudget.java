@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +18,7 @@ import java.util.function.LongSupplier;
  * more: the budget is tight             | connections that hold something are not read
  * all, or tight for half a second       | connections are closed until half is in use: those without a login
  *                                       | first, and the largest first
+ * as much again waits to be closed      | connections without a login are closed as soon as they send anything
  * </pre>
  *
  * <p>The first {@value #FREE_BYTES} bytes of a connection are part of what any connection costs, so ordinary traffic never touches the
@@ -41,6 +43,9 @@ public final class BufferBudget {
     private long usedBytes;
     private long tightSinceMillis;
     private volatile boolean isTight;
+
+    /** Evicted connections free their memory only after the event loop has read all others that are ready, which can be thousands. */
+    private final AtomicLong evictedBytes = new AtomicLong();
 
     public BufferBudget(long bytesMax, LongSupplier monotonicMillis) {
         this.bytesMax = bytesMax;
@@ -78,6 +83,8 @@ public final class BufferBudget {
         List<Holder> inOrder = holders.stream().sorted(CLOSING_ORDER).toList();
         for (int i = 0; usedBytes > bytesMax / 2; i++) {
             Holder next = inOrder.get(i);
+            next.bytesAtEviction = next.bytes;
+            evictedBytes.addAndGet(next.bytes);
             next.isClosed = true;
             count(next, 0);
             next.evict.run();
@@ -88,6 +95,7 @@ public final class BufferBudget {
     public final class Holder {
         private final Runnable evict;
         private volatile long bytes;
+        private volatile long bytesAtEviction;
         private volatile boolean isClosed;
         private boolean isLoggedIn;
 
@@ -124,6 +132,11 @@ public final class BufferBudget {
             return !isClosed && !(isTight && isCounted());
         }
 
+        /** Whether bytes that have been read already may be decoded. If not, the connection is to be closed. */
+        boolean mayDecode() {
+            return !isClosed && (isLoggedIn || evictedBytes.get() <= bytesMax);
+        }
+
         boolean isClosed() {
             return isClosed;
         }
@@ -132,6 +145,8 @@ public final class BufferBudget {
         public void close() {
             hold(0);
             isClosed = true;
+            evictedBytes.addAndGet(-bytesAtEviction);
+            bytesAtEviction = 0;
         }
     }
 }

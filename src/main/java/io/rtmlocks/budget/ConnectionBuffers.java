@@ -138,8 +138,9 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         if (stoppedReadBytes > STOPPED_READ_BYTES_MAX) {
             bytes.release();
             reset();
-        } else if (holder.isClosed()) {
+        } else if (!holder.mayDecode()) {
             bytes.release();
+            evict();
         } else {
             unwritableReadBytes += channel.isWritable() ? 0 : bytes.readableBytes();
             intake.onBytes(bytes.readableBytes());

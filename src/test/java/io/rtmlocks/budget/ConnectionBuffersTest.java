@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** What becomes of a connection that is not read for a while. */
 class ConnectionBuffersTest implements ConnectionBuffers.Intake {
 
+    private final BufferBudget budget = new BufferBudget(1 << 20, () -> 0);
     private boolean isFull;
     private int reads;
     private long decodedBytes;
@@ -88,9 +89,28 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
         assertThat(channel.isActive()).isTrue();
     }
 
+    @Test
+    void evictedConnectionsStillHoldTheWholeBudget_onlyThoseWithALoginAreDecoded() {
+        EmbeddedChannel stranger = new EmbeddedChannel();
+        EmbeddedChannel user = new EmbeddedChannel();
+        EmbeddedChannel later = new EmbeddedChannel();
+        install(stranger);
+        install(user).setLoggedIn(true);
+        install(later);
+        BufferBudget.Holder evicted = budget.newHolder(() -> {});
+        evicted.hold(2 << 20);
+
+        readInOneTurn(stranger, 1);
+        readInOneTurn(user, 2);
+        evicted.close();
+        readInOneTurn(later, 4);
+
+        assertThat(decodedBytes).isEqualTo(6_000);
+        assertThat(stranger.isActive()).isFalse();
+    }
+
     private ConnectionBuffers install(EmbeddedChannel channel) {
-        ConnectionBuffers buffers =
-                new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), this, ConnectionGuard.NONE);
+        ConnectionBuffers buffers = new ConnectionBuffers(channel, budget, this, ConnectionGuard.NONE);
         channel.pipeline().addLast(buffers);
         return buffers;
     }
