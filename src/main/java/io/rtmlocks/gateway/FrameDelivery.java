@@ -12,9 +12,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -101,11 +105,18 @@ final class FrameDelivery {
         });
     }
 
-    /** Queues a reply that no request of this gateway waits for, unless the former gateway has answered that request. */
-    void sendUnlessQueued(long requestId, String reply) {
-        if (queuedFrames.stream().noneMatch(frame -> FrameWriter.isReplyTo(frame, requestId))) {
-            send(reply);
-        }
+    /**
+     * Leaves each request one reply at most: the latest, or none if it is still pending. A shard can refuse one copy of an acquire and let
+     * another one wait, and both the former gateway and this one can hear how a wait has ended.
+     */
+    void dropSupersededReplies(LongPredicate isPending) {
+        Map<Long, String> latestReplies = new HashMap<>();
+        queuedFrames.forEach(frame -> FrameWriter.idOfReply(frame).ifPresent(id -> latestReplies.put(id, frame)));
+        latestReplies.keySet().removeIf(isPending::test);
+        queuedFrames.removeIf(frame -> {
+            OptionalLong id = FrameWriter.idOfReply(frame);
+            return id.isPresent() && !latestReplies.remove(id.getAsLong(), frame);
+        });
     }
 
     /** Whether frames reach the client now, and not on a connection that the session gets later. */

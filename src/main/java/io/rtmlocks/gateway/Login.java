@@ -50,7 +50,6 @@ final class Login {
     private final boolean isUrgent;
     private final List<HeldLock> held = new ArrayList<>();
     private final List<QueuedRequest> waiting = new ArrayList<>();
-    private final Set<Long> repliedRequests = new HashSet<>();
     private final Set<Integer> askedAgainShards = new HashSet<>();
     private Access access;
     private @Nullable ClientSession resumedSession;
@@ -293,9 +292,9 @@ final class Login {
         }
     }
 
-    /** Notes a reply of a shard. Returns whether the session comes from another gateway, and this is the first reply to that request. */
-    boolean isFirstReplyDuringTakeover(long repliedRequestId) {
-        return isTakeover && repliedRequests.add(repliedRequestId);
+    /** Whether the session comes from another gateway. */
+    boolean isTakeover() {
+        return isTakeover;
     }
 
     /**
@@ -354,6 +353,7 @@ final class Login {
                 out.flag("partial", true);
             }
         });
+        session.delivery().dropSupersededReplies(id -> session.requests().get(id) != null);
         if (session.shards().isPartlyReported()) {
             ShardSender sender = gateway.shardSender();
             session.delivery().dropSuccesses(channel -> session.shards().isUnreported(sender.shardOf(channel)));

@@ -177,12 +177,10 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
         }
         PendingRequest pending = session.requests().complete(effect.requestId());
         Login login = session.pendingLogin();
-        boolean isFirstDuringTakeover = login != null && login.isFirstReplyDuringTakeover(effect.requestId());
         if (pending != null) {
             onReply(session, pending, effect.stampedReply());
-        } else if (isFirstDuringTakeover && effect.isDeferred()) {
-            session.delivery()
-                    .sendUnlessQueued(effect.requestId(), FrameWriter.reply(effect.requestId(), effect.stampedReply()));
+        } else if (login != null && login.isTakeover() && effect.isDeferred()) {
+            session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
         }
     }
 

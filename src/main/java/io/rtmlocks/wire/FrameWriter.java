@@ -13,10 +13,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Writes every frame the service sends. Frames are ASCII: what is not is escaped, so that no text can be damaged. */
 public final class FrameWriter {
+
+    private static final Pattern REPLY_START = Pattern.compile("\\{\"id\":(\\d+),");
 
     private FrameWriter() {}
 
@@ -32,9 +37,13 @@ public final class FrameWriter {
                 : success(id, stampedReply.utcMillis(), reply);
     }
 
-    /** @param frame one that this class has written */
-    public static boolean isReplyTo(String frame, long requestId) {
-        return frame.startsWith("{\"id\":" + requestId + ",");
+    /**
+     * @param frame one that this class has written
+     * @return empty for an event
+     */
+    public static OptionalLong idOfReply(String frame) {
+        Matcher start = REPLY_START.matcher(frame);
+        return start.lookingAt() ? OptionalLong.of(Long.parseLong(start.group(1))) : OptionalLong.empty();
     }
 
     /**

@@ -85,7 +85,8 @@ class MembershipSimulationTest {
         "NODES_WITH_DISKS, -5043148296152828194, a page reloads while the shard of its unanswered acquire is down",
         "NODES_IN_MEMORY, -2339565526758694942, a page reloads while the shard of its acquire and release is down",
         "NODES_IN_MEMORY, 3348472231701487974, a refused release is repeated after its reply was dropped",
-        "NODES_IN_MEMORY, 6491791186871446895, a stream loses a LOCK_LOST after a partial login"
+        "NODES_IN_MEMORY, 6491791186871446895, a stream loses a LOCK_LOST after a partial login",
+        "NODES_WITH_DISKS, 8686033665821905919, a shard refuses the second copy of a wait during a login"
     })
     void rareSituation_allInvariantsHold(Subject subject, long seed, String situation) {
         assertThatCode(() -> subject.simulate(seed)).as(situation).doesNotThrowAnyException();
