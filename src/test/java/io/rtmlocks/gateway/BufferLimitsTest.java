@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.ops.Scrape;
-import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -60,10 +60,6 @@ class BufferLimitsTest {
     }
 
     /** The budget may close the connection of a scrape as well. */
-    private void awaitEviction() {
-        Awaitility.await().ignoreExceptions().until(() -> metric("rtm_refusals_total{limit=\"buffer_bytes\"}") > 0);
-    }
-
     private void assertBudgetIsFreed() {
         clients.forEach(RawClient::close);
         Awaitility.await().ignoreExceptions().until(() -> metric(BUFFER_BYTES) == 0);
@@ -132,21 +128,22 @@ class BufferLimitsTest {
         assertBudgetIsFreed();
     }
 
+    /** The reads come one by one, because the output limit would refuse most of a burst. */
     @Test
     void framesThatAClientOverHttpDoesNotFetch_closeItsConnection() {
         start(BUDGET_BYTES, "limits.queuedBytesPerConnection", "100000000");
         TestClient alice = node.login("alice");
-        StringBuilder body = new StringBuilder("{\"received\":0}\n{\"id\":1,\"op\":\"login\",\"userId\":\"slow\"}");
-        for (int id = 2; id < 100; id++) {
-            alice.callSuccessfully(
-                    "setChannelMetadata", "channel", "c" + id, "data", MetadataItems.of("k", "x".repeat(16_000)));
-            body.append('\n')
-                    .append(JsonObject.of("id", id, "op", "getChannelMetadata", "channel", "c" + id)
-                            .encode());
-        }
-        send(node.port(), post(body.length()) + body);
-        awaitEviction();
-        Awaitility.await().until(() -> RunningNode.await(node.node().counts()).httpConnections() == 0);
+        alice.callSuccessfully(
+                "setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "x".repeat(16_000)));
+        TestClient slow = node.overHttp().login("slow");
+        slow.pauseReading();
+
+        Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> {
+            slow.send("getChannelMetadata", "channel", "c");
+            return RunningNode.await(node.node().counts()).httpConnections() == 0;
+        });
+
+        assertThat(metric("rtm_refusals_total{limit=\"buffer_bytes\"}")).isOne();
         alice.callLock("acquireLock", "l", "create", true);
         assertBudgetIsFreed();
     }
