@@ -58,9 +58,11 @@
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <!-- Generous from the start, or the JVM runs a full collection whenever loaded classes fill their space. -->
     <test.jvm.memory>-Xms512m -Xmx1g -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC</test.jvm.memory>
+    <!-- Options that only Linux has. -->
+    <test.jvm.linux/>
     <!-- The same access for Netty and Hazelcast as in the manifest of the jar. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
-    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=UTF-8 -Drtm.all=${rtm.all}</test.jvm.arguments>
+    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=UTF-8 -Drtm.all=${rtm.all}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>
@@ -808,6 +810,8 @@
         <excludedGroups/>
         <rtm.all>true</rtm.all>
         <test.jvm.count>6</test.jvm.count>
+        <!-- Page faults are expensive in virtual machines. -->
+        <test.jvm.linux>-XX:+UseTransparentHugePages</test.jvm.linux>
         <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF ${nullaway}</analysis.main>
         <analysis.tests>-Xplugin:ErrorProne -XepDisableAllWarnings</analysis.tests>
         <javadoc.phase>verify</javadoc.phase>

@@ -58,7 +58,7 @@
       <delete dir="target/@{name}-javadoc"/>
       <javadoc destdir="target/@{name}-javadoc" packagenames="io.rtmlocks.@{name}.*" sourcepath="src/main/java:src/main/integrations"
                classpathref="maven.compile.classpath" encoding="UTF-8" docencoding="UTF-8" failonerror="true"
-               additionalparam="-Xdoclint:all,-missing -notimestamp -quiet"/>
+               additionalparam="-Xdoclint:all,-missing -notimestamp -quiet -J-XX:TieredStopAtLevel=1"/>
       <jar destfile="target/rtm-locks-@{name}-javadoc.jar" basedir="target/@{name}-javadoc" modificationtime="1980-02-01T00:00:00"/>
     </sequential>
   </macrodef>

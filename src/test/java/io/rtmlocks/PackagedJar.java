@@ -15,7 +15,8 @@ public final class PackagedJar {
     public static final Path PATH = Path.of("target/rtm-locks.jar").toAbsolutePath();
 
     private static final Path CLASS_ARCHIVE = Path.of("target/rtm-locks.jsa").toAbsolutePath();
-    private static final List<String> JVM_ARGUMENTS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    private static final List<String> JVM_ARGUMENTS =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
 
     private PackagedJar() {}
 

@@ -31,8 +31,9 @@ class LimitScenarioTest {
         try (RunningNode node = scenario.startNode()) {
             LoadResult result = runLoad(scenario, node, LIMIT);
             assertThat(result).isEqualTo(new LoadResult(scenario.requestCount(LIMIT), Set.of(), LoadResult.CONNECTED));
+            Scrape metrics = Scrape.of(node.node().managementPort());
             for (Limit limit : Limit.values()) {
-                assertThat(refusalCount(node, limit)).as(limit.name()).isZero();
+                assertThat(refusalCount(metrics, limit)).as(limit.name()).isZero();
             }
         }
     }
@@ -61,7 +62,7 @@ class LimitScenarioTest {
                 assertThat(result.refusals().isEmpty()).isEqualTo(result.served() == scenario.requestCount(amount));
             }
             if (scenario.limit != null && result.served() < amount) {
-                assertThat(refusalCount(node, scenario.limit)).isNotZero();
+                assertThat(refusalCount(Scrape.of(node.node().managementPort()), scenario.limit)).isNotZero();
             }
         }
     }
@@ -77,9 +78,8 @@ class LimitScenarioTest {
         return result;
     }
 
-    private static double refusalCount(RunningNode node, Limit limit) {
-        return Scrape.of(node.node().managementPort())
-                .valueOrZero("rtm_refusals_total{limit=\"" + Label.lowerCaseName(limit) + "\"}");
+    private static double refusalCount(Scrape metrics, Limit limit) {
+        return metrics.valueOrZero("rtm_refusals_total{limit=\"" + Label.lowerCaseName(limit) + "\"}");
     }
 
     /**

@@ -19,6 +19,10 @@ import java.util.concurrent.TimeUnit;
 public final class DecoderFuzzer {
 
     private static final int ROUNDS = Integer.getInteger("rtm.fuzz.rounds", TestSize.of(1_000, 20_000));
+
+    /** Creating a message takes much longer than decoding it. */
+    private static final int ROUNDS_PER_MESSAGE = 10;
+
     private static final int CORRUPTIONS_MAX = 4;
     private static final int RANDOM_BYTES_MAX = 64;
     private static final long MILLIS_MAX = 1_000;
@@ -44,9 +48,12 @@ public final class DecoderFuzzer {
     public static void run(MessageSource source, Decoder decoder) {
         long firstSeed = FirstSeed.of("rtm.fuzz.rounds");
         int rejected = 0;
-        for (long seed = firstSeed; seed < firstSeed + ROUNDS; seed++) {
+        for (long seed = firstSeed; seed < firstSeed + ROUNDS; seed += ROUNDS_PER_MESSAGE) {
             DecoderFuzzer fuzzer = new DecoderFuzzer(seed);
-            fuzzer.feed(seed, fuzzer.corrupt(source.message(seed)), decoder);
+            byte[] valid = source.message(seed);
+            for (int round = 0; round < ROUNDS_PER_MESSAGE; round++) {
+                fuzzer.feed(seed, fuzzer.corrupt(valid), decoder);
+            }
             rejected += fuzzer.rejected;
         }
         assertThat(rejected).as("messages refused").isGreaterThan(ROUNDS / 4);
