@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,7 @@ class InvalidMessagesTest {
                         .setPort(node.httpPort())
                         .setURI("/rtm"));
         alice.login("alice");
+        logEvents.list = new CopyOnWriteArrayList<>();
         logEvents.start();
         rootLogger.addAppender(logEvents);
     }

@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +49,7 @@ class FuzzTest {
 
     @BeforeEach
     void start() {
+        warnings.list = new CopyOnWriteArrayList<>();
         warnings.start();
         rootLogger.addAppender(warnings);
         node = RunningNode.withoutRateLimits(
@@ -139,7 +141,7 @@ class FuzzTest {
     }
 
     private List<ILoggingEvent> warnings(boolean isBlockedEventLoop) {
-        return List.copyOf(warnings.list).stream()
+        return warnings.list.stream()
                 .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
                 .filter(event -> event.getLoggerName().endsWith("BlockedThreadChecker") == isBlockedEventLoop)
                 .toList();

@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ class ClientRefusalLogTest {
 
     @BeforeEach
     void captureLog() {
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.addAppender(log);
     }
@@ -35,7 +37,7 @@ class ClientRefusalLogTest {
     }
 
     private void awaitLine(String... details) {
-        await().until(() -> List.copyOf(log.list).stream()
+        await().until(() -> log.list.stream()
                 .anyMatch(
                         line -> List.of(details).stream().allMatch(String.valueOf(line.getKeyValuePairs())::contains)));
     }

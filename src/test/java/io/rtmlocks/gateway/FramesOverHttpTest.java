@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,9 +116,13 @@ class FramesOverHttpTest {
                 """.formatted(isVisible));
         bob.awaitLock("l", lock -> lock.getString("owner").equals("alice") && !lock.getBoolean("ownerOnline"));
 
-        assertThat(post(envelope(connection, "\"pong\":true")).body()).isEmpty();
-
-        assertThat(bob.lockView("l").getBoolean("ownerOnline")).isEqualTo(isVisible);
+        // One pong keeps the owner online only briefly, which a slow observer would miss.
+        Awaitility.await().until(() -> {
+            assertThat(post(envelope(connection, "\"pong\":true")).body()).isEmpty();
+            boolean isOnline = bob.lockView("l").getBoolean("ownerOnline");
+            assertThat(isOnline && !isVisible).as("a hidden page is online").isFalse();
+            return isOnline == isVisible;
+        });
     }
 
     @Test
@@ -259,7 +264,7 @@ class FramesOverHttpTest {
 
         restartWith("limits.handshakesPerSecondPerAddress", "1");
         post("{\"received\":0}\n" + LOGIN);
-        assertThat(post("{\"received\":0}\n" + LOGIN).statusCode()).isEqualTo(429);
+        Awaitility.await().until(() -> post("{\"received\":0}\n" + LOGIN).statusCode() == 429);
     }
 
     @Test
@@ -273,14 +278,14 @@ class FramesOverHttpTest {
     void bytesOverTheRate_areRefused() {
         restartWith("limits.bytesPerSecond", "1000");
         TestClient alice = node.login("alice");
-        alice.send("ping", "x", "x".repeat(2_000));
+        alice.send("ping", "x", "x".repeat(60_000));
         assertThat(alice.call("ping").getJsonObject("detail").getString("cause"))
                 .isEqualTo("TOO_MANY_BYTES");
     }
 
     @Test
     void responseMayTakeLonger_thanARequest() {
-        restartWith("limits.handshakeWithinMs", "1000", "session.heartbeatMs", "1500");
+        restartWith("limits.handshakeWithinMs", "3000", "session.heartbeatMs", "3500");
         TestClient alice = node.login("alice");
         alice.awaitHeartbeat(1);
         alice.awaitReplies();

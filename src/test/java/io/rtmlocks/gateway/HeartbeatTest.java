@@ -88,6 +88,26 @@ class HeartbeatTest {
         bob.awaitLock("l", lock -> lock.getBoolean("ownerOnline"));
     }
 
+    @Test
+    void idleOwner_losesTheLockAfterTtlAndGetsLockLostFirst() {
+        TestClient bob = cluster.login(0, "bob");
+        TestClient alice = cluster.login(0, "alice");
+        alice.callLock("acquireLock", "l", "create", true, "ttl", 1);
+        alice.subscribe();
+        alice.awaitHeartbeat(2);
+        alice.ignoreHeartbeats();
+        bob.subscribe();
+        bob.callLock("acquireLock", "l", "retry", true);
+        bob.lockEvent("EXPIRED");
+
+        alice.awaitReplies();
+
+        assertThat(alice.nextFrame().getString("type")).isEqualTo("LOCK_LOST");
+        assertThat(alice.nextFrame().encode()).contains("SNAPSHOT", "\"owner\":\"bob\"");
+        bob.callLock("releaseLock", "l");
+        assertThat(alice.nextFrame().getString("eventType")).isEqualTo("RELEASED");
+    }
+
     /** A page behind a dialog: its code stands still, and its user sees it. */
     @Test
     void visiblePageStopsAnsweringHeartbeats_sessionStaysOnline() {

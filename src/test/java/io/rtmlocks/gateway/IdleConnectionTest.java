@@ -85,8 +85,10 @@ class IdleConnectionTest {
         try (RawClient alice = RawClient.loggedIn(node.port(), "alice")) {
             acquire(alice);
             bob.awaitLock("l", lock -> !lock.getBoolean("ownerOnline"));
-            alice.write(RawClient.text("{\"op\":\"heartbeat\",\"n\":1}"));
-            bob.awaitLock("l", lock -> lock.getBoolean("ownerOnline"));
+            bob.awaitLock("l", lock -> {
+                alice.write(RawClient.text("{\"op\":\"heartbeat\",\"n\":1}"));
+                return lock.getBoolean("ownerOnline");
+            });
 
             TestClient clock = node.login("clock");
             for (int n = 1; n <= 2 * REMEMBERED_MS / HEARTBEAT_MS; n++) {

@@ -50,7 +50,7 @@ class KeepAliveTest {
 
     @Test
     void idleConnectionBeyondATenthOfTheLimit_isClosedEarly_andTheOthersAfterTheirTime() {
-        try (RunningNode node = start("4000");
+        try (RunningNode node = start("6000");
                 RawClient first = new RawClient(node.port())) {
             ask(first, GET);
             awaitEndOfUnusedConnection(node);

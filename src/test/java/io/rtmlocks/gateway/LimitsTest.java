@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonObject;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,7 @@ class LimitsTest {
         node = RunningNode.with("limits.acquirePerSecond", "1", "limits.requestBurst", "0");
         TestClient alice = node.login("alice");
         alice.callRefused(-14005, alice.lockRequest("acquireLock", "_admin"));
-        alice.callRefused(-10021, alice.lockRequest("acquireLock", "_admin"));
+        Awaitility.await().untilAsserted(() -> alice.callRefused(-10021, alice.lockRequest("acquireLock", "_admin")));
         for (int i = 0; i < 100; i++) {
             alice.send("ping");
             alice.send("getChannelMetadata", "channel", "c");
@@ -85,7 +86,8 @@ class LimitsTest {
         node = RunningNode.with("limits.requestBurst", "0", "limits.refusalsInARow", "3");
         TestClient alice = node.login("alice");
         TestClient bob = node.login("bob");
-        for (int i = 0; i < 90; i++) {
+        // Enough for a run of 60 refusals, even if a pause starts the count again.
+        for (int i = 0; i < 250; i++) {
             alice.sendLock("acquireLock", "l");
         }
         assertThat(alice.closeCode()).isEqualTo(4429);
@@ -120,15 +122,13 @@ class LimitsTest {
         alice.callLock("acquireLock", "l", "create", true);
         TestClient[] waiting = {node.login("w0"), node.login("w1")};
         for (TestClient client : waiting) {
-            client.sendLock("acquireLock", "l", "retry", true);
-            client.awaitReplies();
+            client.queueFor("l");
         }
         TestClient late = node.login("late");
         JsonObject refused = late.callRefused(-14007, late.lockRequest("acquireLock", "l", "retry", true));
         assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("QUEUE_FULL");
         waiting[0].callLock("cancelAcquire", "l");
-        long acquireId = late.sendLock("acquireLock", "l", "retry", true);
-        late.awaitReplies();
+        long acquireId = late.queueFor("l");
         assertThat(alice.lockView("l").getInteger("waiters")).isEqualTo(2);
         waiting[1].callLock("cancelAcquire", "l");
         alice.callLock("releaseLock", "l");

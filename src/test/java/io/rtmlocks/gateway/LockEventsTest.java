@@ -298,8 +298,8 @@ class LockEventsTest {
     void positionChangesOften_isSentAtMostFourTimesASecond() {
         alice.callLock("acquireLock", "l", "create", true);
         List<TestClient> others = addWaiters();
-        bob.sendLock("acquireLock", "l", "retry", true, "withPosition", true);
         long start = System.nanoTime();
+        bob.sendLock("acquireLock", "l", "retry", true, "withPosition", true);
         assertThat(bob.sessionEvent("WAITING").getInteger("position")).isEqualTo(26);
         others.forEach(other -> other.callLock("cancelAcquire", "l"));
         int eventCount = 1;
@@ -329,8 +329,7 @@ class LockEventsTest {
         List<TestClient> waiters = new ArrayList<>();
         for (int i = 0; i < 25; i++) {
             TestClient one = node.login("w" + i);
-            one.sendLock("acquireLock", "l", "retry", true);
-            one.awaitReplies();
+            one.queueFor("l");
             waiters.add(one);
         }
         return waiters;

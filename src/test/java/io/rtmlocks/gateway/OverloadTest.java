@@ -244,10 +244,8 @@ class OverloadTest {
             assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("TOO_MANY_HELD");
         }
         TestClient[] waiters = {node.login("carol"), node.login("carol")};
-        waiters[0].sendLock("acquireLock", "b0", "retry", true);
-        waiters[1].sendLock("acquireLock", "b1", "retry", true);
-        waiters[0].awaitReplies();
-        waiters[1].awaitReplies();
+        waiters[0].queueFor("b0");
+        waiters[1].queueFor("b1");
         for (int i = 0; i < 20; i++) {
             JsonObject refused = waiters[i % 2].callRefused(
                     -14007, waiters[i % 2].lockRequest("acquireLock", "a" + i % 2, "retry", true));

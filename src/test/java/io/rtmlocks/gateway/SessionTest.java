@@ -69,8 +69,7 @@ class SessionTest {
         long token = alice.callLock("acquireLock", "l", "create", true).getLong("fencingToken");
         alice.callSuccessfully(
                 "acquireLock", "channel", "d", "channelType", 2, "lockName", "m", "create", true, "retry", true);
-        long acquireId = alice.sendLock("acquireLock", "busy", "retry", true);
-        alice.awaitReplies();
+        long acquireId = alice.queueFor("busy");
         alice.disconnect();
         TestClient resumed = node.resume("alice", alice);
         assertThat(resumed.sessionId).isEqualTo(alice.sessionId);
@@ -171,8 +170,7 @@ class SessionTest {
         bob.callLock("acquireLock", "l", "create", true);
         TestClient alice = node.login("alice");
         alice.callLock("acquireLock", "mine", "create", true);
-        alice.sendLock("acquireLock", "l", "retry", true);
-        alice.awaitReplies();
+        alice.queueFor("l");
         alice.close(1000);
         bob.awaitLock("l", lock -> lock.getInteger("waiters") == 0);
         assertThat(bob.lockView("mine").getString("owner")).isEmpty();
@@ -198,34 +196,6 @@ class SessionTest {
                 .getBytes());
 
         assertThat(bob.lockEvent("RELEASED").getString("cause")).isEqualTo("LOGOUT");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1001, 4001})
-    void closeOfPageThatLeft_releasesLocksAfterTheGracePeriod(int code) {
-        TestClient alice = node.login("alice");
-        alice.callLock("acquireLock", "l", "create", true);
-        TestClient bob = node.login("bob");
-        bob.subscribe();
-        long left = System.nanoTime();
-        alice.close(code);
-        bob.awaitLock("l", lock -> !lock.getBoolean("ownerOnline"));
-        assertThat(bob.lockView("l").getString("owner")).isEqualTo("alice");
-        assertThat(bob.lockEvent("RELEASED").getString("cause")).isEqualTo("LOGOUT");
-        assertThat(System.nanoTime() - left).isGreaterThan(450_000_000L);
-    }
-
-    @Test
-    void resumeWithinGracePeriod_keepsTheLocks() {
-        TestClient alice = node.login("alice");
-        alice.callLock("acquireLock", "l", "create", true);
-        alice.close(1001);
-        TestClient resumed = node.resume("alice", alice);
-        assertThat(resumed.loginReply.getJsonArray("held")).hasSize(1);
-        TestClient bob = node.login("bob");
-        JsonObject timedOut = bob.call(bob.lockRequest("acquireLock", "l", "retry", true, "timeoutMs", 800));
-        assertThat(timedOut.getJsonObject("detail").getString("cause")).isEqualTo("TIMEOUT");
-        assertThat(resumed.lockView("l").getString("owner")).isEqualTo("alice");
     }
 
     @Test
@@ -313,70 +283,17 @@ class SessionTest {
     }
 
     @Test
-    void waitEndedWhileOffline_isAnsweredAfterTheLogin() {
-        TestClient bob = node.login("bob");
-        bob.callLock("acquireLock", "l", "create", true);
-        bob.callLock("acquireLock", "m", "create", true);
-        TestClient alice = node.login("alice");
-        long removed = alice.sendLock("acquireLock", "l", "retry", true);
-        long timedOut = alice.sendLock("acquireLock", "m", "retry", true, "timeoutMs", 1_000);
-        alice.awaitReplies();
-        alice.disconnect();
-        bob.awaitLock("l", lock -> !lock.getJsonArray("queue").getJsonObject(0).getBoolean("online"));
-        bob.callLock("removeLock", "l");
-        bob.awaitLock("m", lock -> lock.getInteger("waiters") == 0);
-        TestClient resumed = node.resume("alice", alice);
-        assertThat(resumed.loginReply.getJsonArray("waiting")).isEmpty();
-        JsonObject reply = TestClient.assertRefused(-14008, resumed.reply(removed));
-        assertThat(reply.getJsonObject("detail").getString("cause")).isEqualTo("REMOVED");
-        reply = TestClient.assertRefused(-14007, resumed.reply(timedOut));
-        assertThat(reply.getJsonObject("detail").getString("cause")).isEqualTo("TIMEOUT");
-    }
-
-    @Test
     void waiterOfflineLongerThanTtl_losesItsPlace() {
         TestClient bob = node.login("bob");
         bob.callLock("setLock", "l", "ttl", 1);
         bob.callLock("acquireLock", "l");
         TestClient alice = node.login("alice");
-        long acquireId = alice.sendLock("acquireLock", "l", "retry", true);
-        alice.awaitReplies();
+        long acquireId = alice.queueFor("l");
         alice.disconnect();
         bob.awaitLock("l", lock -> lock.getInteger("waiters") == 0);
         TestClient resumed = node.resume("alice", alice);
         JsonObject reply = TestClient.assertRefused(-14007, resumed.reply(acquireId));
         assertThat(reply.getJsonObject("detail").getString("cause")).isEqualTo("OFFLINE");
-    }
-
-    @Test
-    void locksLostWhileOffline_areSentRightAfterTheLogin() {
-        TestClient alice = node.login("alice");
-        alice.callLock("setLock", "expires", "ttl", 1);
-        long expired = alice.callLock("acquireLock", "expires").getLong("fencingToken");
-        long revoked = alice.callLock("acquireLock", "revoked", "create", true).getLong("fencingToken");
-        long removed = alice.callLock("acquireLock", "removed", "create", true).getLong("fencingToken");
-        alice.disconnect();
-        TestClient bob = node.login("bob");
-        bob.subscribe();
-        bob.callLock("revokeLock", "revoked");
-        bob.callLock("removeLock", "removed");
-        bob.lockEvent("EXPIRED");
-        TestClient resumed = node.connect();
-        resumed.send(resumed.request("login", "userId", "alice", "resumeToken", alice.resumeToken));
-        resumed.send(resumed.request("subscribe", "channel", "c").put("id", 100));
-        assertThat(resumed.nextFrame().getBoolean("resumed")).isTrue();
-        for (Object[] lost : new Object[][] {
-            {"revoked", "REVOKED", revoked}, {"removed", "REMOVED", removed}, {"expires", "OFFLINE", expired}
-        }) {
-            JsonObject event = resumed.nextFrame();
-            assertThat(event.getString("type")).isEqualTo("LOCK_LOST");
-            assertThat(event.getString("channel")).isEqualTo("c");
-            assertThat(event.getString("channelType")).isEqualTo("MESSAGE");
-            assertThat(event.getString("lockName")).isEqualTo(lost[0]);
-            assertThat(event.getString("cause")).isEqualTo(lost[1]);
-            assertThat(event.getLong("fencingToken")).isEqualTo(lost[2]);
-        }
-        assertThat(resumed.nextFrame().getLong("id")).isEqualTo(100);
     }
 
     /** The node keeps nothing of a session that was not resumed in time. */

@@ -41,7 +41,7 @@ class SharedAddressTest {
 
     @Test
     void fiveHundredUsersWhoAllReconnect_meetNoLimit() {
-        node = RunningNode.with("lock.ttlDefaultSeconds", "300");
+        node = RunningNode.with("lock.ttlDefaultSeconds", "300", "session.loginWithinMs", "60000");
         List<TestClient> office =
                 IntStream.range(0, 500).mapToObj(i -> node.login("user" + i)).toList();
         IntStream.range(0, 500).forEach(i -> office.get(i).callLock("acquireLock", "l" + i, "create", true));

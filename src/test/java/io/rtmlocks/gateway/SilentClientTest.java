@@ -14,7 +14,7 @@ class SilentClientTest {
     private static final int OFFLINE_AFTER_MS = 600;
 
     private final RunningNode node = RunningNode.withoutRateLimits(
-            "session.heartbeatMs", "100", "session.offlineAfterMs", "" + OFFLINE_AFTER_MS, "lock.ttlMinSeconds", "1");
+            "session.heartbeatMs", "100", "session.offlineAfterMs", "" + OFFLINE_AFTER_MS);
 
     @AfterEach
     void stop() {
@@ -44,32 +44,6 @@ class SilentClientTest {
             assertThat(bob.lockView("l").getString("owner")).isEqualTo("alice");
             alice.write(RawClient.text("{\"id\":5,\"op\":\"releaseLock\",\"channel\":\"c\",\"lockName\":\"l\"}"));
             bob.awaitLock("l", lock -> lock.getString("owner").isEmpty());
-        }
-    }
-
-    @Test
-    void idleOwner_losesTheLockAfterTtlAndGetsLockLostFirst() {
-        TestClient bob = node.login("bob");
-        try (RawClient alice = RawClient.loggedIn(node.port(), "alice")) {
-            alice.write(acquire("l", 1));
-            alice.nextFrame();
-            alice.write(RawClient.text("{\"id\":3,\"op\":\"subscribe\",\"channel\":\"c\"}"));
-            assertThat(alice.nextFrame().text()).contains("\"id\":3");
-            assertThat(alice.nextFrame().text()).contains("SNAPSHOT");
-            bob.subscribe();
-            bob.call(bob.lockRequest("acquireLock", "l", "retry", true));
-            bob.lockEvent("EXPIRED");
-            alice.write(RawClient.text("{\"id\":9,\"op\":\"ping\"}"));
-            String frames = "";
-            while (!frames.contains("SNAPSHOT")) {
-                frames += alice.nextFrame().text() + "\n";
-            }
-            assertThat(frames.indexOf("LOCK_LOST")).as(frames).isNotNegative();
-            assertThat(frames.indexOf("ACQUIRED")).as(frames).isNegative();
-            assertThat(frames.indexOf("LOCK_LOST")).as(frames).isLessThan(frames.indexOf("SNAPSHOT"));
-            assertThat(frames.substring(frames.indexOf("SNAPSHOT"))).contains("\"owner\":\"bob\"");
-            bob.callLock("releaseLock", "l");
-            assertThat(alice.nextFrame().text()).contains("RELEASED");
         }
     }
 

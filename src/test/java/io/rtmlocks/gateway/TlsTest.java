@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,6 +58,7 @@ class TlsTest {
 
     @BeforeEach
     void start() throws Exception {
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger().addAppender(log);
         certificate = directory.resolve("tls.pem");
@@ -135,7 +137,7 @@ class TlsTest {
     }
 
     private long countLogged(String words) {
-        return List.copyOf(log.list).stream()
+        return log.list.stream()
                 .filter(each -> (each.getFormattedMessage() + each.getKeyValuePairs()).contains(words))
                 .count();
     }

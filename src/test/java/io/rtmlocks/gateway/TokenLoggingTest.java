@@ -13,6 +13,7 @@ import io.rtmlocks.auth.TokenKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ class TokenLoggingTest {
     void captureLog() {
         level = root.getLevel();
         root.setLevel(Level.DEBUG);
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         root.addAppender(log);
     }
@@ -74,7 +76,7 @@ class TokenLoggingTest {
         List<String> signatures = secrets.stream()
                 .map(token -> token.substring(token.lastIndexOf('.') + 1))
                 .toList();
-        return List.copyOf(log.list).stream()
+        return log.list.stream()
                 .map(event -> event.getFormattedMessage() + ThrowableProxyUtil.asString(event.getThrowableProxy()))
                 .filter(text -> signatures.stream().anyMatch(text::contains))
                 .toList();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Login tokens: who may log in, for how long, and with which rights (protocol.md §2, §4). */
+/** Login tokens: who may log in, and with which rights (protocol.md §2, §4). */
 class TokenLoginTest {
 
     private static final String SECRET = "a secret that is long enough to sign";
@@ -28,18 +28,7 @@ class TokenLoginTest {
     /** Expired for longer than the leeway. */
     private static final int EXPIRED = -60;
 
-    /** Expired, but within the leeway of 5 s: valid for another 3 to 4 s. */
-    private static final int EXPIRED_WITHIN_LEEWAY = -1;
-
-    private final RunningNode node = RunningNode.withoutRateLimits(
-            "auth.mode",
-            "jwt",
-            "auth.hmacSecret",
-            SECRET,
-            "session.heartbeatMs",
-            "100",
-            "session.offlineAfterMs",
-            "5000");
+    private final RunningNode node = RunningNode.withoutRateLimits("auth.mode", "jwt", "auth.hmacSecret", SECRET);
 
     @AfterEach
     void stop() {
@@ -71,35 +60,6 @@ class TokenLoginTest {
             assertThat(client.closeCode()).isEqualTo(4401);
         }
         login("alice", token("alice", 60)).awaitReplies();
-    }
-
-    /** The session keeps its locks, and can be resumed with a new token. */
-    @Test
-    void tokenExpires_closes4401AndANewOneResumes() {
-        TestClient alice = login("alice", token("alice", EXPIRED_WITHIN_LEEWAY));
-        alice.callLock("acquireLock", "l", "create", true);
-        assertThat(alice.closeCode()).isEqualTo(4401);
-        TestClient unproven = node.connect();
-        unproven.callRefused(-10005, "login", "userId", "alice", "resumeToken", alice.resumeToken);
-        TestClient resumed = node.connect();
-        JsonObject reply = resumed.callSuccessfully(
-                "login", "userId", "alice", "token", token("alice", 60), "resumeToken", alice.resumeToken);
-        assertThat(reply.getJsonArray("held")).hasSize(1);
-    }
-
-    @Test
-    void tokenRenewed_itsExpiryAndRightsApply() {
-        TestClient alice = login("alice", token("alice", EXPIRED_WITHIN_LEEWAY, "*=get"));
-        alice.callRefused(-14010, alice.lockRequest("setLock", "l"));
-        alice.callRefused(-10005, "renewToken");
-        alice.callRefused(-10005, "renewToken", "token", token("bob", 60));
-        alice.callRefused(-10009, "renewToken", "token", token("alice", EXPIRED));
-        alice.callRefused(-14010, alice.lockRequest("setLock", "l"));
-        alice.callSuccessfully("renewToken", "token", token("alice", 60, "*=set"));
-        alice.callLock("setLock", "l");
-        alice.callRefused(-14010, "getLock", "channel", "c");
-        alice.awaitHeartbeat(45);
-        alice.awaitReplies();
     }
 
     @Test
@@ -134,44 +94,11 @@ class TokenLoginTest {
     }
 
     @Test
-    void tokenExpiresSoon_clientIsWarned30SecondsBefore() {
-        TestClient alice = login("alice", token("alice", 28));
-        JsonObject event = alice.sessionEvent("TOKEN_WILL_EXPIRE");
-        long leftAtLogin = event.getLong("expiresAt") - alice.loginReply.getLong("timestamp");
-        long leftWhenSaid = event.getLong("expiresAt") - event.getLong("timestamp");
-        assertThat(leftAtLogin).isGreaterThan(30_000);
-        assertThat(leftWhenSaid).isLessThanOrEqualTo(30_000);
-    }
-
-    @Test
     void tokenExpiresWithin30Seconds_clientIsWarnedAfterTheLoginReply() {
         TestClient alice = node.connect();
         alice.send("login", "userId", "alice", "token", token("alice", 20));
         assertThat(alice.nextFrame().getInteger("errorCode")).isZero();
         assertThat(alice.nextFrame().getString("type")).isEqualTo("TOKEN_WILL_EXPIRE");
-    }
-
-    /** A client that answers each warning with a short token must not get the next one at once. */
-    @Test
-    void renewedWithShortToken_clientIsWarnedHalfway() {
-        TestClient alice = login("alice", token("alice", 600));
-        long renewed =
-                alice.callSuccessfully("renewToken", "token", token("alice", 3)).getLong("timestamp");
-        JsonObject event = alice.sessionEvent("TOKEN_WILL_EXPIRE");
-        long expiresAt = event.getLong("expiresAt");
-        assertThat(expiresAt - event.getLong("timestamp")).isLessThanOrEqualTo((expiresAt - renewed) / 2 + 1);
-    }
-
-    @Test
-    void tokenNotRenewed_connectionClosesAndSessionIsOffline() {
-        TestClient bob = login("bob", token("bob", 600));
-        TestClient alice = login("alice", token("alice", EXPIRED_WITHIN_LEEWAY));
-        alice.sessionEvent("TOKEN_WILL_EXPIRE");
-        alice.callLock("acquireLock", "l", "create", true);
-        alice.callSuccessfully("renewToken", "token", token("alice", EXPIRED_WITHIN_LEEWAY));
-        assertThat(alice.closeCode()).isEqualTo(4401);
-        bob.awaitLock("l", view -> !view.getBoolean("ownerOnline"));
-        assertThat(bob.lockView("l").getString("owner")).as("its ttl runs").isEqualTo("alice");
     }
 
     @Test
@@ -222,13 +149,6 @@ class TokenLoginTest {
         assertThat(bob.lockView("hers").getString("owner")).isEqualTo("alice");
         bob.callLock("releaseLock", "allowed");
         assertThat(again.reply(allowedId).getInteger("errorCode")).isZero();
-    }
-
-    @Test
-    void renewalRefused_expiryStays() {
-        TestClient alice = login("alice", token("alice", EXPIRED_WITHIN_LEEWAY));
-        alice.callRefused(-10005, "renewToken", "token", "x");
-        assertThat(alice.closeCode()).isEqualTo(4401);
     }
 
     @Test

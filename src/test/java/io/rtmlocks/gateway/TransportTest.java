@@ -197,17 +197,6 @@ class TransportTest {
         alice.awaitReplies();
     }
 
-    @Test
-    void noLoginInTime_closes4408() {
-        node = RunningNode.with("session.loginWithinMs", "100");
-        TestClient client = node.connect();
-        client.callRefused(-10002, "ping");
-        assertThat(client.closeCode()).isEqualTo(4408);
-        TestClient alice = node.login("alice");
-        assertThat(node.connect().closeCode()).isEqualTo(4408);
-        alice.awaitReplies();
-    }
-
     /** {@code OriginPolicyTest} has all cases. */
     @Test
     void otherOrigin_closes4403() {

@@ -39,12 +39,10 @@ class MetricsTest {
         return Scrape.of(node.node().managementPort());
     }
 
+    /** The node may count an event after the client has seen it. */
     private void expectChange(String series, double change) {
-        assertThat(scrape().increaseSince(before, series)).as(series).isEqualTo(change);
-    }
-
-    private void expectEventually(String series, double change) {
         Awaitility.await()
+                .pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(scrape().increaseSince(before, series))
                         .as(series)
@@ -107,7 +105,7 @@ class MetricsTest {
         expectChange("rtm_commands_total{code=\"0\",op=\"login\"}", 1);
 
         alice.disconnect();
-        expectEventually("rtm_connections", 1);
+        expectChange("rtm_connections", 1);
         expectChange("rtm_sessions{state=\"online\"}", 0);
         expectChange("rtm_sessions{state=\"offline\"}", 1);
         expectChange("rtm_connections_closed_total{code=\"peer\"}", 1);
@@ -131,7 +129,7 @@ class MetricsTest {
 
     @Test
     void framesAndBytes_areCounted() {
-        start();
+        start("session.heartbeatMs", "60000", "session.offlineAfterMs", "180000");
         TestClient alice = node.login("alice");
         before = scrape();
         String ping = alice.request("ping").encode();
@@ -231,7 +229,7 @@ class MetricsTest {
         });
         expectChange("rtm_snapshots_renewed_total", 0);
         slow.resumeReading();
-        expectEventually("rtm_snapshots_renewed_total", 1);
+        expectChange("rtm_snapshots_renewed_total", 1);
     }
 
     @Test
@@ -256,13 +254,8 @@ class MetricsTest {
 
     static Stream<Arguments> limits() {
         return Stream.of(
-                limit("acquire_per_second", "limits.acquirePerSecond", "1", a -> requestTwice(a, "acquireLock", "l")),
-                limit("ops_per_second", "limits.opsPerSecond", "1", a -> requestTwice(a, "getLock", "l")),
-                limit("in_flight_per_session", "limits.inFlightPerSession", "1", a -> {
-                    a.sendLock("acquireLock", "l", "create", true, "retry", true);
-                    a.sendLock("acquireLock", "l", "retry", true);
-                    a.sendLock("setLock", "m");
-                }),
+                limit("acquire_per_second", "limits.acquirePerSecond", "1", a -> sendBurst(a, "acquireLock", "l")),
+                limit("ops_per_second", "limits.opsPerSecond", "1", a -> sendBurst(a, "getLock", "l")),
                 limit("subscriptions_per_session", "limits.subscriptionsPerSession", "1", a -> {
                     a.send("subscribe", "channel", "c");
                     a.send("subscribe", "channel", "d");
@@ -294,9 +287,10 @@ class MetricsTest {
         return Arguments.of(limit, key, value, exceedLimit);
     }
 
-    private static void requestTwice(TestClient client, String op, String lock) {
-        client.sendLock(op, lock);
-        client.sendLock(op, lock);
+    private static void sendBurst(TestClient client, String op, String lock) {
+        for (int i = 0; i < 10; i++) {
+            client.sendLock(op, lock);
+        }
     }
 
     @ParameterizedTest
@@ -305,6 +299,20 @@ class MetricsTest {
             String limit, String key, String value, Consumer<TestClient> exceedLimit) {
         start("limits.requestBurst", "0", key, value);
         exceedLimit.accept(node.login("alice"));
+        expectRefusalsOnlyFor(limit);
+    }
+
+    @Test
+    void requestsInFlightOverLimit_areCountedUnderTheirLabel() {
+        start("limits.inFlightPerSession", "1");
+        node.login("bob").callLock("acquireLock", "l", "create", true);
+        TestClient alice = node.login("alice");
+        alice.sendLock("acquireLock", "l", "retry", true);
+        alice.sendLock("setLock", "m");
+        expectRefusalsOnlyFor("in_flight_per_session");
+    }
+
+    private void expectRefusalsOnlyFor(String limit) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> scrape().increaseSince(before, "rtm_refusals_total{limit=\"" + limit + "\"}") >= 1);
