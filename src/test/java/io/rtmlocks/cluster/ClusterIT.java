@@ -35,7 +35,6 @@ class ClusterIT {
     /** Longer than every timeout with which the other nodes detect a failure. */
     private static final int STOPPED_MILLIS = 12_000;
 
-    private static final int ATTEMPTS_MAX = 20;
 
     @TempDir
     private static Path directory;
@@ -54,16 +53,13 @@ class ClusterIT {
         cluster.close();
     }
 
-    private static JsonObject callUntilSuccess(TestClient client, String op, Object... fields) {
-        return client.callUntilSuccess(ATTEMPTS_MAX, op, fields);
-    }
 
     private static JsonObject acquire(TestClient client, String channel) {
-        return callUntilSuccess(client, "acquireLock", "channel", channel, "lockName", "l", "create", true, "ttl", 30);
+        return client.callSuccessfully("acquireLock", "channel", channel, "lockName", "l", "create", true, "ttl", 30);
     }
 
     private static String owner(TestClient client, String channel) {
-        JsonObject reply = callUntilSuccess(client, "getLock", "channel", channel);
+        JsonObject reply = client.callSuccessfully("getLock", "channel", channel);
         return reply.getJsonArray("locks").getJsonObject(0).getString("owner");
     }
 
@@ -73,12 +69,12 @@ class ClusterIT {
         TestClient alice = cluster.login(0, "alice");
         TestClient bob = cluster.login(1, "bob");
         TestClient carol = cluster.login(2, "carol");
-        callUntilSuccess(carol, "subscribe", "channel", "c1");
+        carol.callSuccessfully("subscribe", "channel", "c1");
         JsonObject firstGrant = acquire(alice, "c1");
         long waitingRequestId = bob.send("acquireLock", "channel", "c1", "lockName", "l", "retry", true);
         carol.lockEvent("ACQUIRED");
 
-        callUntilSuccess(alice, "releaseLock", "channel", "c1", "lockName", "l");
+        alice.callSuccessfully("releaseLock", "channel", "c1", "lockName", "l");
 
         JsonObject secondGrant = bob.reply(waitingRequestId);
         assertThat(secondGrant.getLong("fencingToken")).isGreaterThan(firstGrant.getLong("fencingToken"));
@@ -101,7 +97,7 @@ class ClusterIT {
         assertThat(welcome.getJsonArray("held").getJsonObject(0).getLong("fencingToken"))
                 .isEqualTo(token);
         assertThat(alice.closeCode()).isEqualTo(4409);
-        callUntilSuccess(reconnected, "releaseLock", "channel", "c2", "lockName", "l", "fencingToken", token);
+        reconnected.callSuccessfully("releaseLock", "channel", "c2", "lockName", "l", "fencingToken", token);
     }
 
     @Test
@@ -128,24 +124,17 @@ class ClusterIT {
         List<Long> tokens = new ArrayList<>();
         List<Long> waitingRequestIds = new ArrayList<>();
         for (int i = 0; i < LOCKS; i++) {
-            callUntilSuccess(carol, "subscribe", "channel", "k" + i);
+            carol.callSuccessfully("subscribe", "channel", "k" + i);
             tokens.add(acquire(alice, "k" + i).getLong("fencingToken"));
             waitingRequestIds.add(bob.send("acquireLock", "channel", "k" + i, "lockName", "l", "retry", true));
         }
 
         cluster.kill(0);
 
-        TestClient reconnected = resumeEventually(2, alice);
-        while (reconnected.loginReply.getJsonArray("held").size() < LOCKS) {
-            // The login has left out a shard whose election was slow. Its return closes the connection.
-            assertThat(reconnected.loginReply.getBoolean("partial")).isTrue();
-            assertThat(reconnected.closeCode()).isEqualTo(1013);
-            reconnected = resumeEventually(2, reconnected);
-        }
+        TestClient reconnected = cluster.resume(2, alice);
         assertThat(reconnected.loginReply.getJsonArray("held")).hasSize(LOCKS);
         for (int i = 0; i < LOCKS; i++) {
-            callUntilSuccess(
-                    reconnected, "releaseLock", "channel", "k" + i, "lockName", "l", "fencingToken", tokens.get(i));
+            reconnected.callSuccessfully("releaseLock", "channel", "k" + i, "lockName", "l", "fencingToken", tokens.get(i));
             assertThat(bob.reply(waitingRequestIds.get(i)).getLong("fencingToken"))
                     .isGreaterThan(tokens.get(i));
             assertThat(owner(carol, "k" + i)).isEqualTo("bob");
@@ -154,17 +143,7 @@ class ClusterIT {
         cluster.awaitReady(0);
     }
 
-    /** Retries the login, which fails while a shard has no leader. */
-    private static TestClient resumeEventually(int node, TestClient former) {
-        return retrying().until(() -> resume(node, former), client -> client.loginReply.getBoolean("resumed"));
-    }
 
-    private static TestClient resume(int node, TestClient former) {
-        TestClient reconnected = cluster.connect(node);
-        reconnected.continueRequestIdsOf(former);
-        reconnected.login("alice", former.resumeToken);
-        return reconnected;
-    }
 
     @Test
     @Order(5)
@@ -202,8 +181,8 @@ class ClusterIT {
             assertThat(ownerEventually(node, "m")).isEqualTo("alice");
         }
         TestClient carol = cluster.login(2, "carol");
-        callUntilSuccess(carol, "subscribe", "channel", "m");
-        callUntilSuccess(alice, "releaseLock", "channel", "m", "lockName", "l");
+        carol.callSuccessfully("subscribe", "channel", "m");
+        alice.callSuccessfully("releaseLock", "channel", "m", "lockName", "l");
         assertSeesLockFree(carol);
     }
 
@@ -218,8 +197,8 @@ class ClusterIT {
 
         assertThat(ownerEventually(1, "w")).isEqualTo("alice");
         TestClient bob = cluster.login(1, "bob");
-        callUntilSuccess(bob, "subscribe", "channel", "w");
-        callUntilSuccess(alice, "releaseLock", "channel", "w", "lockName", "l");
+        bob.callSuccessfully("subscribe", "channel", "w");
+        alice.callSuccessfully("releaseLock", "channel", "w", "lockName", "l");
         assertSeesLockFree(bob);
     }
 

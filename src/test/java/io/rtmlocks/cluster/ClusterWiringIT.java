@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -93,7 +92,7 @@ class ClusterWiringIT {
         alice.login("alice");
 
         acquire(alice, "c", "seat");
-        callUntilAnswered(alice, alice.lockRequest("releaseLock", "seat"));
+        alice.callUntilDecided(alice.lockRequest("releaseLock", "seat"));
 
         await().until(() ->
                 shop.requests().stream().anyMatch(each -> each.body().contains("hold.ended")));
@@ -150,14 +149,9 @@ class ClusterWiringIT {
 
     private static JsonObject acquire(TestClient client, String channel, String lockName) {
         JsonObject request = client.lockRequest("acquireLock", lockName, "create", true, "ttl", 300);
-        return callUntilAnswered(client, request.put("channel", channel));
+        return client.callUntilDecided(request.put("channel", channel));
     }
 
-    /** Repeats the request while the shard is unavailable or the outcome is unknown. */
-    private static JsonObject callUntilAnswered(TestClient client, JsonObject request) {
-        Set<Integer> unanswered = Set.of(-14002, -14009);
-        return await().until(() -> client.call(request), reply -> !unanswered.contains(reply.getInteger("errorCode")));
-    }
 
     private static String channelOf(int shard) {
         return IntStream.iterate(0, i -> i + 1)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
@@ -49,11 +48,9 @@ class DistantNodesIT {
                             .setPort(nodes.get(0).httpPort())
                             .setAllowOriginHeader(false)
                             .setURI("/rtm"));
-            client.login("alice");
+            client.allowingElections().login("alice");
             for (int channel = 0; channel < 2 * SHARDS; channel++) {
-                assertThat(client.call("acquireLock", "channel", "c" + channel, "lockName", "l", "create", true)
-                                .getInteger("errorCode"))
-                        .isZero();
+                client.callSuccessfully("acquireLock", "channel", "c" + channel, "lockName", "l", "create", true);
             }
         } finally {
             RunningCluster.await(

@@ -43,8 +43,7 @@ class DyingNodeIT {
     void nodeDiesWhileItLearns_returnsEachTime() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(3, directory, Map.of())) {
             TestClient alice = cluster.login(0, "alice");
-            JsonObject granted = alice.call("acquireLock", "channel", "c", "lockName", "l", "create", true, "ttl", 60);
-            assertThat(granted.getInteger("errorCode")).as(granted.encode()).isZero();
+            JsonObject granted = alice.callSuccessfully("acquireLock", "channel", "c", "lockName", "l", "create", true, "ttl", 60);
 
             for (int round = 1; round <= ROUNDS; round++) {
                 cluster.kill(DYING);
@@ -62,7 +61,7 @@ class DyingNodeIT {
 
                 cluster.restart(DYING);
                 cluster.awaitReady(DYING);
-                JsonObject lock = alice.call("getLock", "channel", "c")
+                JsonObject lock = alice.callSuccessfully("getLock", "channel", "c")
                         .getJsonArray("locks")
                         .getJsonObject(0);
                 assertThat(lock.getLong("fencingToken"))

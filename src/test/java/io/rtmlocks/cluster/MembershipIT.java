@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +36,7 @@ class MembershipIT {
             TestClient alice = cluster.login(2, "alice");
             List<Long> tokens = new ArrayList<>();
             for (int i = 0; i < LOCKS; i++) {
-                tokens.add(call(alice, "acquireLock", "channel", "k" + i, "lockName", "l", "create", true, "ttl", 300)
+                tokens.add(alice.callSuccessfully("acquireLock", "channel", "k" + i, "lockName", "l", "create", true, "ttl", 300)
                         .getLong("fencingToken"));
             }
             cluster.join(0);
@@ -49,9 +48,8 @@ class MembershipIT {
             cluster.join(3);
             replace(cluster, 2);
 
-            TestClient resumed = cluster.connect(5);
-            resumed.continueRequestIdsOf(alice);
-            assertThat(resumed.login("alice", alice.resumeToken).getJsonArray("held").stream()
+            TestClient resumed = cluster.resume(5, alice);
+assertThat(resumed.loginReply.getJsonArray("held").stream()
                             .map(held -> ((JsonObject) held).getLong("fencingToken")))
                     .containsExactlyInAnyOrderElementsOf(tokens);
             isStopping = true;
@@ -76,7 +74,7 @@ class MembershipIT {
         int count = 0;
         while (!isStopping) {
             List<JsonObject> data = List.of(new JsonObject().put("key", "n").put("value", String.valueOf(count + 1)));
-            call(client, "setChannelMetadata", "channel", "count", "data", data);
+            client.callSuccessfully("setChannelMetadata", "channel", "count", "data", data);
             count++;
             RealTime.sleepMillis(WRITE_INTERVAL_MILLIS);
         }
@@ -84,26 +82,11 @@ class MembershipIT {
     }
 
     private static int value(TestClient client) {
-        return Integer.parseInt(call(client, "getChannelMetadata", "channel", "count")
+        return Integer.parseInt(client.callSuccessfully("getChannelMetadata", "channel", "count")
                 .getJsonObject("metadata")
                 .getJsonObject("n")
                 .getString("value"));
     }
 
-    /** Repeats a request while it may be repeated, as during a change of the leader. */
-    private static JsonObject call(TestClient client, String op, Object... fields) {
-        JsonObject request = client.request(op, fields);
-        JsonObject reply = client.call(request);
-        if (isRetryable(reply)) {
-            reply = Awaitility.await(op)
-                    .pollInSameThread()
-                    .until(() -> client.call(request), next -> !isRetryable(next));
-        }
-        assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
-        return reply;
-    }
 
-    private static boolean isRetryable(JsonObject reply) {
-        return reply.getBoolean("retryable", false);
-    }
 }

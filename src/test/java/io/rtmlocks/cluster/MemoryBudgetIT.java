@@ -64,7 +64,7 @@ class MemoryBudgetIT {
 
             TestClient alice = cluster.login(0, "alice");
             for (int i = 0; i < channels; i += channels / 20) {
-                JsonObject stored = decided(alice, alice.request("getChannelMetadata", "channel", "doc-" + i));
+                JsonObject stored = alice.callUntilDecided(alice.request("getChannelMetadata", "channel", "doc-" + i));
                 assertThat(stored.getInteger("totalCount")).isOne();
             }
             assertThat(fill(alice)).isEqualTo("STATE_FULL");
@@ -116,19 +116,10 @@ class MemoryBudgetIT {
 
     /** @return an empty text for success */
     private static String causeOf(TestClient client, JsonObject request) {
-        JsonObject reply = decided(client, request);
+        JsonObject reply = client.callUntilDecided(request);
         return reply.getInteger("errorCode") == 0
                 ? ""
                 : reply.getJsonObject("detail", reply).getString("cause", reply.encode());
     }
 
-    private static JsonObject decided(TestClient client, JsonObject request) {
-        JsonObject reply = client.call(request);
-        if (reply.getBoolean("retryable", false)) {
-            return Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> client.call(request), later -> !later.getBoolean("retryable", false));
-        }
-        return reply;
-    }
 }

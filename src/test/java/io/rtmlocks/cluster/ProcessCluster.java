@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.awaitility.Awaitility;
+import java.util.Objects;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.Vertx;
@@ -206,12 +210,28 @@ final class ProcessCluster implements AutoCloseable {
                         .setHost(addresses.get(node).webHost())
                         .setPort(addresses.get(node).webPort())
                         .setAllowOriginHeader(false)
-                        .setURI("/rtm"));
+                        .setURI("/rtm")).allowingElections();
     }
 
     TestClient login(int node, String userId) {
         TestClient client = connect(node);
         client.login(userId);
+        return client;
+    }
+
+    /** Repeats the login until every shard has reported, which one without a leader does not. */
+    TestClient resume(int node, TestClient former) {
+        TestClient client = Awaitility.await("a login")
+                .ignoreExceptionsInstanceOf(AssertionError.class)
+                .until(() -> loginAs(former, node), Objects::nonNull);
+        assertThat(client.loginReply.getBoolean("resumed")).as(client.loginReply.encode()).isTrue();
+        return client.loginReply.containsKey("partial") ? resume(node, client) : client;
+    }
+
+    private TestClient loginAs(TestClient former, int node) {
+        TestClient client = connect(node);
+        client.continueRequestIdsOf(former);
+        client.login(former.loginReply.getString("userId"), former.resumeToken);
         return client;
     }
 

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingUpgradeIT {
 
     private static final int CHANNELS = 12;
-    private static final int ATTEMPTS_MAX = 20;
     private static final int FORMAT_THAT_IS_NOT_PRINTED = 12;
     private static final String OPTIONS = "JAVA_TOOL_OPTIONS";
 
@@ -76,7 +75,7 @@ class RollingUpgradeIT {
                 }
             }
             for (Map.Entry<String, Long> held : tokens.entrySet()) {
-                call(alice, "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
+                alice.callSuccessfully("releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
             }
         }
     }
@@ -94,12 +93,9 @@ class RollingUpgradeIT {
 
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */
     private static TestClient resume(ProcessCluster cluster, int node, TestClient former, Map<String, Long> tokens) {
-        TestClient client = cluster.connect(node);
-        client.continueRequestIdsOf(former);
-        JsonObject welcome = client.login("alice", former.resumeToken);
-        JsonArray held = welcome.getJsonArray("held", new JsonArray());
+        TestClient client = cluster.resume(node, former);
+JsonArray held = client.loginReply.getJsonArray("held");
 
-        assertThat(welcome.getBoolean("resumed")).as(welcome.encode()).isTrue();
         assertThat(held).hasSize(tokens.size());
         held.stream()
                 .map(JsonObject.class::cast)
@@ -121,34 +117,31 @@ class RollingUpgradeIT {
     }
 
     private static void useEveryOperation(TestClient client, String channel) {
-        call(client, "subscribe", "channel", channel, "withStorage", true, "withQueue", true);
-        call(client, "setLock", "channel", channel, "lockName", "l", "ttl", 30);
+        client.callSuccessfully("subscribe", "channel", channel, "withStorage", true, "withQueue", true);
+        client.callSuccessfully("setLock", "channel", channel, "lockName", "l", "ttl", 30);
         long token = acquire(client, channel);
         JsonArray item = new JsonArray().add(new JsonObject().put("key", "k").put("value", channel));
-        call(client, "setChannelMetadata", "channel", channel, "data", item, "lockName", "l", "fencingToken", token);
-        call(client, "updateChannelMetadata", "channel", channel, "data", item);
-        assertThat(call(client, "getChannelMetadata", "channel", channel).encode())
+        client.callSuccessfully("setChannelMetadata", "channel", channel, "data", item, "lockName", "l", "fencingToken", token);
+        client.callSuccessfully("updateChannelMetadata", "channel", channel, "data", item);
+        assertThat(client.callSuccessfully("getChannelMetadata", "channel", channel).encode())
                 .contains(channel);
-        call(client, "removeChannelMetadata", "channel", channel);
-        call(client, "cancelAcquire", "channel", channel, "lockName", "l");
-        assertThat(call(client, "getLock", "channel", channel)
+        client.callSuccessfully("removeChannelMetadata", "channel", channel);
+        client.callSuccessfully("cancelAcquire", "channel", channel, "lockName", "l");
+        assertThat(client.callSuccessfully("getLock", "channel", channel)
                         .getJsonArray("locks")
                         .getJsonObject(0)
                         .getString("owner"))
                 .isNotEmpty();
-        call(client, "releaseLock", "channel", channel, "lockName", "l");
+        client.callSuccessfully("releaseLock", "channel", channel, "lockName", "l");
         acquire(client, channel);
-        call(client, "revokeLock", "channel", channel, "lockName", "l");
-        call(client, "removeLock", "channel", channel, "lockName", "l");
-        call(client, "unsubscribe", "channel", channel);
+        client.callSuccessfully("revokeLock", "channel", channel, "lockName", "l");
+        client.callSuccessfully("removeLock", "channel", channel, "lockName", "l");
+        client.callSuccessfully("unsubscribe", "channel", channel);
     }
 
     private static long acquire(TestClient client, String channel) {
-        return call(client, "acquireLock", "channel", channel, "lockName", "l", "create", true, "ttl", 30)
+        return client.callSuccessfully("acquireLock", "channel", channel, "lockName", "l", "create", true, "ttl", 30)
                 .getLong("fencingToken");
     }
 
-    private static JsonObject call(TestClient client, String op, Object... fields) {
-        return client.callUntilSuccess(ATTEMPTS_MAX, op, fields);
-    }
 }

@@ -103,7 +103,7 @@ public final class RunningCluster implements AutoCloseable {
                         .setHost("127.0.0.1")
                         .setPort(nodes.get(number).httpPort())
                         .setURI("/rtm")
-                        .setAllowOriginHeader(false));
+                        .setAllowOriginHeader(false)).allowingElections();
     }
 
     /** A client over HTTP whose requests go to these nodes in turn, as those behind a load balancer. */
@@ -112,7 +112,7 @@ public final class RunningCluster implements AutoCloseable {
                 .mapToObj(number -> nodes.get(number).httpPort())
                 .toList();
         HttpLink link = new HttpLink(vertx, http, turns, null, true);
-        TestClient client = new TestClient(link);
+        TestClient client = new TestClient(link).allowingElections();
         await(link.opened());
         return client;
     }

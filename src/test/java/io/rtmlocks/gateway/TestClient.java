@@ -12,6 +12,7 @@ import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -20,10 +21,13 @@ import org.jspecify.annotations.Nullable;
 /** A client that sends and receives JSON frames, and keeps the received ones in order. */
 public final class TestClient {
 
+    private static final Set<Integer> UNDECIDED = Set.of(-14002, -14009, -12018, -12019);
+
     private final ClientLink link;
     private final List<JsonObject> inbox = new ArrayList<>();
     private final CompletableFuture<Integer> closeCode = new CompletableFuture<>();
     private boolean isAnsweringHeartbeats = true;
+    private boolean allowsElections;
     private long lastId;
 
     public String resumeToken;
@@ -57,6 +61,12 @@ public final class TestClient {
         TestClient client = new TestClient(link);
         RunningNode.await(link.opened());
         return client;
+    }
+
+    /** For a real cluster, in which a starved leader can be replaced at any time: calls that expect a decision wait for one. */
+    public TestClient allowingElections() {
+        allowsElections = true;
+        return this;
     }
 
     private synchronized void onText(String text) {
@@ -150,7 +160,7 @@ public final class TestClient {
     }
 
     public JsonObject callSuccessfully(JsonObject request) {
-        JsonObject reply = call(request);
+        JsonObject reply = callExpecting(0, request);
         assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
         return reply;
     }
@@ -159,19 +169,22 @@ public final class TestClient {
         return callSuccessfully(request(op, fields));
     }
 
-    /** Repeats the request while it is refused or its outcome is unknown, as during a change of the leader. */
-    public JsonObject callUntilSuccess(int attemptsMax, String op, Object... fields) {
-        JsonObject request = request(op, fields);
-        JsonObject reply = call(request);
-        for (int i = 0; i < attemptsMax && reply.getBoolean("retryable", false); i++) {
-            reply = call(request);
-        }
-        assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
-        return reply;
+    /** Repeats the request while its shard is unavailable or its outcome is unknown, as during an election. */
+    public JsonObject callUntilDecided(JsonObject request) {
+        AtomicReference<JsonObject> reply = new AtomicReference<>();
+        link.await("a decision on " + request.getString("op"), () -> {
+            reply.set(call(request));
+            return !UNDECIDED.contains(reply.get().getInteger("errorCode"));
+        });
+        return reply.get();
+    }
+
+    private JsonObject callExpecting(int errorCode, JsonObject request) {
+        return allowsElections && !UNDECIDED.contains(errorCode) ? callUntilDecided(request) : call(request);
     }
 
     public JsonObject callRefused(int errorCode, JsonObject request) {
-        return assertRefused(errorCode, call(request));
+        return assertRefused(errorCode, callExpecting(errorCode, request));
     }
 
     public JsonObject callRefused(int errorCode, String op, Object... fields) {

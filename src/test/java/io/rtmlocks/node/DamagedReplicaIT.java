@@ -36,7 +36,7 @@ class DamagedReplicaIT {
                     .isOne();
             cluster.stop(0);
 
-            cluster.login(2, "bob").callUntilSuccess(10, "acquireLock", "channel", "c", "lockName", "lasting");
+            cluster.login(2, "bob").callSuccessfully("acquireLock", "channel", "c", "lockName", "lasting");
         }
     }
 

@@ -58,16 +58,14 @@ public enum FailingCommandScenario implements Consumer<Path> {
         }
     };
 
-    private static final int ATTEMPTS_MAX = 10;
 
     private static void failRequests(TestClient alice, TestClient bob, TestClient carol) {
-        alice.callUntilSuccess(
-                ATTEMPTS_MAX, "acquireLock", "channel", "c", "lockName", "l", "create", true, "ttl", 300);
+        alice.callSuccessfully("acquireLock", "channel", "c", "lockName", "l", "create", true, "ttl", 300);
         alice.callSuccessfully(write(alice, "Hamlet"));
         long waitId = bob.queueFor("l");
 
-        assertInternalError(carol.call(carol.lockRequest("revokeLock", "l", "owner", "alice", "reason", "poison")));
-        assertInternalError(carol.call(write(carol, "poison")));
+        assertInternalError(carol.callUntilDecided(carol.lockRequest("revokeLock", "l", "owner", "alice", "reason", "poison")));
+        assertInternalError(carol.callUntilDecided(write(carol, "poison")));
 
         assertThat(carol.lockView("l").getString("owner")).isEqualTo("alice");
         alice.callLock("releaseLock", "l");
@@ -90,7 +88,7 @@ public enum FailingCommandScenario implements Consumer<Path> {
     }
 
     private static void assertState(TestClient client) {
-        JsonObject storage = client.callUntilSuccess(ATTEMPTS_MAX, "getChannelMetadata", "channel", "c");
+        JsonObject storage = client.callSuccessfully("getChannelMetadata", "channel", "c");
         assertThat(storage.getJsonObject("metadata").getJsonObject("title").getString("value"))
                 .isEqualTo("Hamlet");
         assertThat(client.lockView("l").getString("owner")).isEqualTo("bob");
