@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.shedlock;
 
+import io.rtmlocks.Stopwatch;
 import java.time.Duration;
+import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
@@ -14,6 +16,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 abstract class LockProviderContract extends AbstractExtensibleLockProviderIntegrationTest {
     /** A provider that cannot reach its store. */
     abstract ExtensibleLockProvider brokenProvider();
+
+    /** ShedLock's steps, but they wait with {@link #sleepFor}, in which a provider's timer can catch up. */
+    @Override
+    protected void doTestTimeout(Duration atMostFor) {
+        assertThat(getLockProvider().lock(lockConfig(LOCK_NAME1, atMostFor, Duration.ZERO))).isPresent();
+        sleepFor(atMostFor.multipliedBy(2));
+        assertUnlocked(LOCK_NAME1);
+        getLockProvider().lock(lockConfig(LOCK_NAME1)).orElseThrow().unlock();
+    }
+
+    /** ShedLock's steps, without the assumption that the second attempt comes before the time has passed. */
+    @Override
+    protected void doTestShouldLockAtLeastFor(int marginMillis) {
+        Stopwatch stopwatch = new Stopwatch();
+        getLockProvider().lock(lockConfig(LOCK_NAME1, Duration.ofMinutes(5), LOCK_AT_LEAST_FOR)).orElseThrow().unlock();
+
+        Optional<SimpleLock> next = getLockProvider().lock(lockConfig(LOCK_NAME1));
+        if (next.isEmpty()) {
+            sleepFor(LOCK_AT_LEAST_FOR.plusMillis(marginMillis));
+            next = getLockProvider().lock(lockConfig(LOCK_NAME1));
+        }
+
+        assertThat(stopwatch.elapsedMillis()).isGreaterThanOrEqualTo(LOCK_AT_LEAST_FOR.toMillis());
+        next.orElseThrow().unlock();
+    }
 
     @Test
     void failureOfTheStore_isALockException() {

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.gateway.TestClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,10 +18,12 @@ import org.junit.jupiter.api.BeforeAll;
 class RtmLockProviderTest extends LockProviderContract {
     private static RunningNode node;
     private static LocksClient client;
+    private static TestClient watcher;
 
     @BeforeAll
     static void start() {
         node = RunningNode.withoutRateLimits();
+        watcher = node.login("watcher");
         client = LocksClient.connect("ws://127.0.0.1:" + node.port(), "scheduler", null);
     }
 
@@ -38,13 +45,20 @@ class RtmLockProviderTest extends LockProviderContract {
         return new RtmLockProvider(closed, "c");
     }
 
+    /** Waits on the timer with which the provider ends its locks, and then for the releases that it has sent. */
+    @Override
+    protected void sleepFor(Duration duration) {
+        new CompletableFuture<Void>().completeOnTimeout(null, duration.toMillis(), TimeUnit.MILLISECONDS).join();
+        client.request("getLock", Map.of("channel", "c")).join();
+    }
+
     @Override
     protected void assertUnlocked(String lockName) {
-        assertThat(node.login("watcher").lockView(lockName).getString("owner")).isEmpty();
+        assertThat(watcher.lockView(lockName).getString("owner")).isEmpty();
     }
 
     @Override
     protected void assertLocked(String lockName) {
-        assertThat(node.login("watcher").lockView(lockName).getString("owner")).isEqualTo("scheduler");
+        assertThat(watcher.lockView(lockName).getString("owner")).isEqualTo("scheduler");
     }
 }

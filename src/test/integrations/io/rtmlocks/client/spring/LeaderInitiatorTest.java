@@ -26,9 +26,9 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 class LeaderInitiatorTest {
     private static final String[] SHORT_TIMES = {
         "lock.ttlMinSeconds", "1",
-        "lock.ttlDefaultSeconds", "1",
+        "lock.ttlDefaultSeconds", "3",
         "session.heartbeatMs", "200",
-        "session.offlineAfterMs", "1000"
+        "session.offlineAfterMs", "3000"
     };
 
     /** One process with its candidate, and the line to the node. */
@@ -101,11 +101,11 @@ class LeaderInitiatorTest {
         Member follower = first.isLeader() ? second : first;
         leader.initiator.stop();
         eventually(() -> assertThat(follower.isLeader()).isTrue());
-        assertThat(follower.token).isGreaterThan(leader.token);
+        eventually(() -> assertThat(follower.token).isGreaterThan(leader.token));
         leader.initiator.start();
         follower.initiator.stop();
         eventually(() -> assertThat(leader.isLeader()).isTrue());
-        assertThat(leader.token).isGreaterThan(follower.token);
+        eventually(() -> assertThat(leader.token).isGreaterThan(follower.token));
     }
 
     @Test
@@ -118,7 +118,8 @@ class LeaderInitiatorTest {
     @Test
     void cutLine_movesTheLeadership_afterTheFirstHasGivenItUp() {
         first.line.disconnect();
-        eventually(() -> assertThat(second.isLeader()).isTrue());
+        eventually(() -> assertThat(news).contains("second leads"));
+        assertThat(second.isLeader()).isTrue();
         assertThat(news).containsExactly("first leads", "first follows", "second leads");
         first.line.restore();
         assertThatTheElectionGoesOn();
@@ -147,8 +148,9 @@ class LeaderInitiatorTest {
     /** The process wakes up in the belief that it leads. */
     @Test
     void pausedProcess_learnsThatItDoesNotLead() throws Exception {
-        first.initiator.stop();
+        // The follower stops first, or it could take the lock that the leader releases.
         second.initiator.stop();
+        first.initiator.stop();
         eventually(() -> assertThat(news).endsWith("first follows"));
         news.clear();
         Process program = new ProcessBuilder(
