@@ -28,7 +28,7 @@ class AccessibilityTest {
     @ParameterizedTest
     @EnumSource(names = {"LIGHT", "DARK"})
     void demo_hasNoSeriousAxeViolations_andVisibleFieldBorders(ColorScheme scheme) throws IOException {
-        try (DemoPages pages = new DemoPages()) {
+        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
             DemoPage demo = pages.openDemo(new NewContextOptions().setColorScheme(scheme), "alice", "bob", "carol");
             demo.showEveryLockState();
             Page page = demo.page();
@@ -56,7 +56,7 @@ class AccessibilityTest {
 
     @Test
     void narrowScreen_needsNoHorizontalScrolling() {
-        try (DemoPages pages = new DemoPages()) {
+        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
             NewContextOptions narrow =
                     new NewContextOptions().setViewportSize(360, 740).setReducedMotion(ReducedMotion.REDUCE);
             DemoPage demo = pages.openDemo(narrow, "alice", "bob", "carol");

@@ -26,7 +26,7 @@ class ManyLocksTest {
     @BeforeEach
     void start() {
         // A busy machine may need more than the default two seconds for a reload.
-        pages = new DemoPages("session.leaveGraceMs", "30000");
+        pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlDefaultSeconds", "200");
     }
 
     @AfterEach

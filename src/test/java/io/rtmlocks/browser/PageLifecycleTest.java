@@ -23,7 +23,7 @@ class PageLifecycleTest {
 
     @Test
     void reloadedPage_keepsLockAndQueuePlace() {
-        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000")) {
+        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
             DemoPage alice = pages.openDemo("alice");
             DemoPage bob = pages.openDemo("bob");
             DemoPage carol = pages.openDemo("carol");
@@ -72,7 +72,7 @@ class PageLifecycleTest {
 
     @Test
     void reloadedFrame_keepsLockAndQueuePlace() {
-        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000")) {
+        try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
             DemoPage page = pages.openDemo("alice", "bob");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");

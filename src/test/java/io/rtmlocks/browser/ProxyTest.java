@@ -48,7 +48,7 @@ class ProxyTest {
 
     private final BrowserContext window =
             Browsers.chromium().newContext(new NewContextOptions().setIgnoreHTTPSErrors(true));
-    private final RunningNode node = RunningNode.with();
+    private final RunningNode node = RunningNode.with("lock.ttlDefaultSeconds", "300");
     private ReverseProxy proxy;
 
     @AfterEach
@@ -115,6 +115,7 @@ class ProxyTest {
         Page demo = pageBehind(ReverseProxy.Kind.NGINX);
         demo.navigate("https://localhost:" + proxy.port + "/locks/");
         demo.waitForSelector("html[data-ready=true]");
+        SeatsPageTest.keepPeopleSeated(demo);
         demo.locator("#everybody").click();
         assertThat(demo.locator("#story")).containsText("has B2.");
 

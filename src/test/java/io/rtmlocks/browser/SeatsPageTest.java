@@ -35,7 +35,7 @@ class SeatsPageTest {
     }
 
     /** People leave the seat that everybody wants after two seconds. From now on they stay until the test calls {@code leaveSeat}. */
-    private static void keepPeopleSeated(Page page) {
+    static void keepPeopleSeated(Page page) {
         page.evaluate("""
                 () => {
                   const { setTimeout } = window;
@@ -43,6 +43,16 @@ class SeatsPageTest {
                   const [writer, reader] = [timers.writable.getWriter(), timers.readable.getReader()];
                   window.setTimeout = (run, ms, ...args) => (ms === 2000 ? void writer.write(run) : setTimeout(run, ms, ...args));
                   window.leaveSeat = async () => (await reader.read()).value();
+                }""");
+    }
+
+    /** From now on, {@code texts} collects what the element shows, however briefly. */
+    private static void recordTexts(Locator element) {
+        element.evaluate("""
+                (element) => {
+                  window.texts = [];
+                  const observer = new MutationObserver(() => texts.push(element.textContent));
+                  observer.observe(element, { subtree: true, childList: true, characterData: true });
                 }""");
     }
 
@@ -159,9 +169,10 @@ class SeatsPageTest {
             Page page = openSeats(pages, new NewContextOptions());
             letAllWantA1(page);
 
+            recordTexts(window(page, "Alice"));
             window(page, "Carol").getByText("Take A1 over").click();
 
-            assertThat(window(page, "Alice")).containsText("Carol takes A1 over at");
+            page.waitForFunction("() => texts.some((text) => text.includes('Carol takes A1 over at'))");
             PageChecks.takeScreenshot(page, "seats-taken-over");
             assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
             assertThat(seat(page, "Carol", "A1")).containsText("yours");

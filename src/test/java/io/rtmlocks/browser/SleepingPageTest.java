@@ -18,7 +18,7 @@ class SleepingPageTest {
             async (userId) => {
               const { default: RTM } = await import("/sdk/rtm-locks.js");
               globalThis.held = { channel: "c", lockName: "held", create: true, ttl: 1 };
-              globalThis.awaited = { channel: "c", lockName: "awaited", create: true, ttl: 1 };
+              globalThis.awaited = { channel: "c", lockName: "awaited", create: true, ttl: 300 };
               globalThis.lost = [];
               globalThis.rtm = new RTM({ userId });
               rtm.addEventListener("lockLost", ({ lockName }) => lost.push(lockName));

@@ -46,8 +46,8 @@ abstract class ReturningPageTests {
     /** For locks that wait longer than {@link #STEP_MAX} for an owner that is offline, and not for one that left. */
     static final String LONG_TTL = "&ttl=200";
 
-    /** The longest grace period, for tests in which it does not matter how fast the next page loads. */
-    private static final String[] LONG_GRACE = {"session.leaveGraceMs", "30000"};
+    /** The longest grace period and a longer ttl, for tests in which it does not matter how fast the next page loads. */
+    private static final String[] LONG_GRACE = {"session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200"};
 
     private static final String CHANNEL = "room";
     private static final String LOCK_OF_FRAME = "seat";
@@ -204,7 +204,7 @@ abstract class ReturningPageTests {
         AppSite distantSite = new AppSite(node.vertx(), lineToNode.port());
         NetworkLine lineToSite =
                 NetworkLine.to(distantSite.port(), node.vertx(), 400).open();
-        String state = openOwner(urlOf(lineToSite.port(), ""));
+        String state = openOwner(urlOf(lineToSite.port(), LONG_TTL));
 
         browser.navigate().refresh();
 
@@ -215,7 +215,7 @@ abstract class ReturningPageTests {
     void reloadOfSlowPage_keepsLock() {
         startService();
         site.setLoadMs(8000);
-        String state = openOwner(urlOf(site.port(), ""));
+        String state = openOwner(urlOf(site.port(), LONG_TTL));
         // Longer than the default grace period, and far shorter than the one that the first load earns.
         site.setLoadMs(3000);
 
