@@ -31,7 +31,8 @@ class CheckClientCommandTest {
     @Tag(Tags.SLOW)
     void javaClient_passes() {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        int status = check(java, "-cp", System.getProperty("java.class.path"), LockKeeper.class.getName());
+        String classPath = System.getProperty("java.class.path");
+        int status = check(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, LockKeeper.class.getName());
         assertThat(status).as(out.toString()).isZero();
         assertThat(out.toString().lines().filter(line -> line.startsWith("ok"))).hasSize(STEPS);
     }

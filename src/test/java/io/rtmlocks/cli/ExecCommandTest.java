@@ -39,7 +39,7 @@ class ExecCommandTest {
 
     private static final JsonObject LOGGED_IN = new JsonObject("""
                     {"userId":"alice","sessionId":"s","resumeToken":"t","resumed":false,"held":[],"waiting":[],
-                    "heartbeatMs":500,"offlineAfterMs":2500,"node":"n"}""");
+                    "heartbeatMs":500,"offlineAfterMs":60000,"node":"n"}""");
 
     private final RunningNode node =
             RunningNode.withoutRateLimits("lock.ttlMinSeconds", "1", "session.heartbeatMs", "200");
@@ -177,8 +177,22 @@ class ExecCommandTest {
     }
 
     @Test
-    void jobThatDoesNotWait_keepsTheLockForAShortestHold() throws Exception {
+    void jobThatDoesNotWait_keepsTheLockForAShortestHold() {
+        TestClient watcher = node.login("watcher");
+        watcher.subscribe();
+
         assertThat(exec("--create", "--no-wait", "c/l", "--", "true")).isZero();
+
+        long acquiredAt = watcher.lockEvent("ACQUIRED").getLong("timestamp");
+        JsonObject released = watcher.lockEvent("RELEASED");
+        long freeAt = released.getLong("timestamp") + released.getLong("expiresInMs", 0L);
+        assertThat(freeAt - acquiredAt).isGreaterThan(9_000);
+    }
+
+    @Test
+    void shortestHold_refusesOtherJobs_untilTheLockIsRevoked() {
+        assertThat(exec("--create", "--no-wait", "--min-hold", "5m", "c/l", "--", "true"))
+                .isZero();
 
         assertThat(exec("--no-wait", "c/l", "--", "true")).isEqualTo(ExitStatus.LOCK_BUSY);
         assertThat(err.toString())
@@ -546,6 +560,7 @@ class ExecCommandTest {
     void signal_terminatesCommandAndReleasesLock() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
                         "io.rtmlocks.Main",

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExecProcessTest {
     private static final int CTRL_C = 3;
 
-    private final RunningNode node = RunningNode.withoutRateLimits();
+    private final RunningNode node = RunningNode.withoutRateLimits("lock.ttlDefaultSeconds", "300");
     private final List<Process> processes = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
 
@@ -194,7 +194,7 @@ class ExecProcessTest {
         process.destroyForcibly();
 
         awaitEnd(family);
-        assertThat(output()).contains("exec has died");
+        awaitOutput("exec has died");
         assertThat(node.login("bob").lockView("l").getString("owner")).isEqualTo("alice");
     }
 

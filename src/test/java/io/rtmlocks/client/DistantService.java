@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 public final class DistantService implements AutoCloseable {
     private static final long ONE_WAY_MILLIS = 75;
 
-    private final RunningNode node = RunningNode.withoutRateLimits();
+    private final RunningNode node = RunningNode.withoutRateLimits("lock.ttlDefaultSeconds", "300");
     private final DelayProxy line =
             new DelayProxy(node.vertx(), SocketAddress.inetSocketAddress(node.port(), "127.0.0.1"), ONE_WAY_MILLIS);
     private final List<LocksClient> clients = new ArrayList<>();

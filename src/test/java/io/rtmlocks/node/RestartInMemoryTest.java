@@ -3,13 +3,13 @@ package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.FreePorts;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,14 +26,11 @@ class RestartInMemoryTest {
     @TempDir
     private Path notes;
 
-    private int port;
+    private final int port = FreePorts.one();
     private RunningNode node;
 
     @BeforeEach
-    void start() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+    void start() {
         node = startNode();
     }
 
@@ -66,11 +63,8 @@ class RestartInMemoryTest {
 
         node = startNode();
         TestClient bob = node.login("bob");
-        JsonObject refusal = acquire(bob);
-        JsonObject granted = bob.callLock("acquireLock", "l", "retry", true);
+        JsonObject granted = bob.callLock("acquireLock", "l", "create", true, "retry", true);
 
-        assertThat(refusal.getInteger("errorCode")).isEqualTo(-14007);
-        assertThat(refusal.getString("reason")).contains("restarted");
         assertThat(granted.getString("owner")).isEqualTo("bob");
         assertThat(System.nanoTime() - stoppedNanos).isGreaterThan(TimeUnit.SECONDS.toNanos(TTL_SECONDS));
     }
@@ -89,6 +83,9 @@ class RestartInMemoryTest {
         assertThat(get(port, "/health/ready")).isEqualTo("{\"status\":\"limited\"}");
         assertThat(get(management, "/metrics")).contains("rtm_condition{condition=\"grants_held\"} 1");
         assertThat(get(management, "/admin/api/v1/nodes")).contains("\"status\":\"limited\"", "granting no locks");
+        JsonObject refusal = acquire(node.login("bob"));
+        assertThat(refusal.getInteger("errorCode")).isEqualTo(-14007);
+        assertThat(refusal.getString("reason")).contains("restarted");
     }
 
     /** Fails unless the status is 200. */
