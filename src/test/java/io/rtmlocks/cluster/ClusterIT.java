@@ -35,7 +35,6 @@ class ClusterIT {
     /** Longer than every timeout with which the other nodes detect a failure. */
     private static final int STOPPED_MILLIS = 12_000;
 
-
     @TempDir
     private static Path directory;
 
@@ -52,7 +51,6 @@ class ClusterIT {
     static void stopCluster() {
         cluster.close();
     }
-
 
     private static JsonObject acquire(TestClient client, String channel) {
         return client.callSuccessfully("acquireLock", "channel", channel, "lockName", "l", "create", true, "ttl", 30);
@@ -134,7 +132,8 @@ class ClusterIT {
         TestClient reconnected = cluster.resume(2, alice);
         assertThat(reconnected.loginReply.getJsonArray("held")).hasSize(LOCKS);
         for (int i = 0; i < LOCKS; i++) {
-            reconnected.callSuccessfully("releaseLock", "channel", "k" + i, "lockName", "l", "fencingToken", tokens.get(i));
+            reconnected.callSuccessfully(
+                    "releaseLock", "channel", "k" + i, "lockName", "l", "fencingToken", tokens.get(i));
             assertThat(bob.reply(waitingRequestIds.get(i)).getLong("fencingToken"))
                     .isGreaterThan(tokens.get(i));
             assertThat(owner(carol, "k" + i)).isEqualTo("bob");
@@ -142,8 +141,6 @@ class ClusterIT {
         cluster.restart(0);
         cluster.awaitReady(0);
     }
-
-
 
     @Test
     @Order(5)

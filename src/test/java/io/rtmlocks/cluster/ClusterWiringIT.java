@@ -152,7 +152,6 @@ class ClusterWiringIT {
         return client.callUntilDecided(request.put("channel", channel));
     }
 
-
     private static String channelOf(int shard) {
         return IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> "c" + i)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;

@@ -43,7 +43,8 @@ class DyingNodeIT {
     void nodeDiesWhileItLearns_returnsEachTime() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(3, directory, Map.of())) {
             TestClient alice = cluster.login(0, "alice");
-            JsonObject granted = alice.callSuccessfully("acquireLock", "channel", "c", "lockName", "l", "create", true, "ttl", 60);
+            JsonObject granted =
+                    alice.callSuccessfully("acquireLock", "channel", "c", "lockName", "l", "create", true, "ttl", 60);
 
             for (int round = 1; round <= ROUNDS; round++) {
                 cluster.kill(DYING);

@@ -36,7 +36,8 @@ class MembershipIT {
             TestClient alice = cluster.login(2, "alice");
             List<Long> tokens = new ArrayList<>();
             for (int i = 0; i < LOCKS; i++) {
-                tokens.add(alice.callSuccessfully("acquireLock", "channel", "k" + i, "lockName", "l", "create", true, "ttl", 300)
+                tokens.add(alice.callSuccessfully(
+                                "acquireLock", "channel", "k" + i, "lockName", "l", "create", true, "ttl", 300)
                         .getLong("fencingToken"));
             }
             cluster.join(0);
@@ -49,7 +50,7 @@ class MembershipIT {
             replace(cluster, 2);
 
             TestClient resumed = cluster.resume(5, alice);
-assertThat(resumed.loginReply.getJsonArray("held").stream()
+            assertThat(resumed.loginReply.getJsonArray("held").stream()
                             .map(held -> ((JsonObject) held).getLong("fencingToken")))
                     .containsExactlyInAnyOrderElementsOf(tokens);
             isStopping = true;
@@ -87,6 +88,4 @@ assertThat(resumed.loginReply.getJsonArray("held").stream()
                 .getJsonObject("n")
                 .getString("value"));
     }
-
-
 }

@@ -121,5 +121,4 @@ class MemoryBudgetIT {
                 ? ""
                 : reply.getJsonObject("detail", reply).getString("cause", reply.encode());
     }
-
 }

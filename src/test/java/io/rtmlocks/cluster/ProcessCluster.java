@@ -3,8 +3,6 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.awaitility.Awaitility;
-import java.util.Objects;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.Vertx;
@@ -19,10 +17,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 
 /** A cluster of processes of the packaged program. Tests can kill, signal and restart each process. */
 final class ProcessCluster implements AutoCloseable {
@@ -204,13 +204,14 @@ final class ProcessCluster implements AutoCloseable {
     /** Connects a client without logging in. */
     TestClient connect(int node) {
         return TestClient.connect(
-                vertx,
-                webSockets,
-                new WebSocketConnectOptions()
-                        .setHost(addresses.get(node).webHost())
-                        .setPort(addresses.get(node).webPort())
-                        .setAllowOriginHeader(false)
-                        .setURI("/rtm")).allowingElections();
+                        vertx,
+                        webSockets,
+                        new WebSocketConnectOptions()
+                                .setHost(addresses.get(node).webHost())
+                                .setPort(addresses.get(node).webPort())
+                                .setAllowOriginHeader(false)
+                                .setURI("/rtm"))
+                .allowingElections();
     }
 
     TestClient login(int node, String userId) {
@@ -224,7 +225,9 @@ final class ProcessCluster implements AutoCloseable {
         TestClient client = Awaitility.await("a login")
                 .ignoreExceptionsInstanceOf(AssertionError.class)
                 .until(() -> loginAs(former, node), Objects::nonNull);
-        assertThat(client.loginReply.getBoolean("resumed")).as(client.loginReply.encode()).isTrue();
+        assertThat(client.loginReply.getBoolean("resumed"))
+                .as(client.loginReply.encode())
+                .isTrue();
         return client.loginReply.containsKey("partial") ? resume(node, client) : client;
     }
 

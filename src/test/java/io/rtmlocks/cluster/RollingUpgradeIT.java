@@ -75,7 +75,8 @@ class RollingUpgradeIT {
                 }
             }
             for (Map.Entry<String, Long> held : tokens.entrySet()) {
-                alice.callSuccessfully("releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
+                alice.callSuccessfully(
+                        "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
             }
         }
     }
@@ -94,7 +95,7 @@ class RollingUpgradeIT {
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */
     private static TestClient resume(ProcessCluster cluster, int node, TestClient former, Map<String, Long> tokens) {
         TestClient client = cluster.resume(node, former);
-JsonArray held = client.loginReply.getJsonArray("held");
+        JsonArray held = client.loginReply.getJsonArray("held");
 
         assertThat(held).hasSize(tokens.size());
         held.stream()
@@ -121,9 +122,11 @@ JsonArray held = client.loginReply.getJsonArray("held");
         client.callSuccessfully("setLock", "channel", channel, "lockName", "l", "ttl", 30);
         long token = acquire(client, channel);
         JsonArray item = new JsonArray().add(new JsonObject().put("key", "k").put("value", channel));
-        client.callSuccessfully("setChannelMetadata", "channel", channel, "data", item, "lockName", "l", "fencingToken", token);
+        client.callSuccessfully(
+                "setChannelMetadata", "channel", channel, "data", item, "lockName", "l", "fencingToken", token);
         client.callSuccessfully("updateChannelMetadata", "channel", channel, "data", item);
-        assertThat(client.callSuccessfully("getChannelMetadata", "channel", channel).encode())
+        assertThat(client.callSuccessfully("getChannelMetadata", "channel", channel)
+                        .encode())
                 .contains(channel);
         client.callSuccessfully("removeChannelMetadata", "channel", channel);
         client.callSuccessfully("cancelAcquire", "channel", channel, "lockName", "l");
@@ -143,5 +146,4 @@ JsonArray held = client.loginReply.getJsonArray("held");
         return client.callSuccessfully("acquireLock", "channel", channel, "lockName", "l", "create", true, "ttl", 30)
                 .getLong("fencingToken");
     }
-
 }

@@ -133,8 +133,7 @@ class BufferLimitsTest {
     void framesThatAClientOverHttpDoesNotFetch_closeItsConnection() {
         start(BUDGET_BYTES, "limits.queuedBytesPerConnection", "100000000");
         TestClient alice = node.login("alice");
-        alice.callSuccessfully(
-                "setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "x".repeat(16_000)));
+        alice.callSuccessfully("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "x".repeat(16_000)));
         TestClient slow = node.overHttp().login("slow");
         slow.pauseReading();
 

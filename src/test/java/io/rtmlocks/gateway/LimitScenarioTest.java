@@ -62,7 +62,8 @@ class LimitScenarioTest {
                 assertThat(result.refusals().isEmpty()).isEqualTo(result.served() == scenario.requestCount(amount));
             }
             if (scenario.limit != null && result.served() < amount) {
-                assertThat(refusalCount(Scrape.of(node.node().managementPort()), scenario.limit)).isNotZero();
+                assertThat(refusalCount(Scrape.of(node.node().managementPort()), scenario.limit))
+                        .isNotZero();
             }
         }
     }

@@ -97,13 +97,14 @@ public final class RunningCluster implements AutoCloseable {
     /** A client that is connected to a node, and not logged in. */
     public TestClient connect(int number) {
         return TestClient.connect(
-                vertx,
-                webSockets,
-                new WebSocketConnectOptions()
-                        .setHost("127.0.0.1")
-                        .setPort(nodes.get(number).httpPort())
-                        .setURI("/rtm")
-                        .setAllowOriginHeader(false)).allowingElections();
+                        vertx,
+                        webSockets,
+                        new WebSocketConnectOptions()
+                                .setHost("127.0.0.1")
+                                .setPort(nodes.get(number).httpPort())
+                                .setURI("/rtm")
+                                .setAllowOriginHeader(false))
+                .allowingElections();
     }
 
     /** A client over HTTP whose requests go to these nodes in turn, as those behind a load balancer. */

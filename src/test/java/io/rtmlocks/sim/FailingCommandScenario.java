@@ -58,13 +58,13 @@ public enum FailingCommandScenario implements Consumer<Path> {
         }
     };
 
-
     private static void failRequests(TestClient alice, TestClient bob, TestClient carol) {
         alice.callSuccessfully("acquireLock", "channel", "c", "lockName", "l", "create", true, "ttl", 300);
         alice.callSuccessfully(write(alice, "Hamlet"));
         long waitId = bob.queueFor("l");
 
-        assertInternalError(carol.callUntilDecided(carol.lockRequest("revokeLock", "l", "owner", "alice", "reason", "poison")));
+        assertInternalError(
+                carol.callUntilDecided(carol.lockRequest("revokeLock", "l", "owner", "alice", "reason", "poison")));
         assertInternalError(carol.callUntilDecided(write(carol, "poison")));
 
         assertThat(carol.lockView("l").getString("owner")).isEqualTo("alice");
