@@ -224,6 +224,10 @@ final class PendingRequests {
             isRightRevoked = true;
         }
 
+        void restoreRight() {
+            isRightRevoked = false;
+        }
+
         boolean isRightRevoked() {
             return isRightRevoked;
         }

@@ -211,6 +211,10 @@ final class ShardSender {
                 continue;
             }
             if (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants()) {
+                if (session.rights().allowsRequest(pending.request())) {
+                    // A cancel from before the shard's version was known may never have arrived.
+                    pending.restoreRight();
+                }
                 send(session, pending);
             } else if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
                 cancelWait(session, pending.request());

@@ -4,10 +4,14 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.LockView;
 import io.rtmlocks.lock.Request;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +20,6 @@ import org.junit.jupiter.api.Test;
 class MixedReleasesTest {
 
     private static final int TIMEOUT_MS = 5_000;
-    private static final int PINGS_MAX = 1_000;
     private static final Predicate<Command> ACQUIRE = command ->
             command instanceof Command.ClientRequest client && client.request() instanceof Request.AcquireLock;
 
@@ -43,10 +46,7 @@ class MixedReleasesTest {
 
     /** The gateway may reply to later requests before the shard has this one. */
     private void expectAcquiresInShard(int count) {
-        for (int i = 0; i < PINGS_MAX && acquiresInShard() < count; i++) {
-            alice.awaitReplies();
-        }
-        assertThat(acquiresInShard()).isGreaterThanOrEqualTo(count);
+        Awaitility.await().until(() -> acquiresInShard() >= count);
     }
 
     private long acquiresInShard() {
@@ -101,5 +101,27 @@ class MixedReleasesTest {
         gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS);
 
         expectAcquiresInShard(2);
+    }
+
+    /** A gateway also takes a shard for an earlier one until it hears from its first leader. */
+    @Test
+    void waitWhoseCancelWasLost_andThatIsAllowedAgain_goesOnInTheUpgradedShard() {
+        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS - 1);
+        long wait = alice.sendLock("acquireLock", "l", "retry", true);
+        alice.callSuccessfully("renewToken", "token", "c=get");
+        alice.callSuccessfully("renewToken", "token", "c=acquire");
+
+        gateway.announceLeader(3, FormatVersion.EXPLICIT_GRANTS);
+        TestClient resumed = gateway.connect();
+        resumed.continueRequestIdsOf(alice);
+        long login = resumed.send("login", "userId", "alice", "resumeToken", alice.resumeToken);
+        expectAcquiresInShard(3);
+        List<Command.SessionOnline> announcements = gateway.received(Command.SessionOnline.class);
+        long epoch = announcements.get(announcements.size() - 1).epoch();
+        LockView.QueuedRequest place =
+                new LockView.QueuedRequest(GatewayWithFakeShards.CHANNEL, "l", wait, 1, null, 0, false);
+        gateway.deliver(3, 0, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of(place)));
+
+        assertThat(resumed.reply(login).getJsonArray("waiting")).hasSize(1);
     }
 }
