@@ -55,13 +55,26 @@ final class ChannelListeners {
     }
 
     private void remove(LockRef channel, Listener listener) {
-        if (!removeListener(channel, listener)) {
-            return;
+        if (removeListener(channel, listener)) {
+            narrow(channel);
         }
+    }
+
+    /** Each attempt decides anew, because the client may have got locks and listeners in the channel since the previous one. */
+    private void narrow(LockRef channel) {
         // After an unsubscribe the locks of the channel would expire.
         boolean isNeeded =
                 channels.containsKey(channel) || !locks.locksIn(channel).isEmpty();
-        var unused = requests.start(isNeeded ? "subscribe" : "unsubscribe", options(channel));
+        Requests.Request request = requests.startWithoutRetry(isNeeded ? "subscribe" : "unsubscribe", options(channel));
+        var unused = request.whenComplete((reply, failure) -> {
+            if (failure instanceof LocksException refusal && refusal.isUndecided()) {
+                locks.scheduler().loop().schedule(requests.backoffMillis(refusal), () -> {
+                    if (!channels.containsKey(channel)) {
+                        narrow(channel);
+                    }
+                });
+            }
+        });
     }
 
     void renewAll() {

@@ -223,7 +223,11 @@ public final class LocksClient implements AutoCloseable {
      * @throws LocksException if the service refuses the subscription or does not reply
      */
     public Subscription subscribe(String channel, Set<EventKind> kinds, Consumer<Frame> listener) {
-        return Waits.forReply(session.listeners().subscribe(channel(channel), kinds, listener));
+        return Waits.forReply(subscribeAsync(channel, kinds, listener));
+    }
+
+    CompletableFuture<Subscription> subscribeAsync(String channel, Set<EventKind> kinds, Consumer<Frame> listener) {
+        return session.listeners().subscribe(channel(channel), kinds, listener);
     }
 
     /** Returns the storage of a channel. */

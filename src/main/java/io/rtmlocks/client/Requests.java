@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * --------+--------------------------------------------+-----------------------------------
  * PENDING | a connection                               | SENT
  * SENT    | the connection ends                        | PENDING
- * SENT    | a reply that no shard has decided          | PENDING after a delay
+ * SENT    | a reply that no shard has decided          | PENDING after a delay, if retried
  * SENT    | any other reply                            | done
  * any     | the deadline                               | failed
  * any     | a new session, and it may have had effects | failed
@@ -34,6 +34,7 @@ final class Requests {
         private final String operation;
         private final Map<String, Object> frame;
         private String text;
+        private boolean isRetried = true;
         private boolean isInFlight;
         private int sends;
         private long sentMillis;
@@ -156,6 +157,13 @@ final class Requests {
         return request;
     }
 
+    /** For a request that later ones must not overtake. It fails if no shard has decided it, and the next connection forgets it. */
+    Request startWithoutRetry(String operation, Map<String, ?> fields) {
+        Request request = startWithoutTimeout(operation, fields);
+        request.isRetried = false;
+        return request;
+    }
+
     Request startWithoutTimeout(String operation, Map<String, ?> fields) {
         Request request = new Request(nextId(), operation, fields);
         if (endReason == null) {
@@ -204,7 +212,7 @@ final class Requests {
         if (pace != null && (refusal == null || !refusal.isRateLimited())) {
             pace.onReply();
         }
-        if (refusal != null && refusal.isUndecided() && !hasFallback(request, refusal)) {
+        if (refusal != null && refusal.isUndecided() && request.isRetried && !hasFallback(request, refusal)) {
             onUndecided(request, refusal, pace);
             return;
         }
@@ -236,15 +244,17 @@ final class Requests {
         if (refusal.isUpgrading() && request.frame.remove(AcquireOptions.MIN_HOLD) != null) {
             request.text = Frame.write(request.frame);
         }
-        long pauseMillis =
-                Math.max(BACKOFF_MILLIS, refusal.retryAfterMillis()) + scheduler.jitterMillis(BACKOFF_MILLIS);
-        scheduler.loop().schedule(pauseMillis, () -> transmit(request));
+        scheduler.loop().schedule(backoffMillis(refusal), () -> transmit(request));
         boolean isUnreachable =
                 refusal.code() == LocksException.UNAVAILABLE && refusal.detail().isEmpty();
         request.unavailableReplies = isUnreachable ? request.unavailableReplies + 1 : 0;
         if (request.unavailableReplies >= UNAVAILABLE_REPLIES_MAX) {
             connection.leaveNode("the node cannot reach any shard: " + refusal.getMessage());
         }
+    }
+
+    long backoffMillis(LocksException refusal) {
+        return Math.max(BACKOFF_MILLIS, refusal.retryAfterMillis()) + scheduler.jitterMillis(BACKOFF_MILLIS);
     }
 
     void onDisconnected(String reason) {
@@ -272,6 +282,7 @@ final class Requests {
 
     void onConnected() {
         outage = null;
+        pending.values().removeIf(request -> !request.isRetried);
         all().forEach(this::transmit);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.util.EnumSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** Clients whose pauses follow a seed, for simulations in other packages. */
@@ -9,5 +11,10 @@ public final class SeededClients {
 
     public static LocksClient open(ClientBuilder builder, EventLoop loop, Transport transport, RandomGenerator random) {
         return builder.open(loop, transport, random);
+    }
+
+    /** Does not block, so that the thread of a simulation can call it. */
+    public static CompletableFuture<Subscription> subscribe(LocksClient client, String channel) {
+        return client.subscribeAsync(channel, EnumSet.of(EventKind.LOCK), event -> {});
     }
 }

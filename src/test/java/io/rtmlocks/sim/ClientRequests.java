@@ -250,13 +250,13 @@ final class ClientRequests {
         }
     }
 
-    /** A subscription that has been changed in the meantime is not asked for again. */
+    /** A change of a subscription is not resent after a later one, which it would undo (protocol.md §3). */
     private void sendLater(PendingRequest request, long millis) {
         scheduler.after(millis, () -> {
             if (pendingRequests.get(request.id()) != request) {
                 return;
             }
-            if (request.op().equals("subscribe")
+            if (request.op().endsWith("subscribe")
                     && lastSubscriptionRequestIds.get(Frames.channelOf(request.frame)) != request.id()) {
                 pendingRequests.remove(request.id());
             } else {

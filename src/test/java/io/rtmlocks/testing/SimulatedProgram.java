@@ -71,7 +71,7 @@ final class SimulatedProgram {
 
     void act() {
         String lock = pick(LOCKS);
-        switch (random.nextInt(24)) {
+        switch (random.nextInt(26)) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> acquire(lock);
             case 8, 9, 10 -> withAny(grants, this::release);
             case 11, 12 -> withAny(grants, this::renew);
@@ -81,8 +81,17 @@ final class SimulatedProgram {
             case 16 -> withAny(waits, wait -> wait.cancel(false));
             case 17, 18 -> track("promoteWait", client.promoteWaitAsync(CHANNEL, lock, notice(), ""));
             case 19, 20 -> track("demoteWait", client.demoteWaitAsync(CHANNEL, lock));
+            case 21, 22 -> watchBriefly(lock);
             default -> actRarely(lock);
         }
+    }
+
+    /** Ends the subscription just before an acquire, which can overtake a refused {@code unsubscribe}. */
+    private void watchBriefly(String lock) {
+        track("subscribe", SeededClients.subscribe(client, CHANNEL)).thenAccept(subscription -> {
+            subscription.close();
+            acquire(lock);
+        });
     }
 
     private void actRarely(String lock) {
