@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * UNCERTAIN  | one of them says that it does not                         | UNUSED
  * UNCERTAIN  | the session sends it a request                            | REGISTERED
  * REGISTERED | the session goes offline, and has nothing there           | VACATED
+ * VACATED    | a move soon after an unconfirmed move                     | UNCERTAIN
  * VACATED    | the session comes online, here or at another gateway      | UNUSED
  * </pre>
  *
@@ -86,11 +87,12 @@ final class SessionShards {
         unconfirmedUntilMillis = Long.MIN_VALUE;
     }
 
-    /** While a move is unconfirmed, any shard may know the session, even one that has denied it before. */
+    /** While a move is unconfirmed, any shard may know the session, even one that has denied it or has been vacated. */
     void markUncertain(int shardCount, long nowMillis) {
         if (nowMillis <= unconfirmedUntilMillis) {
             uncertainShards.set(0, shardCount);
             uncertainShards.andNot(registeredShards);
+            uncertainShards.or(vacatedShards);
         }
     }
 

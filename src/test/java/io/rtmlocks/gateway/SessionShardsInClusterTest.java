@@ -84,6 +84,23 @@ class SessionShardsInClusterTest {
         assertThat(sessionsByShard()).containsExactly(0, 1, 0, 0, 1, 0, 0, 0);
     }
 
+    @Test
+    void lockThatAnAbandonedLoginGotInAVacatedShard_isListedAtTheNextLogin() {
+        TestClient first = cluster.login(2, "late");
+        first.callLock("setLock", "l", "ttl", 300);
+        cluster.isolate(2, FAILOVER_MILLIS + 1_000);
+        cluster.runFor(FAILOVER_MILLIS);
+        TestClient second = cluster.resume(0, first);
+        second.disconnect();
+        cluster.runFor(FAILOVER_MILLIS);
+        cluster.isolate(0, FAILOVER_MILLIS + 1_000);
+        cluster.runFor(FAILOVER_MILLIS);
+        cluster.resume(1, first).callLock("acquireLock", "l");
+        cluster.runFor(FAILOVER_MILLIS);
+
+        assertThat(cluster.resume(2, second).loginReply.getJsonArray("held")).hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void twoNodesResumeWithOneToken_theNextLoginListsTheLocksOfBoth(int node) {
