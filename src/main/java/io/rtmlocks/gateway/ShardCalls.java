@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Call}s of this gateway that have no reply yet. Each is sent again with every new stream to its shard.
+ * The {@link Call}s of this gateway that have no reply yet. Until it is overdue, each is sent again with every new stream to its shard.
  *
  * <pre>
  * the call ends because                   | the caller learns          | the shard is told, if it is for a lease
@@ -72,6 +72,7 @@ final class ShardCalls {
             boolean hasKey,
             PendingRequest pending,
             long receivedMillis,
+            long receivedMonotonicMillis,
             Promise<Reply> reply) {
 
         Request request() {
@@ -115,6 +116,7 @@ final class ShardCalls {
                 hasKey,
                 new PendingRequest(caller.requestId(), request, false, meters.nowNanos()),
                 timers.millis(),
+                timers.monotonicMillis(),
                 Promise.promise());
         attempt.pending.onAdmitted(admitted);
         attemptsBySession.computeIfAbsent(sessionId, id -> new ArrayList<>(1)).add(attempt);
@@ -154,11 +156,18 @@ final class ShardCalls {
 
     // Messages of shards
 
-    /** No reply of the former stream is accepted any more, so none needs a barrier. */
+    /**
+     * No reply of the former stream is accepted any more, so none needs a barrier. Timeouts leave out the pauses of this process, but
+     * the shard goes on forgetting calls during them, and would execute an overdue one again.
+     */
     void onStreamStarted(int shard) {
         for (Attempt attempt : allOf(shard)) {
             behindBarrier.remove(attempt.command.caller());
-            shardSender.send(attempt.command, attempt.pending);
+            if (isOverdue(attempt, timers.monotonicMillis() - attempt.receivedMonotonicMillis)) {
+                giveUp(attempt, "the request timed out");
+            } else {
+                shardSender.send(attempt.command, attempt.pending);
+            }
         }
     }
 
@@ -247,18 +256,22 @@ final class ShardCalls {
     void failLateCalls(long nowMillis) {
         for (Attempt attempt : all()) {
             long ageMillis = nowMillis - attempt.receivedMillis;
-            long waitMillis = attempt.request() instanceof Request.AcquireLock acquire
-                    ? acquire.waiting().timeoutMillis()
-                    : 0;
             boolean isUndelivered = attempt.pending.isSurelyNotApplied()
                     && (ageMillis >= settings.deliveryTimeoutMs()
                             || shardSender.streamOf(attempt.request().channel()).isLeaderLost(nowMillis));
             if (isUndelivered) {
                 giveUp(attempt, "no shard accepted the request");
-            } else if (ageMillis >= waitMillis + settings.replyTimeoutMs()) {
+            } else if (isOverdue(attempt, ageMillis)) {
                 giveUp(attempt, "the request timed out");
             }
         }
+    }
+
+    private boolean isOverdue(Attempt attempt, long ageMillis) {
+        long waitMillis = attempt.request() instanceof Request.AcquireLock acquire
+                ? acquire.waiting().timeoutMillis()
+                : 0;
+        return ageMillis >= waitMillis + settings.replyTimeoutMs();
     }
 
     private void giveUp(Attempt attempt, String reason) {

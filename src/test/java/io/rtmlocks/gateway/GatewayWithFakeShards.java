@@ -138,6 +138,11 @@ final class GatewayWithFakeShards implements AutoCloseable {
         });
     }
 
+    /** The process stands still for this time. */
+    void pause(long millis) {
+        skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
     private void receive(byte[] message) {
         for (Object each : NodeMessages.decode(message)) {
             if (each instanceof CommandBatch batch && batch.shard() == SHARD) {

@@ -96,6 +96,20 @@ class LeaseRetryTest {
         retry.join().expect(504);
     }
 
+    /** The shard may have forgotten the first copy, and would answer another one with 410 although the seat is sold. */
+    @Test
+    void commitThatIsOverdueAfterAPause_isNotSentToTheNextLeader() {
+        CompletableFuture<Answer> commit =
+                new ApiClient(gateway.port(), null).start("POST", LEASES + "/a.1/commit", "{}");
+        awaitAttempt(1);
+
+        gateway.pause(60_000);
+        gateway.announceLeader(2);
+
+        commit.join().expect(504);
+        assertThat(gateway.received(Command.ClientRequest.class)).hasSize(1);
+    }
+
     private Caller awaitAttempt(int number) {
         return Awaitility.await()
                 .until(() -> gateway.received(Command.ClientRequest.class), attempts -> attempts.size() >= number)
