@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,7 +52,7 @@ class NodeProcessIT {
     private static final Pattern READY = Pattern.compile(
             "ready (http://127\\.0\\.0\\.1:\\d+/) \\(management (http://127\\.0\\.0\\.1:\\d+/health/ready)\\)");
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
     private int descriptorsMax = 10_000;
@@ -225,7 +226,8 @@ class NodeProcessIT {
         Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
                 .ignoreException(ConnectException.class)
-                .until(() -> get(live.toString()).statusCode() == 200);
+                .until(() -> !node.isAlive() || get(live.toString()).statusCode() == 200);
+        assertThat(node.isAlive()).as(Files.readString(logFile())).isTrue();
 
         sendSignal(node, "TERM");
 
@@ -372,8 +374,10 @@ class NodeProcessIT {
     }
 
     private static HttpResponse<String> get(String url) throws IOException, InterruptedException {
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString());
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .timeout(Duration.ofMinutes(1))
+                .build();
+        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
     }
 
     private static String readAll(InputStream stream) throws IOException {
