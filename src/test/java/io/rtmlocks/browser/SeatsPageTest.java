@@ -83,10 +83,27 @@ class SeatsPageTest {
             assertThat(story).hasText("Carol has B2.");
             page.evaluate("leaveSeat()");
             assertThat(story).hasText("Seat B2 is free.");
+        }
+    }
 
-            page.locator("#everybody").click();
+    /** A node estimates only after holds of similar length, so the test adds the estimate on the way. */
+    @Test
+    void waitWithAnEstimate_saysWhenItProbablyEnds() {
+        try (DemoPages pages = new DemoPages()) {
+            BrowserContext window = pages.newWindow(new NewContextOptions());
+            window.addInitScript("""
+                    const { get } = Object.getOwnPropertyDescriptor(MessageEvent.prototype, "data");
+                    Object.defineProperty(MessageEvent.prototype, "data", {
+                      get() {
+                        const data = get.call(this);
+                        return typeof data === "string" ? data.replaceAll('"type":"WAITING"', '$&,"expectedWaitMs":40000') : data;
+                      },
+                    });""");
+            Page page = DemoPage.of(pages.openPage(window, "/")).page();
 
-            assertThat(window(page, "Carol")).containsText("2nd in line for B2, probably until");
+            letAllWantA1(page);
+
+            assertThat(window(page, "Carol")).containsText("2nd in line for A1, probably until");
         }
     }
 
