@@ -8,6 +8,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodePulses;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
@@ -20,6 +21,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberDirectory extends HazelcastClusterManager {
 
     private static final String PULSE_SUFFIX = "/pulse";
+    private static final int LEAVE_TIMEOUT_SECONDS = 3;
 
     private volatile @Nullable Context busContext;
     private volatile @Nullable Context pulseContext;
@@ -152,12 +155,22 @@ final class MemberDirectory extends HazelcastClusterManager {
         // this class keeps no state that a merge of partitions could lose
     }
 
-    /** Also shuts down the given Hazelcast instance. The superclass does that only for an instance of its own. */
+    /**
+     * Also shuts down the given Hazelcast instance. The superclass does that only for an instance of its own. It first removes a listener
+     * from all members, which can block for minutes if one of them leaves at the same moment, so that step has a time limit.
+     */
     @Override
     public void leave(Completable<Void> left) {
-        super.leave((nothing, failure) -> Membership.runOnNewThread(() -> {
-            getHazelcastInstance().shutdown();
-            left.complete(null, failure);
-        }));
+        Promise<Void> listenersRemoved = Promise.promise();
+        super.leave(listenersRemoved);
+        var unused = listenersRemoved
+                .future()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .completeOnTimeout(null, LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .whenComplete((nothing, failure) -> Membership.runOnNewThread(() -> {
+                    getHazelcastInstance().shutdown();
+                    left.complete(null, failure);
+                }));
     }
 }
