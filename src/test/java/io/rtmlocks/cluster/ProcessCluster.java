@@ -137,7 +137,10 @@ final class ProcessCluster implements AutoCloseable {
                 throw new AssertionError("node " + node + " printed: " + line + "; its log: " + logText(node));
             }
         } catch (Exception e) {
-            throw new AssertionError("node " + node + " is not ready; its log: " + logText(node), e);
+            String logs = IntStream.range(0, size())
+                    .mapToObj(each -> "\nThe log of node " + each + ":\n" + logText(each))
+                    .collect(Collectors.joining());
+            throw new AssertionError("node " + node + " is not ready." + logs, e);
         }
     }
 
