@@ -47,6 +47,7 @@
     <excludedGroups>any()</excludedGroups>
     <rtm.all>false</rtm.all>
     <javadoc.phase>install</javadoc.phase>
+    <archive.phase>none</archive.phase>
 
     <!-- More JVMs than cores, because many tests wait for browsers or real time. FreePorts has a range of ports for each. -->
     <test.jvm.count>4</test.jvm.count>
@@ -502,6 +503,14 @@
             </configuration>
           </execution>
           <execution>
+            <id>archive</id>
+            <phase>${archive.phase}</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target><ant antfile="src/build/tasks.xml" target="archive" inheritRefs="true"/></target>
+            </configuration>
+          </execution>
+          <execution>
             <id>sources-and-javadoc</id>
             <phase>${javadoc.phase}</phase>
             <goals><goal>run</goal></goals>
@@ -815,6 +824,7 @@
         <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF ${nullaway}</analysis.main>
         <analysis.tests>-Xplugin:ErrorProne -XepDisableAllWarnings</analysis.tests>
         <javadoc.phase>verify</javadoc.phase>
+        <archive.phase>pre-integration-test</archive.phase>
       </properties>
       <build>
         <plugins>
@@ -934,6 +944,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- `mvn -DskipTests -Parchive verify` builds the download with its own Java runtime. -->
+    <profile>
+      <id>archive</id>
+      <properties>
+        <archive.phase>pre-integration-test</archive.phase>
+      </properties>
     </profile>
     <!-- -DskipTests builds only the jars: no static analysis and no test classes. A release adds -P 'all,!quick'. -->
     <profile>

@@ -3,7 +3,7 @@
 # Configure it with RTM_… variables; conf/rtm-locks.yaml documents each setting. To keep locks across restarts, mount a volume:
 #   docker run -v rtm-locks:/var/lib/rtm-locks -e RTM_DATA_DIR=/var/lib/rtm-locks …
 
-FROM maven:3.9-eclipse-temurin-17 AS build
+FROM maven:3.9-eclipse-temurin-17-noble AS build
 WORKDIR /src
 COPY pom.xml ./
 COPY .mvn .mvn
@@ -11,29 +11,27 @@ COPY src src
 COPY conf conf
 COPY web-demo web-demo
 COPY LICENSE NOTICE package.json ./
-RUN mvn --no-transfer-progress -DskipTests -P 'all,!quick' package
+RUN mvn --no-transfer-progress -DskipTests -P 'all,!quick' verify
 
-FROM eclipse-temurin:17-jre
+FROM ubuntu:24.04
 RUN useradd --system --uid 10001 --no-create-home --shell /usr/sbin/nologin rtm-locks \
     && install -d -m 700 -o 10001 /var/lib/rtm-locks
+# The content of the archive: the jar, its Java runtime, the class archive and the launcher.
+COPY --from=build /src/target/rtm-locks /opt/rtm-locks
 WORKDIR /opt/rtm-locks
-COPY --from=build /src/target/rtm-locks.jar ./
-COPY --from=build /src/conf/logback.xml conf/
 USER 10001
 
 # Clients connect from outside the container. The management port stays on 127.0.0.1, where the health check uses it.
-# The heap gets half of the memory; connection buffers, code and threads need the rest. G1 is set explicitly because Java would otherwise
-# choose the serial collector, with its long pauses, in a container with less than 1,792 MiB or fewer than two processors.
 ENV RTM_HTTP_HOST=0.0.0.0 \
-    JAVA_TOOL_OPTIONS="-XX:MaxRAMPercentage=50 -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError"
+    PATH=/opt/rtm-locks/bin:/opt/rtm-locks/runtime/bin:$PATH
 EXPOSE 8080
 
 # Checks liveness rather than readiness, which is the command's default, because Swarm restarts an unhealthy container.
 # Each check starts a JVM, so the interval is long. Kubernetes uses HTTP probes instead.
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s --retries=3 \
-    CMD ["java", "-jar", "rtm-locks.jar", "health", "--url", "http://127.0.0.1:9080/health/live"]
+    CMD ["rtm-locks", "health", "--url", "http://127.0.0.1:9080/health/live"]
 
-# The exec form makes Java process 1, so it receives the signal and drains.
+# The launcher replaces itself with Java, which becomes process 1, receives the signal and drains.
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["java", "-jar", "rtm-locks.jar"]
+ENTRYPOINT ["rtm-locks"]
 CMD ["serve"]

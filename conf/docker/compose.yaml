@@ -7,7 +7,7 @@
 #   RTM_AUTH_HMAC_SECRET_FILE=secrets/hmac java -jar target/rtm-locks.jar token create -u alice
 # Restart one node at a time, and wait until it is ready:
 #   docker compose … restart node-a
-#   until docker compose … exec node-a java -jar rtm-locks.jar health; do sleep 1; done
+#   until docker compose … exec node-a rtm-locks health; do sleep 1; done
 name: rtm-locks
 
 x-node: &node

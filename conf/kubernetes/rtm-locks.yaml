@@ -9,7 +9,7 @@
 #
 # To add nodes:    kubectl scale statefulset rtm-locks --replicas=5
 # To remove nodes, go one at a time and start with the highest number. The node keeps serving clients while its replicas move:
-#   kubectl exec rtm-locks-0 -- sh -c 'java -jar rtm-locks.jar nodes remove rtm-locks-4 --token "$(cat /etc/rtm-locks/secrets/management)"' &&
+#   kubectl exec rtm-locks-0 -- sh -c 'rtm-locks nodes remove rtm-locks-4 --token "$(cat /etc/rtm-locks/secrets/management)"' &&
 #     kubectl scale statefulset rtm-locks --replicas=4
 # Clients need an Ingress with TLS in front of the Service rtm-locks. Its timeout for WebSockets should be an hour or more.
 apiVersion: v1
@@ -183,8 +183,7 @@ spec:
             preStop:
               exec: {command: [sleep, "5"]}
           # Java takes the number of processors from a limit, not from a request. Without a limit it counts those of the machine, and starts a
-          # thread for each: then add -XX:ActiveProcessorCount=2 to the JAVA_TOOL_OPTIONS in the Dockerfile. A variable of that name here would
-          # replace all those options, including the choice of the garbage collector.
+          # thread for each: then set the variable JAVA_OPTS to -XX:ActiveProcessorCount=2.
           resources:
             requests: {cpu: 500m, memory: 1Gi} # several machines
             limits: {memory: 1Gi}

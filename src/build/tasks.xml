@@ -42,6 +42,44 @@
           message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone, format, style, Javadoc."/>
   </target>
 
+  <!-- The download: the jar, a Java runtime with only the modules that it needs, a class archive, and the launcher. -->
+  <target name="archive">
+    <property name="home" location="target/rtm-locks"/>
+    <property name="modules" value="java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.charsets,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported"/>
+    <!-- The heap gets half of the memory; connection buffers, code and threads need the rest. On a small machine, Java would choose the
+         serial collector, with its long pauses; unlike UseG1GC, this option does not conflict with a user's choice. A class archive that
+         does not fit is ignored in silence. Options from anywhere else override these. -->
+    <property name="defaults" value="-XX:MaxRAMPercentage=50 -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=warning,cds*=off:stderr"/>
+    <delete dir="${home}"/>
+    <exec executable="${java.home}/bin/jlink" failonerror="true">
+      <arg line="-J-XX:TieredStopAtLevel=1 --no-header-files --no-man-pages --add-modules ${modules}"/>
+      <arg value="--add-options=${defaults}"/>
+      <arg value="--output=${home}/runtime"/>
+    </exec>
+    <exec executable="${home}/runtime/bin/java" failonerror="true"><arg line="-Xshare:dump -Xmx128m"/></exec>
+
+    <copy todir="${home}">
+      <fileset dir="." includes="LICENSE,NOTICE,conf/" excludes="conf/docker/,conf/kubernetes/"/>
+      <fileset file="target/rtm-locks.jar"/>
+    </copy>
+    <copy todir="${home}/django"><fileset dir="src/main/python" excludes="build/,*.egg-info/,**/__pycache__/"/></copy>
+    <copy todir="${home}/bin" file="src/main/sh/rtm-locks"/>
+    <chmod file="${home}/bin/rtm-locks" perm="755"/>
+    <!-- The class archive records the time of the jar, and some tools keep only whole or even seconds. -->
+    <touch file="${home}/rtm-locks.jar" millis="315532802000"/>
+    <exec executable="${node}" failonerror="true"><arg value="src/build/train.js"/><arg file="${home}/bin/rtm-locks"/></exec>
+    <fail message="The training run has written no class archive.">
+      <condition><not><available file="${home}/rtm-locks.jsa"/></not></condition>
+    </fail>
+
+    <condition property="os" value="macos" else="linux"><os family="mac"/></condition>
+    <property name="programs" value="bin/*,runtime/bin/*,runtime/lib/jspawnhelper"/>
+    <tar destfile="target/rtm-locks-${project.version}-${os}-${os.arch}.tar.gz" compression="gzip" longfile="posix">
+      <tarfileset dir="${home}" prefix="rtm-locks" includes="${programs}" filemode="755"/>
+      <tarfileset dir="${home}" prefix="rtm-locks" excludes="${programs}"/>
+    </tar>
+  </target>
+
   <target name="sources-and-javadoc">
     <sources-and-javadoc name="client" includes="io/rtmlocks/client/,io/rtmlocks/time/BootClock.java"/>
     <sources-and-javadoc name="testing" includes="io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/version/,io/rtmlocks/wire/"/>

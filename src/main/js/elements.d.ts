@@ -2,7 +2,7 @@
 import type RTM from "./rtm-locks.js";
 
 /** The value of the attribute `state` of `<rtm-lock>`. */
-export type FormState = "connecting" | "waiting" | "checking" | "editing" | "stale" | "paused" | "error";
+export type FormState = "connecting" | "reading" | "waiting" | "checking" | "editing" | "unlocked" | "stale" | "paused" | "error";
 
 /** The `detail` of the event `rtm-lock-change`. */
 export interface FormChange {
@@ -15,6 +15,7 @@ export interface FormChange {
 /** The name of a text. `src/docs/reference/elements.md` lists them with their placeholders. */
 export type TextName =
   | "connecting" | "checking" | "editing" | "waiting" | "waitingForYourself" | "stale" | "staleNotKept" | "confirming" | "paused"
+  | "turnWarning" | "reading" | "readingWhileTaken" | "editingOpenly" | "alsoEditing" | "unlocked" | "joinLine"
   | "tokenFailed" | "unreachable" | "refused" | "offline"
   | "wanted" | "wantedWithMessage" | "asked" | "takingOver" | "lost"
   | "idleWarning" | "takeOverWarning" | "limitWarning" | "countdown"
@@ -59,7 +60,7 @@ export class RtmLockElement extends HTMLElement {
   readonly state: FormState;
   /** Whether the user may change and submit the form. */
   readonly editable: boolean;
-  /** Resolves to a fresh ticket, for a request that your own script sends. Rejects unless the form may be saved. */
+  /** Resolves to a fresh ticket, for a request that your own script sends. Rejects unless the page has the lock and may save. */
   ticket(): Promise<string>;
 }
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { texts } from "../../main/js/elements.js";
-import { afterCheck, afterHandleChange, afterRestoration, rendered } from "../../main/js/elements/freshness.js";
+import { afterCheck, afterHandleChange, afterOtherData, afterRestoration, rendered } from "../../main/js/elements/freshness.js";
 import { userIdIn } from "../../main/js/elements/page-client.js";
 import { format } from "../../main/js/elements/texts.js";
 import { formView, ownerView } from "../../main/js/elements/view.js";
@@ -42,6 +42,8 @@ for (const [name, form, steps, expected] of [
   ["restoredValuesOfOtherData", {}, [restored(2, ["body"], { basis: 1, names: ["body"] }), granted(5), answer(true)], "stale"],
   ["restoredValuesOfAnEarlierVisit", {}, [restored(2, ["body"], { basis: 2, names: [] })], "stale"],
   ["otherDataAndNothingRestored", {}, [restored(2, [], { basis: 1, names: ["body"] })], "unknown"],
+  ["anotherVersionWithoutATurn", { hasVersion: true }, [afterOtherData], "stale"],
+  ["otherValuesWithoutATurn_mayBeASubmission", {}, [afterOtherData], "unknown"],
   ["aStaleForm_staysStale", { hasVersion: true }, [granted(5), answer(false), granted(9, 7), answer(true)], "stale"],
 ]) test(`freshness_${name}`, () => assert.equal(play(form, steps).status, expected));
 
@@ -56,9 +58,9 @@ function pagesIn(context) {
     handle.subscribe((state) => (freshness = answer(true)(afterHandleChange(freshness, state))));
     owner.subscribe(() => {});
     await service.advance(500);
-    return { handle, owner, view: (more) => formView({ handle: handle.state, owner: owner.state, freshness, ...more }) };
+    return { handle, owner, view: (more) => formView({ handle: handle.state, owner: owner.state, userId, freshness, ...more }) };
   };
-  return { open, advance: (ms) => service.advance(ms) };
+  return { open, service, advance: (ms) => service.advance(ms) };
 }
 
 const plain = { getAttribute: () => null };
@@ -113,6 +115,55 @@ test("view_letsAnOwnerTypeDuringAnOutage_andShowsARefusal", async (context) => {
   assert.deepEqual([alice.view({ outage }).editable, alice.view({ outage }).warnings], [true, [{ text: "offline" }]]);
   assert.deepEqual([bob.view({ outage }).state, bob.view({ outage }).message], ["error", outage]);
   assert.deepEqual([refused.view().message.text, refused.view().actions], ["refused", ["retry"]]);
+});
+
+test("view_ofAStaleForm_keepsTheLockLongerOnlyIfItWasAskedFor_orWouldGoBack", async (context) => {
+  const { open, advance } = pagesIn(context);
+  const [, bob] = [await open("alice"), await open("bob"), await open("carol")];
+  bob.handle.takeOver();
+  await advance(2000);
+  const stale = (formerOwner) => bob.view({ freshness: { status: "stale" }, staleSince: 1000, formerOwner });
+  assert.deepEqual([stale("alice").releaseAt, stale("alice").endsAt, stale("alice").warnings], [21_000, 21_000, [{ text: "turnWarning" }]]);
+  assert.deepEqual([stale("dave").releaseAt, stale("dave").endsAt], [4000, undefined]);
+  assert.equal(bob.view({ freshness: { status: "stale" }, staleSince: 1000, hasClaimed: true }).releaseAt, 21_000);
+  await bob.handle.release();
+  assert.deepEqual([stale("alice").state, stale("alice").releaseAt, stale("alice").actions], ["stale", undefined, ["reload"]]);
+});
+
+test("view_withLockOnEdit_interruptsOnlyTheUserWhoLosesTheRace", async (context) => {
+  const { open, advance } = pagesIn(context);
+  const pages = [await open("alice", { manual: true }), await open("bob", { manual: true }), await open("carol", { manual: true })];
+  const views = () => pages.map((page) => page.view({ modes: { lockOnEdit: true }, wasEditable: true }));
+  const states = () => views().map(({ state, editable }) => `${state} ${editable}`);
+  assert.deepEqual(states(), ["reading true", "reading true", "reading true"]);
+  for (const { handle } of pages.slice(0, 2)) handle.touch();
+  assert.deepEqual(states(), ["connecting true", "connecting true", "reading true"]);
+  await advance(500);
+  assert.deepEqual([states(), views()[2].actions], [["editing true", "waiting false", "reading false"], ["joinLine"]]);
+});
+
+test("view_withWarnOnly_namesEachOtherUserOnce_andNeverBlocks", async (context) => {
+  const { open } = pagesIn(context);
+  const [alice] = await Promise.all(["alice", "bob", "bob", "carol", "alice"].map((userId) => open(userId, { mode: "shared" })));
+  const view = (outage) => alice.view({ modes: { warnOnly: true }, outage });
+  assert.deepEqual([view().editable, view().warnings.map(({ name }) => name)], [true, ["bob", "carol"]]);
+  assert.deepEqual([view({ text: "tokenFailed" }).state, view({ text: "tokenFailed" }).editable], ["unlocked", true]);
+});
+
+test("view_withFailOpen_letsEverybodyEditDuringAnOutage_butNotAfterARefusal", async (context) => {
+  const { open, service, advance } = pagesIn(context);
+  const [alice, bob, refused] = [await open("alice"), await open("bob"), await open("carol", { lockName: "8", create: false })];
+  const view = (page, text) => page.view({ modes: { failOpen: true }, outage: text && { text }, wasEditable: true });
+  assert.deepEqual(view(alice, "unreachable").warnings, [{ text: "unlocked" }]);
+  assert.deepEqual([view(refused, "unreachable").editable, view(bob, "tokenFailed").editable], [false, false]);
+  for (const userId of ["alice", "bob"]) await service.disconnect(userId);
+  await advance(60_000);
+  assert.deepEqual([alice, bob].map((page) => view(page, "unreachable").state), ["unlocked", "unlocked"]);
+  await service.reconnect("bob");
+  await advance(15_000);
+  await service.reconnect("alice");
+  await advance(15_000);
+  assert.deepEqual([view(alice).editable, view(bob).state], [false, "editing"]);
 });
 
 test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {

@@ -14,7 +14,7 @@ const CSS = `
   :host([hidden]), [hidden] { display: none !important }
   :host([state=editing]) { --accent: #1f9d55 }
   :host([state=waiting]), :host([state=paused]) { --accent: #3b82f6 }
-  [part~=urgent] { --accent: #d97706 }
+  :host([state=unlocked]), [part~=urgent] { --accent: #d97706 }
   :host([state=error]) [part~=bar] { --accent: #e5484d }
   [part~=bar], [part=drafts] {
     margin-block-end: 1em; padding: 0.6em 0.9em; border-radius: 0.4em; overflow-wrap: anywhere;

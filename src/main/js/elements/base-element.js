@@ -16,8 +16,11 @@ export function adoptStyles(/** @type {DocumentOrShadowRoot} */ root, /** @type 
   if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
 }
 
+/** When one of these changes, an element starts again. */
+const LOCK_ATTRIBUTES = ["channel", "name", "lock-on-edit", "warn-only"];
+
 export class BaseElement extends Base {
-  static observedAttributes = ["channel", "name", "state", "take-over", ...TEXT_ATTRIBUTES];
+  static observedAttributes = [...LOCK_ATTRIBUTES, "fail-open", "state", "take-over", ...TEXT_ATTRIBUTES];
 
   /** @type {AbortController | undefined} */
   #running;
@@ -47,7 +50,7 @@ export class BaseElement extends Base {
   /** @param {string} name @param {string | null} before @param {string | null} after */
   attributeChangedCallback(name, before, after) {
     if (!this.#running || before === after) return;
-    if (name === "channel" || name === "name") this.connectedCallback();
+    if (LOCK_ATTRIBUTES.includes(name)) this.connectedCallback();
     else this.render();
   }
 }

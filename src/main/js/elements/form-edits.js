@@ -27,13 +27,16 @@ import { safely } from "./safely.js";
  * @property {string} text
  * @property {string} [version]
  * @property {Rendering["basis"]} basis
- * @property {number} [sentUnder] the fencing token with which it was submitted
+ * @property {number} [sentUnder] the fencing token with which it was submitted, or `WITHOUT_LOCK`
  *
+ * @typedef {Pick<import("./view.js").View, "state" | "editable">} Shown
  * @typedef {{ label: string, text: string, wasSent: boolean, use?: () => void, discard: () => void }} Offer
  */
 
 /** Reading an editor with a long text is too slow for each keystroke. */
 const BACKUP_MS = 250;
+/** Equal to no fencing token. */
+const WITHOUT_LOCK = -1;
 
 const jsonOf = (/** @type {Widget} */ widget) => JSON.stringify(safely(() => widget.read()));
 
@@ -119,8 +122,8 @@ export function createFormEdits(host, drafts, rendering, { isFromCache, isFromHi
     backUp();
   };
 
-  /** Applies the table above. @param {string} json @param {HandleState} handle @param {boolean} isEditable @returns {Offer[]} */
-  const settle = (json, { grant, status }, isEditable) => {
+  /** Applies the table above. @param {string} json @param {HandleState} handle @param {Shown} view @returns {Offer[]} */
+  const settle = (json, { grant }, { state, editable }) => {
     /** @type {FieldDraft} */
     const draft = JSON.parse(json);
     const { label, text, key, sentUnder } = draft;
@@ -136,10 +139,10 @@ export function createFormEdits(host, drafts, rendering, { isFromCache, isFromHi
     if (sentUnder && !isSameData && !isFromCache) {
       const isSaved = [grant?.fencingToken, grant?.previousToken].includes(sentUnder);
       if (isSaved) discard();
-      if (isSaved || status === "pending") return [];
+      if (isSaved || state === "connecting") return [];
     }
     const offer = { label, text, wasSent: !!sentUnder && !isSameData, discard };
-    if (!isEditable || !fits(draft, part)) return [offer];
+    if (!editable || !fits(draft, part)) return [offer];
     if (isFromHistory && isSameData && !restored.has(key) && !isEdited(part)) {
       restored.add(key);
       use(json, part);
@@ -151,7 +154,7 @@ export function createFormEdits(host, drafts, rendering, { isFromCache, isFromHi
   return {
     backUp,
 
-    /** @param {Part[]} latest @param {{ state: string, editable: boolean }} view */
+    /** @param {Part[]} latest @param {Shown} view */
     update(latest, { state, editable }) {
       parts = latest;
       for (const { widget, fields } of parts)
@@ -179,8 +182,8 @@ export function createFormEdits(host, drafts, rendering, { isFromCache, isFromHi
       timer ??= setTimeout(backUp, BACKUP_MS);
     },
 
-    /** @param {Element} source of the request @param {number} token */
-    onSubmit(source, token) {
+    /** @param {Element} source of the request @param {number} [token] */
+    onSubmit(source, token = WITHOUT_LOCK) {
       const sent = parts.filter(({ widget, element }) => formOf(widget.field ?? element) === formOf(source));
       submission = { token, values: new Map(sent.map(({ key, widget }) => [key, jsonOf(widget)])) };
       backUp();
@@ -201,8 +204,8 @@ export function createFormEdits(host, drafts, rendering, { isFromCache, isFromHi
     changedNames: () => [...groupByName(fieldsOf(host).filter((field) => isVisible(field) && !isSecret(field)))]
       .filter(([, all]) => all.some((field) => `${valuesOf(field)}` !== `${defaultsOf(field)}`)).map(([name]) => name),
 
-    /** The latest draft of a part is the one that is restored. @param {HandleState} handle @param {boolean} isEditable */
-    offers: (handle, isEditable) => drafts.list().reverse().flatMap((json) => settle(json, handle, isEditable)).reverse(),
+    /** The latest draft of a part is the one that is restored. @param {HandleState} handle @param {Shown} view */
+    offers: (handle, view) => drafts.list().reverse().flatMap((json) => settle(json, handle, view)).reverse(),
 
     /** This rendering is gone. @param {boolean} isReadable its parts still have the user's values */
     end(isReadable) {

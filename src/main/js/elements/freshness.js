@@ -10,6 +10,7 @@
  * | checking | the server renders the same, or something else | current, or stale |
  * | checking | the server cannot be asked | stale if somebody else is known to have had the lock; otherwise current |
  * | checking, current | a grant that does not continue the previous one | checking; without a version, stale |
+ * | any | the page has no turn of its own, and the server renders another version | stale |
  * | any | the browser has filled in values that belong to other data | stale |
  *
  * The service cannot say whether an owner saved and left between the rendering and the start of the script. Only the server that rendered
@@ -61,6 +62,9 @@ export function afterCheck(form, check, isSame) {
   if (form.status !== "checking" || check !== form.checks) return form;
   return { ...form, status: (isSame ?? !form.hadOtherOwner) ? "current" : "stale", hadOtherOwner: false };
 }
+
+/** Without a version, a difference may be the user's own submission. @param {Freshness} form @returns {Freshness} */
+export const afterOtherData = (form) => (form.hasVersion ? { ...form, status: "stale" } : form);
 
 /**
  * @param {Freshness} form

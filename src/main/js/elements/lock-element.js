@@ -6,7 +6,7 @@ import { createBar } from "./bar.js";
 import { BaseElement } from "./base-element.js";
 import { isGuardedBy } from "./fields.js";
 import { createFormEdits } from "./form-edits.js";
-import { afterCheck, afterHandleChange, afterRestoration, rendered } from "./freshness.js";
+import { afterCheck, afterHandleChange, afterOtherData, afterRestoration, rendered } from "./freshness.js";
 import { createMemory } from "./memory.js";
 import { restoration, takeOrigin } from "./navigation.js";
 import { watchClient } from "./page-client.js";
@@ -15,7 +15,7 @@ import { LOCKED_ATTRIBUTES, createReadOnly } from "./read-only.js";
 import { identityOf, latestRenderingOf, renderingOf, showsSameData } from "./rendering.js";
 import { guardSubmits } from "./submits.js";
 import { format } from "./texts.js";
-import { formView, nextWaiter } from "./view.js";
+import { formView, nextWaiter, otherEditors } from "./view.js";
 /** @import { Widget } from "../elements.js" */
 /** @import RTM, { LockHandle, LockRef, OwnerStore } from "../rtm-locks.js" */
 /** @import { Action, Line } from "./view.js" */
@@ -36,12 +36,28 @@ import { formView, nextWaiter } from "./view.js";
  * @property {string} key of the user and the lock
  * @property {boolean} [isFetched] the server has been asked for the stored data
  * @property {boolean} [isReplaced] the user has asked for the latest version
+ * @property {boolean} [knowsOwner] the service has said who has the lock
+ * @property {string} [others] who else was editing at the latest check without a turn
+ * @property {number} [staleSince]
+ * @property {boolean} [hasClaimed] the user has asked for the lock or taken it over
  */
 
 const IDLE_SECONDS = 300;
 const NOTICE_SECONDS = 10;
 /** A save long after the click would surprise the user. */
 const TICKET_MS = 5000;
+
+/** @template T @param {Promise<T>} promise @param {Error} error @returns {Promise<T>} */
+const inTime = (promise, error) => new Promise((resolve, reject) => {
+  const timer = setTimeout(reject, TICKET_MS, error);
+  promise.then(resolve, reject).then(() => clearTimeout(timer));
+});
+
+/** Asks for the lock, and resolves when the service has answered. @param {LockHandle} handle @returns {Promise<void>} */
+const answerTo = (handle) => new Promise((resolve) => {
+  handle.touch();
+  const end = handle.subscribe(({ status }) => status !== "pending" && queueMicrotask(() => resolve(end())));
+});
 
 export class RtmLockElement extends BaseElement {
   #bar = createBar(this, (action) => this.#act(action), () => this.render());
@@ -58,7 +74,9 @@ export class RtmLockElement extends BaseElement {
   #isCopy = false;
   #isRendering = false;
   #checked = Promise.resolve();
-  /** @type {{ outage?: Line, failure?: Line, hasAsked?: boolean, confirming: number }} */
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #releaseTimer;
+  /** @type {{ outage?: Line, failure?: Line, hasAsked?: boolean, formerOwner?: string, confirming: number }} */
   #news = { confirming: 0 };
   #view = formView({ freshness: this.#freshness });
 
@@ -70,17 +88,19 @@ export class RtmLockElement extends BaseElement {
     return this.#view.editable;
   }
 
+  get #modes() {
+    const [lockOnEdit, warnOnly, failOpen] = ["lock-on-edit", "warn-only", "fail-open"].map((name) => this.hasAttribute(name));
+    return { lockOnEdit, warnOnly, failOpen };
+  }
+
   async ticket() {
+    const unconfirmed = new Error(format(this, { text: "noTicket" }));
+    if (this.editable && this.#lock && !this.#news.outage) await inTime(answerTo(this.#lock.handle), unconfirmed);
     await this.#checked;
     const grant = this.editable && this.#lock?.handle.state.grant;
     if (!grant) throw new Error(format(this, { text: "notSaved" }));
-    const unconfirmed = new Error(format(this, { text: "noTicket" }));
     if (this.#news.outage) throw unconfirmed;
-    this.#lock?.handle.touch();
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(reject, TICKET_MS, unconfirmed);
-      grant.ticket().then(resolve, reject).then(() => clearTimeout(timer));
-    });
+    return inTime(grant.ticket(), unconfirmed);
   }
 
   /** @type {BaseElement["run"]} */
@@ -101,6 +121,7 @@ export class RtmLockElement extends BaseElement {
     addEventListener("pagehide", () => this.#onLeft(), { signal });
     addEventListener("pageshow", ({ persisted }) => persisted && this.#onRestored(), { signal });
     signal.addEventListener("abort", () => {
+      clearTimeout(this.#releaseTimer);
       this.#observer.disconnect();
       this.#form?.edits.end(true);
       this.#lock?.end();
@@ -117,7 +138,9 @@ export class RtmLockElement extends BaseElement {
   #join(rtm, lock) {
     this.#lock?.end();
     const idleSeconds = this.#seconds("idle-seconds", IDLE_SECONDS);
-    const handle = lockHandle(rtm, { ...lock, idleMs: idleSeconds ? idleSeconds * 1000 : undefined });
+    const { lockOnEdit, warnOnly } = this.#modes;
+    const idleMs = idleSeconds ? idleSeconds * 1000 : undefined;
+    const handle = lockHandle(rtm, { ...lock, idleMs, manual: lockOnEdit, ...(warnOnly && { mode: "shared" }) });
     const owner = rtm.lock.owner(lock);
     /** @type {(() => void)[]} */
     const ends = [];
@@ -136,7 +159,7 @@ export class RtmLockElement extends BaseElement {
   render(changes = []) {
     // A widget that is locked or written tells the app, whose listeners may change the element.
     if (this.#isRendering) return queueMicrotask(() => this.render(changes));
-    const { state: before } = this;
+    const before = this.#view;
     this.#isRendering = true;
     try {
       this.#show(changes);
@@ -144,18 +167,21 @@ export class RtmLockElement extends BaseElement {
       this.#isRendering = false;
     }
     const { state, editable } = this;
-    if (state !== before) this.dispatchEvent(new CustomEvent("rtm-lock-change", { bubbles: true, detail: { state, editable } }));
+    if (state === before.state && editable === before.editable) return;
+    this.dispatchEvent(new CustomEvent("rtm-lock-change", { bubbles: true, detail: { state, editable } }));
   }
 
   /** @param {MutationRecord[]} changes */
   #show(changes) {
     const lock = this.#lock;
-    const edits = lock && document.readyState !== "loading" ? this.#judge(lock).edits : undefined;
+    const form = lock && document.readyState !== "loading" ? this.#judge(lock) : undefined;
+    const edits = form?.edits;
     if (lock?.handle.status !== "waiting") this.#news.hasAsked = false;
-    const offersTakeOver = this.hasAttribute("take-over");
-    const situation = { handle: lock?.handle.state, owner: lock?.owner.state, freshness: this.#freshness, offersTakeOver };
+    else if (lock.owner.state.owner && !lock.owner.state.mine) this.#news.formerOwner = lock.owner.state.owner;
+    if (form && this.#freshness.status === "stale") form.staleSince ??= Date.now();
+    const situation = this.#situation();
     const { state: before } = this;
-    const { state, editable } = (this.#view = formView({ ...situation, ...this.#news }));
+    const { state, editable } = (this.#view = formView(situation));
     if (state !== before) this.#news.failure = undefined;
 
     const parts = this.#findParts?.() ?? [];
@@ -163,13 +189,34 @@ export class RtmLockElement extends BaseElement {
     this.#observer.takeRecords();
     edits?.update(parts, { state, editable });
     this.#view = formView({ ...situation, ...this.#news, mayLoseEdits: state === "stale" && !edits?.areKept() });
-    this.#bar.show(this.#view, lock && edits && state !== "stale" ? edits.offers(lock.handle.state, editable) : []);
+    this.#bar.show(this.#view, lock && edits && state !== "stale" ? edits.offers(lock.handle.state, this.#view) : []);
     this.reflect(state);
+    const { releaseAt } = this.#view;
+    clearTimeout(this.#releaseTimer);
+    // The next page of a form that is being replaced takes the lock along.
+    if (releaseAt && form && !form.isReplaced) this.#releaseTimer = setTimeout(() => lock?.handle.release(), releaseAt - Date.now());
+  }
+
+  /** @returns {import("./view.js").Situation} */
+  #situation() {
+    const lock = this.#lock;
+    return {
+      ...this.#news,
+      handle: lock?.handle.state,
+      owner: lock?.owner.state,
+      userId: lock?.rtm.userId,
+      freshness: this.#freshness,
+      staleSince: this.#form?.staleSince,
+      hasClaimed: this.#form?.hasClaimed,
+      modes: this.#modes,
+      offersTakeOver: this.hasAttribute("take-over"),
+      wasEditable: this.editable,
+    };
   }
 
   /** Notices a new rendering and a new grant, and asks the server where that is necessary. @param {Lock} lock */
   #judge(lock) {
-    const { handle, memory } = lock;
+    const { handle, owner, memory } = lock;
     const { form: element, version } = identityOf(this);
     const key = JSON.stringify([lock.rtm.userId, lock.ref]);
     const known = this.#form;
@@ -178,17 +225,28 @@ export class RtmLockElement extends BaseElement {
     // Until the first grant, only scripts change the form.
     if (isKnown && this.#freshness.status === "unknown" && !form.isFetched) Object.assign(form.rendering, renderingOf(this));
     const before = this.#freshness;
-    const { checks } = (this.#freshness = afterHandleChange(before, handle.state));
+    const { warnOnly, failOpen } = this.#modes;
+    const { checks, status } = (this.#freshness = warnOnly ? before : afterHandleChange(before, handle.state));
     const token = handle.state.grant?.fencingToken;
     if (token && token !== memory.read().token) memory.write({ token });
+    if (!form.knowsOwner && owner.state.status === "ready") {
+      form.knowsOwner = true;
+      // With `lock-on-edit`, the tab goes on editing after a validation error or "save and continue".
+      if (owner.state.mine && handle.status === "idle" && status !== "stale") handle.acquire();
+    }
+    const hasNoTurn = warnOnly || handle.status === "idle" || (failOpen && !!this.#news.outage && !token);
+    const others = hasNoTurn && status !== "stale" ? JSON.stringify(otherEditors(this.#situation())) : undefined;
     if (checks !== before.checks) this.#checked = this.#check(form, checks);
+    else if (others && others !== form.others) this.#checkWithoutTurn(form);
     else if (!form.isFetched && handle.status !== "pending") this.#fetchLatest(form).catch(() => {});
+    form.others = others;
     return form;
   }
 
   /** @param {Lock} lock @param {string} key */
-  #begin({ rtm, ref, memory }, key) {
+  #begin({ rtm, ref, memory, handle }, key) {
     const former = this.#form;
+    if (former?.staleSince && !this.#modes.lockOnEdit) handle.acquire();
     former?.edits.end(!former.rendering.form?.isConnected);
     const { isFromHistory, mayBeRestored } = takeOrigin();
     const isFromCache = this.#isCopy || isFromHistory;
@@ -228,6 +286,14 @@ export class RtmLockElement extends BaseElement {
     this.render();
   }
 
+  /** @param {Form} form */
+  async #checkWithoutTurn(form) {
+    const latest = await this.#fetchLatest(form).catch(() => undefined);
+    if (form !== this.#form || !latest || showsSameData(form.rendering, latest)) return;
+    this.#freshness = afterOtherData(this.#freshness);
+    this.render();
+  }
+
   #onLeft() {
     if (!this.#form) return;
     const { rendering, edits, isReplaced } = this.#form;
@@ -238,7 +304,7 @@ export class RtmLockElement extends BaseElement {
   /** The tab may have saved on a later page. */
   #onRestored() {
     if (this.#freshness.status === "stale" || !this.#form) return;
-    this.#form = { ...this.#form };
+    this.#form = { ...this.#form, others: undefined };
     this.#freshness = rendered({ token: this.#lock?.memory.read().token, hasVersion: this.#freshness.hasVersion, isFromCache: true });
     this.render();
   }
@@ -247,7 +313,7 @@ export class RtmLockElement extends BaseElement {
   #onActivity(where, isChange) {
     if (!this.editable) return;
     this.#form?.edits.onActivity(where, isChange);
-    this.#lock?.handle.touch();
+    if (isChange || this.#lock?.handle.status !== "idle") this.#lock?.handle.touch();
   }
 
   /** @param {Line | undefined} failure */
@@ -260,12 +326,13 @@ export class RtmLockElement extends BaseElement {
   async #ticketForSubmit(source) {
     this.#news.confirming++;
     this.#report(undefined);
-    const ticket = await this.ticket().catch(() => undefined);
-    const token = this.#lock?.handle.state.grant?.fencingToken;
-    if (ticket && token) this.#form?.edits.onSubmit(source, token);
+    const { warnOnly, failOpen } = this.#modes;
+    const ticket = warnOnly ? undefined : await this.ticket().catch(() => undefined);
+    const maySave = !!ticket || (this.editable && (warnOnly || failOpen));
+    if (maySave) this.#form?.edits.onSubmit(source, ticket ? this.#lock?.handle.state.grant?.fencingToken : undefined);
     this.#news.confirming--;
-    this.#report(ticket ? undefined : { text: this.editable ? "noTicket" : "notSaved" });
-    return ticket;
+    this.#report(maySave ? undefined : { text: this.editable ? "noTicket" : "notSaved" });
+    return maySave ? (ticket ?? "") : undefined;
   }
 
   /** @param {Action} action */
@@ -273,6 +340,7 @@ export class RtmLockElement extends BaseElement {
     if (!this.#lock) return;
     if (action === "reload") return this.#reload();
     const { handle } = this.#lock;
+    if (this.#form) this.#form.hasClaimed = ["ask", "takeOver", "moveHere"].includes(action);
     /** @type {Record<Exclude<Action, "reload">, () => unknown>} */
     const actions = {
       ask: () => handle.ask(format(this, { text: "askMessage" })).then(() => (this.#news.hasAsked = true)),
@@ -282,6 +350,7 @@ export class RtmLockElement extends BaseElement {
       handOver: () => handle.give(nextWaiter(handle.state).userId),
       keepEditing: handle.touch,
       resume: handle.touch,
+      joinLine: handle.touch,
       retry: handle.touch,
     };
     try {
@@ -299,6 +368,7 @@ export class RtmLockElement extends BaseElement {
     if (!edits.areKept() && this.#news.failure?.text !== "noStorage") return this.#report({ text: "noStorage" });
     if (!this.dispatchEvent(new CustomEvent("rtm-lock-reload", { bubbles: true, cancelable: true }))) return;
     this.#form.isReplaced = true;
+    clearTimeout(this.#releaseTimer);
     // Unlike `reload`, this does not repeat a POST. With a fragment, it would only scroll.
     location.replace(location.href.split("#")[0]);
   }

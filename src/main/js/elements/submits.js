@@ -17,7 +17,8 @@ function addTicket(url, request, ticket) {
 
 /**
  * @param {HTMLElement} host
- * @param {(source: Element) => Promise<string | undefined>} getTicket if the form must not be saved, it tells the user why, and has none
+ * @param {(source: Element) => Promise<string | undefined>} getTicket if the form must not be saved, it tells the user why, and has none;
+ *   if it may be saved without the lock, the ticket is empty
  * @param {AbortSignal} signal
  */
 export function guardSubmits(host, getTicket, signal) {
@@ -35,7 +36,7 @@ export function guardSubmits(host, getTicket, signal) {
     // A form ignores a submission while it is still dispatching the previous one.
     await new Promise((resolve) => setTimeout(resolve));
     waiting.delete(source);
-    if (!ticket || signal.aborted) return;
+    if (ticket === undefined || signal.aborted) return;
     passing = { ticket, submitter };
     try {
       repeat(ticket);
@@ -50,10 +51,10 @@ export function guardSubmits(host, getTicket, signal) {
   }, { capture, signal });
 
   listen("submit", (/** @type {SubmitEvent} */ event, form) => {
-    if (passing) return;
+    const { submitter } = event;
+    if (passing || submitter?.closest("[data-rtm-ignore]")) return;
     event.preventDefault();
     event.stopImmediatePropagation();
-    const { submitter } = event;
     withTicket(form, (value) => {
       const field = form.querySelector(`input[name=${TICKET_FIELD}]`) ?? form.appendChild(document.createElement("input"));
       Object.assign(field, { type: "hidden", name: TICKET_FIELD, value });
@@ -68,7 +69,7 @@ export function guardSubmits(host, getTicket, signal) {
     const known = passing?.ticket;
     ctx.fetch = async (/** @type {string} */ url, /** @type {RequestInit} */ request) => {
       const ticket = known ?? (await getTicket(source));
-      if (!ticket) throw new DOMException("the form cannot be saved", "AbortError");
+      if (ticket === undefined) throw new DOMException("the form cannot be saved", "AbortError");
       return send(...addTicket(url, request, ticket));
     };
   });

@@ -10,7 +10,15 @@ import { NO_TICKET_MS } from "../timetable.js";
  *   label?: string }} Line
  * @typedef {typeof ACTIONS[number]} Action
  *
+ * @typedef {{ lockOnEdit?: boolean, warnOnly?: boolean, failOpen?: boolean }} Modes the attributes of these names
+ *
  * @typedef {object} Situation
+ * @property {Modes} [modes]
+ * @property {string} [userId]
+ * @property {boolean} [wasEditable] in the previous view
+ * @property {number} [staleSince]
+ * @property {boolean} [hasClaimed] the user has asked for the lock or taken it over, since the form was rendered
+ * @property {string} [formerOwner] the latest one for whom the page has waited
  * @property {HandleState} [handle] absent until there is a client
  * @property {OwnerState} [owner]
  * @property {Freshness} freshness
@@ -29,12 +37,18 @@ import { NO_TICKET_MS } from "../timetable.js";
  * @property {Line[]} warnings they interrupt a screen reader
  * @property {Action[]} actions
  * @property {number} [endsAt] the end of a countdown
+ * @property {number} [releaseAt] when a stale form gives up the lock, or its place in the queue
  */
 
 /** The buttons, in the order in which they are shown. */
 export const ACTIONS = /** @type {const} */ ([
-  "reload", "keepEditing", "resume", "retry", "ask", "moveHere", "takeOver", "cancelTakeOver", "handOver",
+  "reload", "keepEditing", "resume", "retry", "joinLine", "ask", "moveHere", "takeOver", "cancelTakeOver", "handOver",
 ]);
+
+/** A stale form keeps the lock only until it can know whether the former owner is waiting again. */
+const STALE_HOLD_MS = 3000;
+/** If so, or if the user has asked for this turn, there is time to load the latest version: a release would undo a take-over or hand-over. */
+const STALE_TURN_MS = 20_000;
 
 /** @type {Record<NonNullable<HandleState["endCause"]>, TextName>} */
 const END_WARNINGS = { IDLE: "idleWarning", REVOKED: "takeOverWarning", MAX_HOLD: "limitWarning", DEADLINE: "limitWarning" };
@@ -50,14 +64,43 @@ export function nextWaiter({ waiters }) {
 /** @param {FormState} state @param {Line} message @param {Partial<View>} [more] @returns {View} */
 const view = (state, message, more) => ({ state, message, editable: false, notes: [], warnings: [], actions: [], ...more });
 
+/** A user who may type without the lock is not interrupted while the page gets it and checks the form. @param {Situation} situation */
+const keepsTyping = ({ modes, wasEditable }) => !!(wasEditable && (modes?.lockOnEdit || modes?.failOpen));
+
+/** Whether the service is down, as opposed to refusing this user. @param {Situation} situation */
+const isDown = ({ handle, outage }) => (handle?.error ? !!Reflect.get(handle.error, "retryable") : outage?.text === "unreachable");
+
+/** @param {Situation} situation */
+export const otherEditors = ({ owner, userId }) => [...new Set(owner?.users)].filter((user) => user !== userId);
+
+/** @param {Situation} situation */
+function whileStale({ handle, staleSince = 0, hasClaimed, formerOwner, mayLoseEdits }) {
+  const shown = view("stale", { text: mayLoseEdits ? "staleNotKept" : "stale" }, { actions: ["reload"] });
+  if (!handle || handle.status === "idle") return shown;
+  const hasTurn = handle.grant && (hasClaimed || handle.waiters.some(({ userId }) => userId === formerOwner));
+  if (!hasTurn) return { ...shown, releaseAt: staleSince + STALE_HOLD_MS };
+  shown.warnings.push({ text: "turnWarning" });
+  return { ...shown, releaseAt: staleSince + STALE_TURN_MS, endsAt: staleSince + STALE_TURN_MS };
+}
+
+/** @param {Situation} situation */
+function whileOnlyWarning(situation) {
+  const { owner, outage } = situation;
+  if (outage || owner?.stale || owner?.status === "error") return view("unlocked", { text: "unlocked" }, { editable: true });
+  if (owner?.status !== "ready") return view("connecting", { text: "connecting" }, { editable: true });
+  const names = otherEditors(situation).map((user) => nameOf(user, user === owner.owner ? owner.profile : undefined));
+  const warnings = /** @type {Line[]} */ (names.map((name) => ({ text: "alsoEditing", name })));
+  return view("editing", { text: "editingOpenly" }, { editable: true, warnings });
+}
+
 /** @param {Situation} situation @param {HandleState} handle */
-function whileHeld({ freshness, outage, confirming, mayLoseEdits }, handle) {
+function whileHeld(situation, handle) {
+  const { freshness, outage, confirming, modes } = situation;
   const { endCause, endsAt } = handle;
   const isCurrent = freshness.status === "current" || (freshness.status === "checking" && freshness.isContinued);
-  const shown = freshness.status === "stale"
-    ? view("stale", { text: mayLoseEdits ? "staleNotKept" : "stale" }, { actions: ["reload"] })
-    : view(isCurrent ? "editing" : "checking", { text: isCurrent ? "editing" : "checking" }, { editable: isCurrent });
-  if (isCurrent && confirming) shown.message = { text: "confirming" };
+  const shown = isCurrent
+    ? view("editing", { text: confirming ? "confirming" : "editing" }, { editable: true })
+    : view("checking", { text: "checking" }, { editable: keepsTyping(situation) });
 
   const waiter = nextWaiter(handle);
   if (waiter && endCause !== "REVOKED") {
@@ -67,7 +110,7 @@ function whileHeld({ freshness, outage, confirming, mayLoseEdits }, handle) {
   }
   if (endCause) shown.warnings.push({ text: END_WARNINGS[endCause] });
   if (endCause === "IDLE") shown.actions.push("keepEditing");
-  if (outage) shown.warnings.push({ text: "offline" });
+  if (outage) shown.warnings.push({ text: modes?.failOpen ? "unlocked" : "offline" });
   // The countdown ends when the form can no longer be saved.
   return { ...shown, endsAt: endsAt && endCause !== "IDLE" ? endsAt - NO_TICKET_MS : endsAt };
 }
@@ -89,21 +132,42 @@ function whileWaiting({ owner, offersTakeOver, hasAsked }, { position, takingOve
   return shown;
 }
 
+/** With `lock-on-edit`, before the first edit. @param {Situation} situation */
+function whileReading({ owner, offersTakeOver }) {
+  if (owner?.error) return view("error", { text: "refused", reason: owner.error.message });
+  if (owner?.status !== "ready") return view("connecting", { text: "connecting" });
+  if (!owner.owner || owner.mine) return view("reading", { text: "reading" }, { editable: true });
+  if (owner.otherTab) return view("reading", { text: "waitingForYourself" }, { actions: ["moveHere"] });
+  const actions = /** @type {Action[]} */ (offersTakeOver ? ["joinLine", "takeOver"] : ["joinLine"]);
+  return view("reading", { text: "readingWhileTaken", name: nameOf(owner.owner, owner.profile) }, { actions });
+}
+
 /** @param {Situation} situation @returns {View} */
 function withoutLock(situation) {
-  const { handle, outage } = situation;
-  const actions = /** @type {Action[]} */ (handle?.status === "idle" ? ["retry"] : []);
+  const { handle, outage, modes } = situation;
+  const isReading = !!modes?.lockOnEdit && handle?.status === "idle" && !handle.lost && !handle.error;
+  const actions = /** @type {Action[]} */ (handle?.status === "idle" && !isReading ? ["retry"] : []);
+  if (modes?.failOpen && isDown(situation)) return view("unlocked", { text: "unlocked" }, { editable: true });
   if (handle?.error && handle.status !== "waiting") return view("error", { text: "refused", reason: handle.error.message }, { actions });
   if (outage) return view("error", outage, { actions });
   if (handle?.status === "waiting") return whileWaiting(situation, handle);
+  if (isReading) return whileReading(situation);
   if (handle?.status === "idle") return view("paused", { text: "paused" }, { actions: ["resume"] });
-  return view("connecting", { text: "connecting" });
+  return view("connecting", { text: "connecting" }, { editable: keepsTyping(situation) });
+}
+
+/** @param {Situation} situation @returns {View} */
+function mainView(situation) {
+  const { freshness, modes, handle } = situation;
+  if (freshness.status === "stale") return whileStale(situation);
+  if (modes?.warnOnly) return whileOnlyWarning(situation);
+  return handle?.grant ? whileHeld(situation, handle) : withoutLock(situation);
 }
 
 /** @param {Situation} situation @returns {View} */
 export function formView(situation) {
   const { handle, failure } = situation;
-  const shown = handle?.grant ? whileHeld(situation, handle) : withoutLock(situation);
+  const shown = mainView(situation);
   if (shown.state === "waiting" && handle?.lost && !handle.lost.detail.to) shown.warnings.push({ text: "lost" });
   if (failure) shown.warnings.push(failure);
   return shown;

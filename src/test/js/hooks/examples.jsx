@@ -6,6 +6,7 @@ import { App } from "./App.js";
 import { Card } from "./Card.js";
 import { Editor } from "./Editor.js";
 import { Field } from "./Field.js";
+import { Profile } from "./Profile.js";
 import { Row } from "./Row.js";
 import { rtm } from "./locks.js";
 
@@ -22,6 +23,8 @@ function useStored(channel) {
 
 const PAGES = {
   editor: (props) => <><Editor {...props} /><Row id={props.id} /></>,
+
+  profile: Profile,
 
   form({ form }) {
     const items = useStored(form);

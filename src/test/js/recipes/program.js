@@ -10,6 +10,7 @@ import { text } from "node:stream/consumers";
 import pg from "pg";
 import RTM from "rtm-locks";
 import { lockHandle } from "rtm-locks/handle";
+import { customerLogin } from "./customers.js";
 import { open, save as store } from "./documents.js";
 import { rtm } from "./locks.js";
 import { lockToken } from "./login.js";
@@ -105,6 +106,14 @@ assert.deepEqual([storage.majorRevision > majorRevision, storage.metadata.title.
 const guarded = new RTM({ url: guardedUrl, userId: "bob", getToken: () => lockToken("bob", secret) });
 await guarded.login();
 assert.equal(await guarded.lock.withLock(lock, () => "mine"), "mine");
+
+const [acme, acme2] = ["acme", "acme2"].map((customer) => new RTM({ url: guardedUrl, ...customerLogin(customer, "alice", secret) }));
+await Promise.all([acme.login(), acme2.login()]);
+const ofAcme2 = { ...lock, channel: "acme2:documents" };
+await Promise.all([acme.lock.acquireLock({ ...lock, channel: "acme:documents" }), acme2.lock.acquireLock(ofAcme2)]);
+for (const call of ["acquireLock", "getLock", "revokeLock"]) await assert.rejects(acme.lock[call](ofAcme2), { errorCode: -14010 });
+await assert.rejects(acme.subscribe(ofAcme2.channel), { errorCode: -14010 });
+assert.throws(() => customerLogin("*", "alice", secret), /illegal/);
 
 console.log("all recipes work");
 process.exit(); // storage.js keeps its connection

@@ -90,7 +90,9 @@ public final class DevNodes {
         List<String> hints = new ArrayList<>();
         hints.add(
                 "Clients need a login token, so the demo page, which has none, cannot log in. To create a token for alice:");
-        hints.add("  " + secret + "java -jar " + System.getProperty("java.class.path") + " token create -u alice");
+        // The launcher of the archive sets this property.
+        String command = System.getProperty("rtm.command", "java -jar " + System.getProperty("java.class.path"));
+        hints.add("  " + secret + command + " token create -u alice");
         hints.add(
                 "In a page: new RTM({ url, userId: \"alice\", getToken: () => \"TOKEN\" }). For exec: RTM_LOGIN_TOKEN=TOKEN.");
         if (isLoginSecretOwn()) {

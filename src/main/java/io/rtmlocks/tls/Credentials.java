@@ -4,7 +4,7 @@ package io.rtmlocks.tls;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.text.TextFile;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.net.PfxOptions;
+import io.vertx.core.net.JksOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,28 +129,29 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
     }
 
     /** Options that present these credentials to the peer. */
-    public PfxOptions keyStoreOptions() {
-        return pfxOptions(store -> store.setKeyEntry(
+    public JksOptions keyStoreOptions() {
+        return jksOptions(store -> store.setKeyEntry(
                 "own", privateKey, PASSWORD.toCharArray(), certificateChain.toArray(X509Certificate[]::new)));
     }
 
     /** Options that trust these certificates, and those that they have signed. */
-    public static PfxOptions trustStoreOptions(List<X509Certificate> certificates) {
-        return pfxOptions(store -> {
+    public static JksOptions trustStoreOptions(List<X509Certificate> certificates) {
+        return jksOptions(store -> {
             for (int i = 0; i < certificates.size(); i++) {
                 store.setCertificateEntry("trusted-" + i, certificates.get(i));
             }
         });
     }
 
-    private static PfxOptions pfxOptions(KeyStoreFiller filler) {
+    /** Not PKCS12, which would spend a fifth of a cluster's start on deriving keys from the password. */
+    private static JksOptions jksOptions(KeyStoreFiller filler) {
         try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, PASSWORD.toCharArray());
             filler.fill(store);
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             store.store(bytes, PASSWORD.toCharArray());
-            return new PfxOptions().setPassword(PASSWORD).setValue(Buffer.buffer(bytes.toByteArray()));
+            return new JksOptions().setPassword(PASSWORD).setValue(Buffer.buffer(bytes.toByteArray()));
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("a key store in memory failed", e);
         }

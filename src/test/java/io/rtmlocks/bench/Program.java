@@ -2,6 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.PackagedJar;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -75,6 +76,17 @@ interface Program {
             Map<String, String> all = new HashMap<>(settings);
             all.putAll(dataSettings(isDurable));
             return List.of(serviceCommand(classPath, List.of("serve"), all));
+        }
+    }
+
+    /** A durable node that the launcher of the archive starts. */
+    record Archive(String name) implements Program {
+        @Override
+        public List<Command> commands() throws IOException {
+            Map<String, String> settings = new HashMap<>(UNLIMITED_SETTINGS);
+            settings.putAll(dataSettings(true));
+            settings.put("JAVA_OPTS", String.join(" ", JAVA_OPTIONS));
+            return List.of(new Command(List.of(PackagedJar.LAUNCHER.toString(), "serve"), settings));
         }
     }
 

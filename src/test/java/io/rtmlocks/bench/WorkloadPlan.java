@@ -30,6 +30,7 @@ final class WorkloadPlan {
         add(new Program.TestProgram("floor", BaselineServer.class, List.of("floor")));
         add(new Program.TestProgram("echo", BaselineServer.class, List.of("echo")));
         jars.forEach(this::add);
+        add(new Program.Archive("archive"));
         add(new Target.PeerTarget("bus", Program.javaCommand(BusDriver.class)));
         for (String peer : PEERS) {
             add(new Target.PeerTarget(peer, PeerDriver.javaCommand(peer)));
@@ -106,7 +107,9 @@ final class WorkloadPlan {
         List<String> singleNodeOnDisk = withAffixes("", singleNode, "-disk");
         plan.put(
                 new StartUp("start"),
-                concat(List.of(withAffixes("bare-", singleNode, ""), singleNode, singleNodeOnDisk)));
+                concat(List.of(
+                        withAffixes("bare-", singleNode, ""), singleNode, singleNodeOnDisk, List.of("archive"))));
+        plan.put(new FirstGrant("first-grant"), concat(List.of(singleNodeOnDisk, List.of("archive"))));
         plan.put(new Restart("restart-100000", 10_000, 10), singleNodeOnDisk);
         plan.put(
                 new StartUp("start-3"),

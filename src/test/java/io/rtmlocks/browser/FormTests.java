@@ -30,7 +30,11 @@ abstract class FormTests {
 
     @BeforeAll
     void startNode() {
-        node = RunningNode.with(
+        node = newNode();
+    }
+
+    static RunningNode newNode() {
+        return RunningNode.with(
                 "auth.mode", "jwt",
                 "auth.hmacSecret", AppSite.SECRET,
                 "http.allowedOrigins", "loopback",

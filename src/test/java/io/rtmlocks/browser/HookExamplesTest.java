@@ -14,6 +14,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
@@ -105,6 +106,36 @@ class HookExamplesTest {
         assertThat(alice.locator("span")).containsText("Not saved: York");
         assertThat(alice.locator("input").nth(1)).hasValue("Leeds");
         assertThat(bob.getByLabel("city")).hasValue("Leeds");
+    }
+
+    @Test
+    void profile_isStoredOnlyByItsButton_andKeepsADraft() {
+        Page alice = open("alice", port, "profile", Map.of("id", "alice"));
+        for (String text : List.of("First", "Second")) {
+            alice.locator("textarea").fill(text);
+            alice.getByText("Save").click();
+            assertThat(alice.getByText("Save")).isDisabled();
+            assertEditing(alice, text);
+        }
+        alice.locator("textarea").fill("Never saved");
+        Page bob = open("bob", port, "profile", Map.of("id", "alice"));
+        assertThat(bob.getByRole(AriaRole.STATUS)).hasText("alice is editing.");
+
+        revoke(alice, "profiles", "alice");
+        assertEditing(bob, "Second");
+        bob.locator("textarea").fill("By Bob");
+        bob.getByText("Save").click();
+        assertThat(bob.getByText("Save")).isDisabled();
+        revoke(bob, "profiles", "alice");
+
+        assertThat(alice.locator("aside pre")).hasText("Never saved");
+        assertEditing(alice, "By Bob");
+    }
+
+    private static void revoke(Page page, String channel, String lockName) {
+        page.evaluate(
+                "async (lock) => void await (await import('/app/locks.js')).rtm.lock.revokeLock(lock)",
+                Map.of("channel", channel, "lockName", lockName));
     }
 
     @Test

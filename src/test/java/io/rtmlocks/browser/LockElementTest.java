@@ -21,12 +21,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.BROWSER)
 class LockElementTest extends FormTests {
 
+    private static final String VERSION = "<input type='hidden' name='lock_version' value='%d'>";
     private static final String FORM_DATA =
             "`${new URLSearchParams(new FormData(document.forms[0]))}`.replace(/csrf=\\d+&/, '')";
 
     @Test
     void fields_areReadOnlyUntilTheLockIsHeld_andKeepTheAppsOwnAttributes() {
-        site.versionField = "<input type='hidden' name='lock_version' value='1'>";
+        site.versionField = VERSION.formatted(1);
         Page alice = open("alice", "editing");
         Page bob = open("bob", "waiting");
         bob.evaluate("""
@@ -187,7 +188,9 @@ class LockElementTest extends FormTests {
         part(bob, "take-over").click();
         expectState(bob, "stale");
         assertThat(part(alice, "warning")).containsText("no longer the editor");
-        part(bob, "hand-over").click();
+        part(bob, "reload").click();
+        expectState(bob, "editing");
+        bob.evaluate("document.querySelector('rtm-lock').remove()");
         expectState(alice, "stale");
         alice.press("[name=title]", "Enter");
         assertThat(part(alice, "warning")).containsText("Nothing was saved");
@@ -214,7 +217,7 @@ class LockElementTest extends FormTests {
 
     @Test
     void typedText_isRestoredAfterBack_offeredAfterAReload_andNotShownToAnotherUser() {
-        site.versionField = "<input type='hidden' name='lock_version' value='1'>";
+        site.versionField = VERSION.formatted(1);
         Page alice = open("alice", "editing");
         alice.fill("[name=body]", "Before the link");
         alice.getByText("All documents").click();
@@ -328,6 +331,66 @@ class LockElementTest extends FormTests {
         assertThat(alice.evaluate("warnings.join()")).asString().contains("You have been inactive");
         part(alice, "resume").click();
         expectState(alice, "waiting");
+    }
+
+    @Test
+    void staleForm_passesTheLockOn_andAButtonThatIsIgnoredNeedsNone() {
+        site.versionField = VERSION.formatted(1) + "<button data-rtm-ignore>Save as new</button>";
+        Page alice = open("alice", "editing");
+        site.versionField = VERSION.formatted(2);
+        makeStale(alice);
+
+        open("bob", "editing");
+        alice.waitForResponse("**/edit", () -> alice.getByText("Save as new").click());
+
+        assertThat(site.posts).singleElement().matches(post -> !post.contains("lock_ticket"));
+    }
+
+    @Test
+    void lockOnEdit_letsReadersIn_andKeepsTheLockWhileSaving() {
+        site.lockAttributes = "lock-on-edit";
+        site.versionField = VERSION.formatted(1);
+        Page bob = open("bob", "reading");
+        bob.click("[name=title]");
+        Page alice = open("alice", "reading");
+
+        alice.locator("[name=title]").pressSequentially("Typed at once ");
+        assertThat(part(bob, "message")).hasText("alice is editing.");
+        assertThat(bob.locator("[name=title]")).not().isEditable();
+        expectState(alice, "editing");
+        site.versionField = VERSION.formatted(2);
+        alice.click("[value=continue]");
+        assertThat(alice.locator("form")).hasAttribute("data-posts", "1");
+        expectState(alice, "editing");
+        assertThat(site.title).isEqualTo("Typed at once Minutes");
+
+        alice.evaluate("document.querySelector('rtm-lock').remove()");
+        expectState(bob, "stale");
+        part(bob, "reload").click();
+        expectState(bob, "reading");
+        bob.click("[value=continue]");
+        assertThat(bob.locator("form")).hasAttribute("data-posts", "2");
+        assertThat(site.posts).noneMatch(post -> post.get("lock_ticket").isEmpty());
+    }
+
+    @Test
+    void warnOnly_namesTheOthers_andLetsAllSave() {
+        site.lockAttributes = "warn-only";
+        site.versionField = VERSION.formatted(1);
+        Page alice = open("alice", "editing");
+        Page bob = open("bob", "editing");
+        assertThat(part(alice, "warning")).containsText("bob is also editing");
+        alice.fill("[name=body]", "By Alice");
+
+        site.versionField = VERSION.formatted(2);
+        bob.click("[value=continue]");
+        assertThat(bob.locator("form")).hasAttribute("data-posts", "1");
+        assertThat(part(bob, "warning")).containsText("alice is also editing");
+        bob.evaluate("document.querySelector('rtm-lock').remove()");
+
+        expectState(alice, "stale");
+        part(alice, "reload").click();
+        assertThat(part(alice, "draft-text")).hasText("By Alice");
     }
 
     @Test

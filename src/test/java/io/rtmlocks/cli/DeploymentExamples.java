@@ -38,19 +38,15 @@ final class DeploymentExamples {
     DeploymentExamples checkDockerfile(String text) {
         List<String> lines = text.replace("\\\n", " ").lines().toList();
         Map<String, String> environment = new HashMap<>();
-        String base = "";
         for (String line : lines) {
             String rest = line.substring(line.indexOf(' ') + 1).strip();
-            if (line.startsWith("FROM ")) {
-                base = rest;
-            } else if (line.startsWith("ENV ")) {
+            if (line.startsWith("ENV ")) {
                 Arrays.stream(rest.split(" +(?=[A-Z_]+=)"))
                         .forEach(each -> environment.put(each.split("=", 2)[0], each.split("=", 2)[1]));
             } else if (line.startsWith("COPY ") && !rest.startsWith("--from")) {
                 expect(Files.exists(Path.of(rest.split(" ")[0])), "COPY of a missing file: " + rest);
             }
         }
-        expect(base.contains("17-jre"), "the last stage is not a Java 17 runtime: " + base);
         expect(lines.stream().anyMatch(line -> line.matches("USER [1-9][0-9]*")), "the container runs as root");
         expect(lines.contains("STOPSIGNAL SIGTERM"), "the node drains only on SIGTERM");
         checkCommands(lines);
@@ -83,14 +79,12 @@ final class DeploymentExamples {
     }
 
     private void checkCommand(List<String> commandLine, String expected) {
-        int jar = commandLine.indexOf("-jar");
-        if (jar < 0
-                || !Path.of(commandLine.get(jar + 1)).getFileName().toString().equals("rtm-locks.jar")) {
-            problems.add("the command does not start rtm-locks.jar: " + commandLine);
+        if (commandLine.isEmpty() || !Path.of(commandLine.get(0)).endsWith("rtm-locks")) {
+            problems.add("the command does not start the launcher: " + commandLine);
             return;
         }
         CommandLine program = new CommandLine(expected.equals("serve") ? new ServeCommand() : new HealthCommand());
-        List<String> arguments = commandLine.subList(jar + 2, commandLine.size());
+        List<String> arguments = commandLine.subList(1, commandLine.size());
         if (arguments.isEmpty() || !arguments.get(0).equals(program.getCommandName())) {
             problems.add("the command is not " + expected + ": " + commandLine);
             return;
@@ -170,9 +164,6 @@ final class DeploymentExamples {
                 environment.put(
                         variable.get("name").text(), field.equals("metadata.name") ? "rtm-locks-" + i : "10.0.0." + i);
             }
-            expect(
-                    !environment.containsKey("JAVA_TOOL_OPTIONS"),
-                    "JAVA_TOOL_OPTIONS replaces the options of the image");
             for (Config config : loadConfig(environment)) {
                 configs.add(config);
                 String self =
@@ -198,7 +189,7 @@ final class DeploymentExamples {
                                 .equals("1"),
                 "more than one node may be evicted at a time");
         checkGracePeriod(pod.get("terminationGracePeriodSeconds").text(), "the pod");
-        List<String> arguments = new ArrayList<>(List.of("-jar", "rtm-locks.jar"));
+        List<String> arguments = new ArrayList<>(List.of("rtm-locks"));
         container.get("args").list().forEach(each -> arguments.add(String.valueOf(each)));
         checkCommand(arguments, "serve");
         return this;

@@ -87,7 +87,7 @@ class DeploymentExamplesTest {
         "kubernetes/rtm-locks.yaml, secrets/cluster, secrets/other, the secret does not contain",
         "kubernetes/rtm-locks.yaml, mountPath: /var/lib/rtm-locks, mountPath: /data, on no volume",
         "kubernetes/rtm-locks.yaml, Parallel, OrderedReady, waits",
-        "kubernetes/rtm-locks.yaml, 'RTM_AUTH_MODE: jwt', 'JAVA_TOOL_OPTIONS: -Xmx1g', replaces the options",
+        "systemd/rtm-locks.service, bin/rtm-locks serve, runtime/bin/java serve, the launcher",
         "kubernetes/rtm-locks.yaml, RTM_CLUSTER_SIZE, RTM_CLUSTER_SISE, RTM_CLUSTER_SIZE",
         "systemd/rtm-locks.service, RTM_CLUSTER_SECRET_FILE, RTM_CLUSTER_SECRET_FIEL, not a setting",
         "systemd/rtm-locks.service, StateDirectory=rtm-locks, StateDirectory=locks, may not write",

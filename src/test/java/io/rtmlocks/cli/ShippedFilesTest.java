@@ -24,12 +24,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShippedFilesTest {
     private static final String CHECK_RULES = "promtool check rules --lint=all --lint-fatal \"$1\" > /dev/null";
 
+    /** With a program that exists on this machine. */
+    private static final String CHECK_UNIT = "sed s,/opt/rtm-locks/bin,$PWD/src/main/sh, \"$1\" > \"$2/unit.service\""
+            + " && systemd-analyze verify --recursive-errors=no \"$2/unit.service\"";
+
     @TempDir
     private Path directory;
 
-    /** @param command reads the file {@code $1}, and prints only what is wrong */
-    private static String findings(String command, Path file) throws IOException, InterruptedException {
-        Process tool = new ProcessBuilder("sh", "-c", command, "sh", file.toString())
+    /** @param command reads the file {@code $1}, may write to the folder {@code $2}, and prints only what is wrong */
+    private String findings(String command, Path file) throws IOException, InterruptedException {
+        Process tool = new ProcessBuilder("sh", "-c", command, "sh", file.toString(), directory.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(tool.getInputStream().readAllBytes(), UTF_8);
@@ -41,7 +45,7 @@ class ShippedFilesTest {
             delimiter = '|',
             value = {
                 "prometheus-alerts.yml | rate( | rat( | " + CHECK_RULES,
-                "systemd/rtm-locks.service | ProtectHome= | ProtectHouse= | systemd-analyze verify --recursive-errors=no \"$1\"",
+                "systemd/rtm-locks.service | ProtectHome= | ProtectHouse= | " + CHECK_UNIT,
                 "docker/compose.yaml | mem_limit | memory_limit | docker-compose -f \"$1\" --project-directory . config --quiet",
                 "rtm-locks.1 | .SH | .SHH | groff -man -ww -z \"$1\""
             })

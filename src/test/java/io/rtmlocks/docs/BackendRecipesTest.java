@@ -26,6 +26,7 @@ class BackendRecipesTest {
             "tickets.js", "createRemoteJWKSet",
             "documents.js", "export async function save(db",
             "storage.js", "export async function saveTitle",
+            "customers.js", "export function customerLogin",
             "login.js", "export function lockToken");
 
     private static final String SECRET = "0123456789012345678901234567890123456789";

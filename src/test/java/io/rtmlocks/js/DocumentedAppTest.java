@@ -324,6 +324,30 @@ class DocumentedAppTest {
             await service.stop();
             """;
 
+    private static final String BOOK = """
+            const { withBook, withChapter } = await import("./book.js");
+            const bob = await service.login("bob");
+            const book = { channel: "books", lockName: "atlas", create: true };
+            const reading = await bob.lock.acquireLock({ ...book, mode: "shared" });
+            await withChapter("atlas", "2", () => told.push("chapter beside Bob"));
+            const reordering = withBook("atlas", () => told.push("book"));
+            await service.advance(1000);
+            told.push("Bob is done");
+            await bob.lock.releaseLock(reading);
+            await reordering;
+            const whole = await bob.lock.acquireLock(book);
+            const untilLost = ({ signal }) => new Promise((resolve) => (told.push("chapter"), (signal.onabort = resolve)));
+            const editing = withChapter("atlas", "1", untilLost).catch(() => told.push("lost"));
+            await service.advance(1000);
+            told.push("Bob is done");
+            await bob.lock.releaseLock(whole);
+            await service.advance(1000);
+            await service.revoke(book);
+            await editing;
+            assert.deepEqual(told, ["chapter beside Bob", "Bob is done", "book", "Bob is done", "chapter", "lost"]);
+            await service.stop();
+            """;
+
     private static final String STORAGE = """
             const { followSlides, goToSlide } = await import("./slides.js");
             const { vote } = await import("./votes.js");
@@ -454,6 +478,11 @@ class DocumentedAppTest {
     @Test
     void locks_areSharedByReaders_andTakenTogether() throws Exception {
         assertPasses(PAGE + SHARED);
+    }
+
+    @Test
+    void book_excludesItsChapters_whichDoNotExcludeEachOther() throws Exception {
+        assertPasses(PAGE + BOOK);
     }
 
     @Test

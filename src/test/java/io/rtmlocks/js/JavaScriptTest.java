@@ -48,6 +48,7 @@ class JavaScriptTest {
     @Test
     void sdkTypes_areValid(@TempDir Path directory) throws Exception {
         List<Path> sources = new ArrayList<>(filesUnder(SDK, ".js", ".d.ts"));
+        sources.addAll(filesUnder(Path.of("src/main/python/rtm_locks"), ".js"));
         sources.add(Files.writeString(directory.resolve("peers.d.ts"), PEERS));
 
         NodeRuntime.Outcome outcome =

@@ -15,8 +15,8 @@ import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.JksOptions;
 import io.vertx.core.net.NetClient;
-import io.vertx.core.net.PfxOptions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -159,9 +159,9 @@ class OutboundClientTest {
     @Test
     void handshake_hasTheNameOfTheServer_andTheClientCertificateOfJava() throws Exception {
         TestCertificate certificate = new TestCertificate(directory, "shop.example");
-        PfxOptions keys = certificate.credentials().keyStoreOptions();
+        JksOptions keys = certificate.credentials().keyStoreOptions();
         Path keyStore =
-                Files.write(directory.resolve("keys.p12"), keys.getValue().getBytes());
+                Files.write(directory.resolve("keys.jks"), keys.getValue().getBytes());
         HttpServerOptions options = new HttpServerOptions()
                 .setSsl(true)
                 .setSni(true)

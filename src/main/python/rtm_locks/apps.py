@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reports missing settings when the project starts."""
+
+from __future__ import annotations
+
+from django.apps import AppConfig
+from django.conf import settings
+from django.core import checks
+
+SECRET_BYTES_MIN = 32
+
+
+def check_settings(**_: object) -> list[checks.Error]:
+    errors = []
+    if not getattr(settings, "RTM_LOCKS_URL", "").startswith(("http://", "https://")):
+        errors.append(
+            checks.Error('Set RTM_LOCKS_URL to the URL of the lock service, such as "http://localhost:8080".', id="rtm_locks.E001")
+        )
+    if len((getattr(settings, "RTM_LOCKS_SECRET", None) or "").encode()) < SECRET_BYTES_MIN:
+        message = f"Set RTM_LOCKS_SECRET to the service's auth.hmacSecret, which has at least {SECRET_BYTES_MIN} bytes."
+        errors.append(checks.Error(message, id="rtm_locks.E002"))
+    return errors
+
+
+class RtmLocksConfig(AppConfig):
+    name = "rtm_locks"
+
+    def ready(self) -> None:
+        checks.register(check_settings)

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Login tokens for the lock service, and the one request that Django sends to it."""
+
+from __future__ import annotations
+
+import base64
+import hmac
+import json
+import time
+from http import HTTPStatus
+from http.client import HTTPException
+from typing import TYPE_CHECKING
+from urllib.error import HTTPError
+from urllib.parse import quote, urlencode
+from urllib.request import Request, urlopen
+
+from django.conf import settings
+
+if TYPE_CHECKING:
+    from django.contrib.auth.base_user import AbstractBaseUser
+
+TOKEN_SECONDS = 600
+TIMEOUT_SECONDS = 5
+
+
+class ServiceError(Exception):
+    """The service has given no answer, or has refused the request."""
+
+    def __init__(self, message: str, *, is_down: bool) -> None:
+        super().__init__(message)
+        self.is_down = is_down
+
+
+def _encode(data: bytes) -> str:
+    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
+
+
+def login_token(user: AbstractBaseUser, allow: list[str]) -> str:
+    now = int(time.time())
+    name = getattr(user, "get_full_name", user.get_username)()
+    claims = {"sub": str(user.get_username()), "name": name, "iat": now, "exp": now + TOKEN_SECONDS, "allow": allow}
+    content = ".".join(_encode(json.dumps(part, default=str).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
+    return f"{content}.{_encode(hmac.digest(settings.RTM_LOCKS_SECRET.encode(), content.encode(), 'sha256'))}"
+
+
+def other_owners(user: AbstractBaseUser, channel: str, only: str | None = None) -> dict[str, str]:
+    """Returns, by lock name, the display names of the other users who hold a lock of the channel exclusively."""
+    base = getattr(settings, "RTM_LOCKS_INTERNAL_URL", settings.RTM_LOCKS_URL).rstrip("/")
+    url = f"{base}/v1/channels/{quote(channel, safe='')}/locks" + (f"?{urlencode({'name': only})}" if only else "")
+    request = Request(url, headers={"Authorization": f"Bearer {login_token(user, [f'{channel}=get'])}"})
+    try:
+        with urlopen(request, timeout=TIMEOUT_SECONDS) as response:
+            locks = json.load(response)["locks"]
+    except HTTPError as error:
+        with error:
+            is_down = error.code >= HTTPStatus.INTERNAL_SERVER_ERROR or error.code == HTTPStatus.TOO_MANY_REQUESTS
+            raise ServiceError(f"{url}: status {error.code}: {error.read(500)!r}", is_down=is_down) from error
+    except (OSError, HTTPException) as error:
+        raise ServiceError(f"{url}: {error}", is_down=True) from error
+    except (ValueError, KeyError, TypeError) as error:
+        raise ServiceError(f"{url}: the response is not that of a lock service", is_down=False) from error
+    taken = [lock for lock in locks if lock["owner"] not in ("", str(user.get_username())) and lock.get("mode") != "shared"]
+    return {lock["lockName"]: lock.get("profile", {}).get("name") or lock["owner"] for lock in taken}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Loads the elements from the lock service without holding up the page, and tells them about the widgets of the Django admin. */
+{
+  /** @typedef {{ value: string, text: string }} Choice */
+
+  /**
+   * The adapter for `filter_horizontal` and `filter_vertical`, whose value is the content of the second list.
+   * @param {Element} box
+   * @returns {import("../../../../js/elements.js").Widget<string[]> | undefined}
+   */
+  const twoLists = (box) => {
+    const { SelectBox, SelectFilter } = /** @type {any} */ (window);
+    const field = box.querySelector(".selector-chosen select");
+    if (!field || !SelectBox?.cache[field.id]) return undefined;
+    const id = field.id.replace(/_to$/, "");
+    const label = document.querySelector(`label[for="${id}"], label[for="${id}_from"]`) ?? box.closest("fieldset")?.querySelector("legend");
+    field.ariaLabel ??= label?.textContent ?? null;
+    /** @type {(side: string) => Choice[]} */
+    const choicesIn = (side) => SelectBox.cache[`${id}_${side}`];
+    const all = () => [...choicesIn("from"), ...choicesIn("to")];
+    return {
+      field,
+      read: () => choicesIn("to").map(({ value }) => value).sort(),
+      text: () => choicesIn("to").map(({ text }) => text).join(", "),
+      canWrite: (values) => values.every((value) => all().some((choice) => choice.value === value)),
+      write(values) {
+        const choices = all().map((choice) => ({ ...choice, displayed: 1 }));
+        for (const side of ["from", "to"]) {
+          SelectBox.cache[`${id}_${side}`] = choices.filter(({ value }) => values.includes(value) === (side === "to"));
+          SelectBox.redisplay(`${id}_${side}`);
+        }
+        SelectFilter.refresh_icons(id);
+      },
+      onEdit: (listener) => new MutationObserver(listener).observe(field, { childList: true }),
+    };
+  };
+
+  /** Takes the place of the bar, whose script comes from the service. */
+  const showOutage = () => {
+    for (const element of document.querySelectorAll("rtm-lock")) {
+      const consequence = element.matches("[fail-open], [warn-only]")
+        ? "You can still save, unless somebody else saves first."
+        : "Saving may fail until it is back.";
+      const textContent = `The lock service cannot be reached. ${consequence}`;
+      element.prepend(Object.assign(document.createElement("p"), { className: "rtm-lock-outage", role: "alert", textContent }));
+    }
+  };
+
+  for (const button of document.querySelectorAll("rtm-lock [name=_saveasnew]")) button.setAttribute("data-rtm-ignore", "");
+  import(`${document.currentScript?.dataset.service}/sdk/dist/elements.min.js`)
+    .then(({ addWidget }) => addWidget(".selector", twoLists), showOutage);
+}

@@ -1,0 +1,280 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The checks of the package against a real node, without a browser. A lease stands for a user who is editing."""
+
+import base64
+import json
+import logging
+import re
+from contextlib import contextmanager
+from unittest.mock import patch
+from urllib.request import Request, urlopen
+
+from django.conf import settings
+from django.contrib.admin.utils import quote
+from django.contrib.auth.models import Permission, User
+from django.core.checks import run_checks
+from django.test import TestCase, override_settings
+from rtm_locks.records import channel_of, lock_name_of
+from rtm_locks.service import login_token
+
+from .admin import ProductAdmin
+from .models import Document, Maker, Product, Tag
+
+LIST = "/admin/shop/product/"
+STALE = "has been changed since you opened it"
+TAKEN = "bob is editing “Lamp”"
+# Nothing can listen on this port.
+service_is_down = override_settings(RTM_LOCKS_INTERNAL_URL="http://127.0.0.1:0")
+logging.disable(logging.WARNING)
+
+
+@contextmanager
+def edited_by(name, record, **more):
+    url = f"{settings.RTM_LOCKS_URL}/v1/channels/{channel_of(type(record))}/leases"
+    headers = {"Authorization": f"Bearer {login_token(User(username=name), ['*=*'])}", "Content-Type": "application/json"}
+    body = {"lockName": lock_name_of(record.pk), "seconds": 300, "create": True, **more}
+    with urlopen(Request(url, json.dumps(body).encode(), headers)) as response:
+        lease = json.load(response)["id"]
+    try:
+        yield
+    finally:
+        urlopen(Request(f"{url}/{lease}", headers=headers, method="DELETE")).close()
+
+
+def versions_in(response):
+    return dict(re.findall(r'name="(lock_version[^"]*)" value="([^"]*)"', response.content.decode()))
+
+
+class ShopTest(TestCase):
+    @classmethod
+    def setUpTestData(cls):
+        cls.alice = User.objects.create_superuser("alice")
+        cls.maker = Maker.objects.create(name="Acme")
+        cls.lamp, cls.desk = (Product.objects.create(name=name, maker=cls.maker) for name in ("Lamp", "Desk"))
+        cls.red = cls.lamp.variant_set.create(name="Red")
+        cls.url = f"{LIST}{cls.lamp.pk}/change/"
+
+    def setUp(self):
+        self.client.force_login(self.alice)
+
+    def sign_in_with(self, *codenames):
+        user = User.objects.create_user("-".join(codenames), is_staff=True)
+        user.user_permissions.set(Permission.objects.filter(codename__in=codenames))
+        self.client.force_login(user)
+
+    def open_form(self):
+        row = {"TOTAL_FORMS": 1, "INITIAL_FORMS": 1, "0-id": self.red.pk, "0-product": self.lamp.pk, "0-name": "Red"}
+        inline = {f"variant_set-{name}": value for name, value in row.items()}
+        return {**versions_in(self.client.get(self.url)), "name": "By Alice", "price": 1, **inline}
+
+    def assert_names(self, *names):
+        self.assertEqual([product.name for product in Product.objects.all()], list(names))
+
+    def assert_prices(self, *prices):
+        self.assertEqual([product.price for product in Product.objects.all()], list(prices))
+
+
+class ChangeFormTest(ShopTest):
+    def test_owner_saves(self):
+        with edited_by("alice", self.lamp):
+            self.client.post(self.url, self.open_form())
+        self.assert_names("By Alice", "Desk")
+
+    def test_another_owner_refuses_the_save_and_the_text_stays(self):
+        with edited_by("bob", self.lamp):
+            response = self.client.post(self.url, self.open_form())
+        self.assertContains(response, TAKEN)
+        self.assertContains(response, 'value="By Alice"')
+        self.assert_names("Lamp", "Desk")
+
+    def test_any_change_of_what_the_form_shows_makes_it_stale(self):
+        changes = {
+            "column": lambda: Product.objects.update(price=2),
+            "empty column": lambda: Product.objects.update(maker=None),
+            "file": lambda: Product.objects.update(leaflet="other.pdf"),
+            "many to many": lambda: self.lamp.tags.add(Tag.objects.create(name="sale")),
+            "inline row": lambda: self.lamp.variant_set.update(name="Blue"),
+            "new inline row": lambda: self.lamp.variant_set.create(name="Green"),
+        }
+        for name, change in changes.items():
+            with self.subTest(name):
+                form = self.open_form()
+                change()
+                self.assertContains(self.client.post(self.url, form), STALE)
+        self.assert_names("Lamp", "Desk")
+
+    def test_stale_form_is_refused_again(self):
+        form = self.open_form()
+        Product.objects.update(price=2)
+        again = {**form, **versions_in(self.client.post(self.url, form))}
+        self.assertContains(self.client.post(self.url, again), STALE)
+
+    def test_form_without_a_version_is_refused(self):
+        self.assertContains(self.client.post(self.url, {**self.open_form(), "lock_version": ""}), STALE)
+
+    def test_change_outside_the_form_is_no_conflict(self):
+        form = self.open_form()
+        Product.objects.update(views=7)
+        self.client.post(self.url, form)
+        self.assertEqual(Product.objects.get(name="By Alice").views, 7)
+
+    def test_inline_row_that_somebody_edits_elsewhere_cannot_be_changed(self):
+        with edited_by("bob", self.red):
+            self.assertContains(self.client.post(self.url, {**self.open_form(), "variant_set-0-DELETE": "on"}), "bob is editing")
+            self.client.post(self.url, self.open_form())
+        self.assert_names("By Alice", "Desk")
+
+    def test_save_as_new_needs_no_lock(self):
+        form = {**self.open_form(), "_saveasnew": "1", "lock_version": ""}
+        with edited_by("bob", self.lamp), service_is_down:
+            self.client.post(self.url, form)
+        self.assert_names("Lamp", "Desk", "By Alice")
+
+    def test_proxy_model_has_the_same_lock(self):
+        url = f"/admin/shop/offer/{self.lamp.pk}/change/"
+        with edited_by("bob", self.lamp):
+            self.assertContains(self.client.post(url, {**versions_in(self.client.get(url)), "name": "New"}), TAKEN)
+
+    def test_any_key_can_be_locked(self):
+        for key in ("..", "_admin", 'a/*=revoke,"<b>', "ü" * 300):
+            with self.subTest(key), edited_by("bob", document := Document.objects.create(key=key, title="Old")):
+                url = f"/admin/shop/document/{quote(key)}/change/"
+                form = {**versions_in(self.client.get(url)), "key": key, "title": "New"}
+                self.assertContains(self.client.post(url, form), "bob is editing")
+                self.assertEqual(Document.objects.get(pk=document.pk).title, "Old")
+
+
+class ModeTest(ShopTest):
+    def test_outage_refuses_saves(self):
+        with service_is_down:
+            self.assertContains(self.client.post(self.url, self.open_form()), "cannot be reached")
+
+    @patch.object(ProductAdmin, "lock_fail_open", True)
+    def test_fail_open_leaves_it_to_the_version(self):
+        form = self.open_form()
+        with service_is_down:
+            self.client.post(self.url, form)
+            self.assertContains(self.client.post(self.url, {**form, "name": "Stale"}), STALE)
+        self.assert_names("By Alice", "Desk")
+
+    @patch.object(ProductAdmin, "lock_fail_open", True)
+    def test_wrong_secret_is_no_outage(self):
+        with override_settings(RTM_LOCKS_SECRET="x" * 32):
+            self.assertContains(self.client.post(self.url, self.open_form()), "has refused the check")
+
+    @patch.object(ProductAdmin, "lock_warn_only", True)
+    def test_warn_only_lets_the_first_save_win(self):
+        form = self.open_form()
+        with edited_by("bob", self.lamp):
+            self.client.post(self.url, form)
+            self.assertContains(self.client.post(self.url, {**form, "name": "Second"}), STALE)
+        self.assert_names("By Alice", "Desk")
+
+    def test_user_who_only_warns_blocks_nobody(self):
+        with edited_by("bob", self.lamp, mode="shared"):
+            self.client.post(self.url, self.open_form())
+        self.assert_names("By Alice", "Desk")
+
+    def test_missing_settings_are_reported(self):
+        with override_settings(RTM_LOCKS_URL="localhost:8080", RTM_LOCKS_SECRET=None):
+            self.assertEqual([error.id for error in run_checks()], ["rtm_locks.E001", "rtm_locks.E002"])
+
+
+class RightsTest(ShopTest):
+    def rights_from(self, url):
+        payload = self.client.get(f"{url}?lock-token=").content.split(b".")[1]
+        return json.loads(base64.urlsafe_b64decode(payload + b"=="))["allow"]
+
+    def test_take_over_needs_the_permission_to_delete(self):
+        watch, lock = "shop.product=subscribe,get", f"shop.product/{self.lamp.pk}=set,acquire,release"
+        self.assertEqual(self.rights_from(self.url), [watch, f"{lock},revoke"])
+        self.sign_in_with("change_product")
+        self.assertEqual(self.rights_from(self.url), [watch, lock])
+        self.assertNotContains(self.client.get(self.url), "take-over")
+
+    def test_viewer_only_watches(self):
+        self.sign_in_with("view_product")
+        self.assertEqual(self.rights_from(LIST), ["shop.product=subscribe,get"])
+        response = self.client.get(f"{self.url}?lock-token=")
+        self.assertContains(response, "<html")
+        self.assertNotContains(response, "<rtm-lock")
+
+    def test_others_get_no_token(self):
+        self.sign_in_with("view_maker")
+        for url in (LIST, self.url, f"{LIST}{self.lamp.pk}/delete/"):
+            self.assertEqual(self.client.get(f"{url}?lock-token=").status_code, 403)
+
+
+class OtherWritesTest(ShopTest):
+    def open_list(self, *prices):
+        rows = {
+            "TOTAL_FORMS": 2,
+            "INITIAL_FORMS": 2,
+            "0-id": self.lamp.pk,
+            "1-id": self.desk.pk,
+            "0-price": prices[0],
+            "1-price": prices[1],
+        }
+        return {**versions_in(self.client.get(LIST)), **{f"form-{name}": value for name, value in rows.items()}, "_save": "1"}
+
+    def act(self, action, *selected, **more):
+        return self.client.post(LIST, {"action": action, "_selected_action": [each.pk for each in selected], **more}, follow=True)
+
+    def test_list_saves_only_rows_that_nobody_else_edits(self):
+        with edited_by("bob", self.lamp):
+            self.assertContains(self.client.post(LIST, self.open_list("5.00", "6.00")), TAKEN)
+            self.client.post(LIST, self.open_list("1.00", "7.00"))
+        self.assert_prices(1, 7)
+
+    def test_stale_list_overwrites_nothing(self):
+        touched, untouched = self.open_list("5.00", "6.00"), self.open_list("1.00", "7.00")
+        Product.objects.filter(pk=self.lamp.pk).update(price=3)
+        refused = self.client.post(LIST, touched)
+        self.assertContains(refused, STALE)
+        self.assertContains(self.client.post(LIST, {**touched, **versions_in(refused)}), STALE)
+        self.client.post(LIST, untouched)
+        self.assert_prices(3, 7)
+
+    def test_action_is_refused_unless_it_only_reads(self):
+        with edited_by("bob", self.lamp):
+            self.assertContains(self.act("give_away", self.lamp, self.desk), TAKEN)
+            self.assertContains(self.act("delete_selected", self.lamp, post="yes"), TAKEN)
+            self.assertContains(self.act("export", self.lamp, self.desk), "Lamp, Desk")
+            self.assert_prices(1, 1)
+            self.act("give_away", self.desk, select_across="0")
+        self.assert_prices(1, 0)
+
+    def test_select_all_with_1000_rows(self):
+        Product.objects.bulk_create(Product(name=f"Chair {number}") for number in range(1000))
+        with edited_by("bob", Product.objects.last()):
+            self.assertContains(self.act("give_away", self.lamp, select_across="1"), "bob is editing “Chair 999”")
+        with edited_by("alice", self.lamp):
+            self.act("give_away", self.lamp, select_across="1")
+            self.assertEqual(Product.objects.filter(price=0).count(), 1002)
+            self.act("delete_selected", self.lamp, select_across="1", post="yes")
+        self.assert_names()
+
+    def test_only_the_owner_deletes(self):
+        urls = [f"{LIST}{self.lamp.pk}/delete/", f"/admin/shop/maker/{self.maker.pk}/delete/"]
+        with edited_by("bob", self.lamp):
+            for url in urls:
+                self.assertContains(self.client.post(url, {"post": "yes"}, follow=True), TAKEN)
+        with edited_by("alice", self.lamp):
+            self.client.post(urls[0], {"post": "yes"})
+        self.assert_names("Desk")
+
+
+class PlainViewTest(ShopTest):
+    """The view and the template are those of the guide."""
+
+    def test_view_refuses_other_users_and_stale_forms(self):
+        document = Document.objects.create(key="minutes", title="Old")
+        page = self.client.get("/documents/minutes")
+        self.assertContains(page, '<rtm-lock  channel="shop.document" name="minutes" take-over="" token-url="?lock-token=">')
+        self.assertRegex(self.client.get("/documents/minutes?lock-token=").content, rb"^[\w-]+\.[\w-]+\.[\w-]+$")
+        form = {**versions_in(page), "title": "New"}
+        with edited_by("bob", document):
+            self.assertContains(self.client.post("/documents/minutes", form), "bob is editing")
+        self.assertEqual(self.client.post("/documents/minutes", form).status_code, 302)
+        self.assertContains(self.client.post("/documents/minutes", {**form, "title": "Stale"}), STALE)
+        self.assertEqual(Document.objects.get().title, "New")
