@@ -31,6 +31,7 @@
         }
         SelectFilter.refresh_icons(id);
       },
+      setReadOnly: (isReadOnly) => box.toggleAttribute("inert", isReadOnly),
       onEdit: (listener) => new MutationObserver(listener).observe(field, { childList: true }),
     };
   };
