@@ -23,6 +23,7 @@ USER 10001
 
 # Clients connect from outside the container. The management port stays on 127.0.0.1, where the health check uses it.
 ENV RTM_HTTP_HOST=0.0.0.0 \
+    LANG=C.UTF-8 \
     PATH=/opt/rtm-locks/bin:/opt/rtm-locks/runtime/bin:$PATH
 EXPOSE 8080
 

@@ -154,7 +154,7 @@ test("view_withFailOpen_letsEverybodyEditDuringAnOutage_butNotAfterARefusal", as
   const { open, service, advance } = pagesIn(context);
   const [alice, bob, refused] = [await open("alice"), await open("bob"), await open("carol", { lockName: "8", create: false })];
   const view = (page, text) => page.view({ modes: { failOpen: true }, outage: text && { text }, wasEditable: true });
-  assert.deepEqual(view(alice, "unreachable").warnings, [{ text: "unlocked" }]);
+  assert.deepEqual([alice, bob].map((page) => view(page, "unreachable").editable), [true, true]);
   assert.deepEqual([view(refused, "unreachable").editable, view(bob, "tokenFailed").editable], [false, false]);
   for (const userId of ["alice", "bob"]) await service.disconnect(userId);
   await advance(60_000);

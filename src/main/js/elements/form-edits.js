@@ -86,6 +86,9 @@ export function createFormEdits(host, drafts, rendering, { isFromCache, isFromHi
     return jsonOf(widget) !== ((!isOneOfSeveral && rendering.defaults.get(name)) || JSON.stringify(fields.flatMap(defaultsOf)));
   };
 
+  const hasEditsThatCannotBeKept = () => hasUnknownEdits || parts.some(({ widget }) => touched.has(widget) && !jsonOf(widget))
+    || fieldsOf(host).some((field) => isSecret(field) && `${valuesOf(field)}` !== `${defaultsOf(field)}`);
+
   /** @param {Part} part @returns {FieldDraft[]} none if it cannot be read */
   const draftsOf = ({ widget, key, kind, label }) => safely(() => {
     const value = widget.read();
@@ -195,10 +198,11 @@ export function createFormEdits(host, drafts, rendering, { isFromCache, isFromHi
       backUp();
     },
 
+    /** Whether the user has changed anything. */
+    exist: () => parts.some(isEdited) || hasEditsThatCannotBeKept(),
+
     /** Whether the next page will have all that the user has entered. */
-    areKept: () => (drafts.isStored() || !parts.some(isEdited)) && !hasUnknownEdits
-      && !parts.some(({ widget }) => touched.has(widget) && !jsonOf(widget))
-      && !fieldsOf(host).some((field) => isSecret(field) && `${valuesOf(field)}` !== `${defaultsOf(field)}`),
+    areKept: () => (drafts.isStored() || !parts.some(isEdited)) && !hasEditsThatCannotBeKept(),
 
     /** The names of the fields that a browser would restore. */
     changedNames: () => [...groupByName(fieldsOf(host).filter((field) => isVisible(field) && !isSecret(field)))]

@@ -116,6 +116,8 @@ export class RtmLockElement extends BaseElement {
       && this.#onActivity(target, type === "input" || type === "change");
     for (const type of ["input", "change", "keydown", "pointerdown"])
       this.getRootNode().addEventListener(type, onEvent, { capture: true, signal });
+    // A date picker sets the value without an event, and then focuses the field.
+    this.addEventListener("focusin", (event) => this.state === "reading" && this.#form?.edits.exist() && onEvent(event), { signal });
     document.addEventListener("DOMContentLoaded", () => this.render(), { signal });
     document.addEventListener("visibilitychange", () => this.#form?.edits.backUp(), { signal });
     addEventListener("pagehide", () => this.#onLeft(), { signal });
@@ -188,13 +190,12 @@ export class RtmLockElement extends BaseElement {
     this.#readOnly?.apply(!editable, parts, [...changes, ...this.#observer.takeRecords()]);
     this.#observer.takeRecords();
     edits?.update(parts, { state, editable });
-    this.#view = formView({ ...situation, ...this.#news, mayLoseEdits: state === "stale" && !edits?.areKept() });
+    this.#view = formView({ ...situation, failure: this.#news.failure, mayLoseEdits: state === "stale" && !edits?.areKept() });
     this.#bar.show(this.#view, lock && edits && state !== "stale" ? edits.offers(lock.handle.state, this.#view) : []);
     this.reflect(state);
     const { releaseAt } = this.#view;
     clearTimeout(this.#releaseTimer);
-    // The next page of a form that is being replaced takes the lock along.
-    if (releaseAt && form && !form.isReplaced) this.#releaseTimer = setTimeout(() => lock?.handle.release(), releaseAt - Date.now());
+    if (releaseAt && form) this.#releaseTimer = setTimeout(() => lock?.handle.release(), releaseAt - Date.now());
   }
 
   /** @returns {import("./view.js").Situation} */
@@ -313,7 +314,7 @@ export class RtmLockElement extends BaseElement {
   #onActivity(where, isChange) {
     if (!this.editable) return;
     this.#form?.edits.onActivity(where, isChange);
-    if (isChange || this.#lock?.handle.status !== "idle") this.#lock?.handle.touch();
+    if (this.#lock?.handle.status !== "idle" || this.#form?.edits.exist()) this.#lock?.handle.touch();
   }
 
   /** @param {Line | undefined} failure */
@@ -367,8 +368,9 @@ export class RtmLockElement extends BaseElement {
     edits.keep();
     if (!edits.areKept() && this.#news.failure?.text !== "noStorage") return this.#report({ text: "noStorage" });
     if (!this.dispatchEvent(new CustomEvent("rtm-lock-reload", { bubbles: true, cancelable: true }))) return;
-    this.#form.isReplaced = true;
-    clearTimeout(this.#releaseTimer);
+    // The next page takes the lock along, so it gets time to load.
+    Object.assign(this.#form, { isReplaced: true, hasClaimed: true, staleSince: Date.now() });
+    this.render();
     // Unlike `reload`, this does not repeat a POST. With a fragment, it would only scroll.
     location.replace(location.href.split("#")[0]);
   }

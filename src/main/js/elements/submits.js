@@ -15,6 +15,9 @@ function addTicket(url, request, ticket) {
   return [address.href, request];
 }
 
+/** @param {SubmitEvent | undefined} event */
+const needsNoLock = (event) => !!event?.submitter?.closest("[data-rtm-ignore]");
+
 /**
  * @param {HTMLElement} host
  * @param {(source: Element) => Promise<string | undefined>} getTicket if the form must not be saved, it tells the user why, and has none;
@@ -52,7 +55,7 @@ export function guardSubmits(host, getTicket, signal) {
 
   listen("submit", (/** @type {SubmitEvent} */ event, form) => {
     const { submitter } = event;
-    if (passing || submitter?.closest("[data-rtm-ignore]")) return;
+    if (passing || needsNoLock(event)) return;
     event.preventDefault();
     event.stopImmediatePropagation();
     withTicket(form, (value) => {
@@ -64,7 +67,7 @@ export function guardSubmits(host, getTicket, signal) {
 
   // htmx 4 lets a listener replace the function that sends a request.
   listen("htmx:before:request", ({ detail: { ctx } }, source) => {
-    if (ctx.request.method === "GET") return;
+    if (ctx.request.method === "GET" || needsNoLock(ctx.sourceEvent)) return;
     const { fetch: send } = ctx;
     const known = passing?.ticket;
     ctx.fetch = async (/** @type {string} */ url, /** @type {RequestInit} */ request) => {
@@ -79,8 +82,8 @@ export function guardSubmits(host, getTicket, signal) {
   const heldBack = new WeakSet();
   // An app that asks for a confirmation calls `issueRequest` itself, so that is where the ticket is fetched.
   listen("htmx:confirm", (event, source) => {
-    const { verb, issueRequest } = event.detail;
-    if (passing || !verb || verb === "get") return;
+    const { verb, issueRequest, triggeringEvent } = event.detail;
+    if (passing || !verb || verb === "get" || needsNoLock(triggeringEvent)) return;
     heldBack.add(event);
     event.detail.issueRequest = (/** @type {boolean} */ isConfirmed) => withTicket(source, () => issueRequest(isConfirmed));
   });

@@ -47,7 +47,7 @@ export const ACTIONS = /** @type {const} */ ([
 
 /** A stale form keeps the lock only until it can know whether the former owner is waiting again. */
 const STALE_HOLD_MS = 3000;
-/** If so, or if the user has asked for this turn, there is time to load the latest version: a release would undo a take-over or hand-over. */
+/** Time to load the latest version, where a release would undo a take-over or a hand-over. */
 const STALE_TURN_MS = 20_000;
 
 /** @type {Record<NonNullable<HandleState["endCause"]>, TextName>} */
@@ -95,7 +95,7 @@ function whileOnlyWarning(situation) {
 
 /** @param {Situation} situation @param {HandleState} handle */
 function whileHeld(situation, handle) {
-  const { freshness, outage, confirming, modes } = situation;
+  const { freshness, outage, confirming } = situation;
   const { endCause, endsAt } = handle;
   const isCurrent = freshness.status === "current" || (freshness.status === "checking" && freshness.isContinued);
   const shown = isCurrent
@@ -110,7 +110,7 @@ function whileHeld(situation, handle) {
   }
   if (endCause) shown.warnings.push({ text: END_WARNINGS[endCause] });
   if (endCause === "IDLE") shown.actions.push("keepEditing");
-  if (outage) shown.warnings.push({ text: modes?.failOpen ? "unlocked" : "offline" });
+  if (outage) shown.warnings.push({ text: "offline" });
   // The countdown ends when the form can no longer be saved.
   return { ...shown, endsAt: endsAt && endCause !== "IDLE" ? endsAt - NO_TICKET_MS : endsAt };
 }
@@ -147,7 +147,6 @@ function withoutLock(situation) {
   const { handle, outage, modes } = situation;
   const isReading = !!modes?.lockOnEdit && handle?.status === "idle" && !handle.lost && !handle.error;
   const actions = /** @type {Action[]} */ (handle?.status === "idle" && !isReading ? ["retry"] : []);
-  if (modes?.failOpen && isDown(situation)) return view("unlocked", { text: "unlocked" }, { editable: true });
   if (handle?.error && handle.status !== "waiting") return view("error", { text: "refused", reason: handle.error.message }, { actions });
   if (outage) return view("error", outage, { actions });
   if (handle?.status === "waiting") return whileWaiting(situation, handle);
@@ -161,6 +160,7 @@ function mainView(situation) {
   const { freshness, modes, handle } = situation;
   if (freshness.status === "stale") return whileStale(situation);
   if (modes?.warnOnly) return whileOnlyWarning(situation);
+  if (modes?.failOpen && isDown(situation)) return view("unlocked", { text: "unlocked" }, { editable: true });
   return handle?.grant ? whileHeld(situation, handle) : withoutLock(situation);
 }
 

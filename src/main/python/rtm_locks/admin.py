@@ -11,7 +11,7 @@ from django.contrib import admin, messages
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
 from django.contrib.admin.options import TO_FIELD_VAR
 from django.contrib.admin.utils import NestedObjects, flatten_fieldsets, unquote
-from django.db import router, transaction
+from django.db import transaction
 from django.forms import BooleanField
 from django.http import HttpResponseRedirect
 from django.template.response import TemplateResponse
@@ -21,7 +21,7 @@ from django.utils.translation import gettext_lazy
 from .checks import Refused, check_not_locked
 from .forms import TOKEN_PARAMETER, FormLock, hidden_field, script_tag, token_response
 from .formsets import guarded, row_version_field
-from .records import channel_of, lock_name_of, values_of, version_of
+from .records import channel_of, database_of, lock_name_of, values_of, version_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -33,6 +33,8 @@ if TYPE_CHECKING:
 
 # The attribute of a request that carries a refusal from `changeform_view` to `get_form`.
 REFUSAL = "_rtm_locks_refusal"
+# The change form, the list and the confirmation of a deletion each have one of these in their context.
+PAGES = {"adminform", "cl", "deleted_objects"}
 
 
 class LockMixin(admin.ModelAdmin):
@@ -52,9 +54,15 @@ class LockMixin(admin.ModelAdmin):
         values = values_of(obj, names)
         for formset, inline in self.get_formsets_with_inlines(request, obj):
             if inline.has_change_permission(request, obj):
-                rows = formset(instance=obj, queryset=inline.get_queryset(request)).get_queryset()
+                rows = formset(**self._unbound_formset_kwargs(request, obj, inline)).get_queryset().using(obj._state.db)
                 values.append(sorted((values_of(row, formset.form.base_fields) for row in rows), key=lambda row: str(row[0])))
         return values
+
+    def _unbound_formset_kwargs(self, request: HttpRequest, obj: Model, inline: Any) -> dict[str, Any]:
+        if not hasattr(self, "get_formset_kwargs"):  # Django 3.2
+            return {"instance": obj, "queryset": inline.get_queryset(request)}
+        kwargs = self.get_formset_kwargs(request, obj, inline, "version")
+        return {name: value for name, value in kwargs.items() if name not in ("data", "files", "save_as_new")}
 
     # The change form
 
@@ -73,11 +81,12 @@ class LockMixin(admin.ModelAdmin):
             lock.version = version_of(self.get_lock_values(request, record))
             return _with_lock(view(), lock)
 
-        def stored_version(_: Model) -> str | None:
-            stored = self._find(request, object_id)
-            return None if stored is None else version_of(self.get_lock_values(request, stored))
+        def stored_version(locked: Model) -> str:
+            # The admin's own queryset may add what its methods need, but it may also read from a replica that lags.
+            found = self._find(request, object_id)
+            return version_of(self.get_lock_values(request, found if found and found._state.db == locked._state.db else locked))
 
-        with transaction.atomic(using=router.db_for_write(self.model)):
+        with transaction.atomic(using=database_of(record)):
             setattr(request, REFUSAL, lock.refusal(stored_version))
             return _with_lock(view(), lock)
 
@@ -85,6 +94,12 @@ class LockMixin(admin.ModelAdmin):
         form: type[ModelForm] = super().get_form(request, obj, change=change, **kwargs)
         refusal = getattr(request, REFUSAL, None)
         return _refusing(form, refusal) if refusal else form
+
+    def save_form(self, request: HttpRequest, form: ModelForm, change: bool) -> Model:
+        """For an admin whose own `get_form` does not call `super`."""
+        if refusal := getattr(request, REFUSAL, None):
+            raise Refused(refusal)
+        return super().save_form(request, form, change)
 
     def get_formsets_with_inlines(self, request: HttpRequest, obj: Model | None = None) -> Iterator[tuple[type[BaseModelFormSet], Any]]:
         for formset, inline in super().get_formsets_with_inlines(request, obj):
@@ -97,9 +112,8 @@ class LockMixin(admin.ModelAdmin):
             return token
         view = partial(super().changelist_view, request, extra_context)
         if "_save" in request.POST:
-            view = transaction.atomic(using=router.db_for_write(self.model))(view)
-        response = view()
-        return _with_lock(response, None) if "cl" in (getattr(response, "context_data", None) or {}) else response
+            view = transaction.atomic(using=self.get_queryset(request).select_for_update().db)(view)
+        return _with_lock(view(), None)
 
     def get_list_display(self, request: HttpRequest) -> list[Any]:
         @admin.display(description=gettext_lazy("Editor"))
@@ -148,8 +162,10 @@ class LockMixin(admin.ModelAdmin):
         return _with_lock(view(), lock)
 
     def _with_cascade(self, records: Iterable[Model]) -> list[Model]:
-        collector = NestedObjects(using=router.db_for_write(self.model))
-        collector.collect(list(records))
+        if not (roots := list(records)):
+            return []
+        collector = NestedObjects(using=database_of(roots[0]))
+        collector.collect(roots)
         return [record for model, deleted in collector.model_objs.items() if not model._meta.auto_created for record in deleted]
 
     def _find(self, request: HttpRequest, object_id: str | None) -> Model | None:
@@ -186,7 +202,7 @@ def _refusing(form: type[ModelForm], refusal: str) -> type[ModelForm]:
 
 def _with_lock(response: HttpResponse, lock: FormLock | None) -> HttpResponse:
     """Extends whichever template the admin has chosen, so that a project's own templates keep working."""
-    if isinstance(response, TemplateResponse) and not response.is_rendered:
+    if isinstance(response, TemplateResponse) and PAGES.intersection(response.context_data or ()):
         base = response.resolve_template(response.template_name)
         response.context_data.update(rtm_locks_base=base, rtm_locks_script=script_tag(), rtm_lock=lock)
         response.template_name = "rtm_locks/admin_page.html"

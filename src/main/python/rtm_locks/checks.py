@@ -31,7 +31,9 @@ class Refused(PermissionDenied):
 
 def check_version(submitted: str | None, stored: str | None) -> None:
     if submitted is None or submitted != stored:
-        raise Refused(gettext("Nothing was saved, because this has been changed since you opened it. Load the latest version."))
+        raise Refused(
+            gettext("Nothing was saved, because this has been changed since you opened it. Open it again for the latest version.")
+        )
 
 
 def check_not_locked(request: HttpRequest, records: Iterable[Model], *, fail_open: bool = False) -> None:

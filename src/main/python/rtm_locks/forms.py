@@ -14,7 +14,7 @@ from django.templatetags.static import static
 from django.utils.html import format_html
 
 from .checks import VERSION_FIELD, Refused, check_not_locked, check_version
-from .records import channel_of, lock_name_of, select_for_update, values_of, version_of
+from .records import channel_of, database_of, lock_name_of, select_for_update, values_of, version_of
 from .service import login_token
 
 if TYPE_CHECKING:
@@ -42,7 +42,8 @@ def token_response(request: HttpRequest, model: type[Model], *rights: str) -> Ht
     """Answers a page that asks its own URL for a login token, so the permission checks of its view apply. None for other requests."""
     if request.method != "GET" or TOKEN_PARAMETER not in request.GET:
         return None
-    token = login_token(request.user, [f"{channel_of(model)}=subscribe,get", *rights])
+    # A page takes over the session of the previous one, and has to release its lock.
+    token = login_token(request.user, ["*=release", f"{channel_of(model)}=subscribe,get", *rights])
     return HttpResponse(token, content_type="text/plain", headers={"Cache-Control": "no-store", "X-Content-Type-Options": "nosniff"})
 
 
@@ -62,7 +63,7 @@ class FormLock:
     def token(self) -> HttpResponse | None:
         """The response that the view must return if the request asks for a login token."""
         model = self.record._meta.model
-        rights = "set,acquire,release,revoke" if self.take_over else "set,acquire,release"
+        rights = "set,acquire,revoke" if self.take_over else "set,acquire"
         return token_response(self.request, model, f"{channel_of(model)}/{lock_name_of(self.record.pk)}={rights}")
 
     @property
@@ -81,14 +82,14 @@ class FormLock:
     def version_field(self) -> SafeString:
         return hidden_field(VERSION_FIELD, self.version)
 
-    def refusal(self, version_of_stored: Callable[[Model], str | None]) -> str | None:
+    def refusal(self, version_of_stored: Callable[[Model], str]) -> str | None:
         """Checks a submission, and locks the row until the transaction ends. Returns why it must not be saved."""
         # With the stored version, a form that was refused as stale would be accepted at the second try.
         self.version = self.request.POST.get(VERSION_FIELD, "")
         try:
             if not self.warn_only:
                 check_not_locked(self.request, [self.record], fail_open=self.fail_open)
-            stored = select_for_update(self.record._meta.model, [self.record.pk]).get(self.record.pk)
+            stored = select_for_update(self.record._meta.model, database_of(self.record), [self.record.pk]).get(self.record.pk)
             check_version(self.version, None if stored is None else version_of_stored(stored))
         except Refused as refused:
             return str(refused)

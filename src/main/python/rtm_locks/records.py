@@ -6,6 +6,7 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+from datetime import datetime, timezone
 from typing import TYPE_CHECKING, Any
 
 from django.db import router
@@ -14,7 +15,7 @@ from django.utils.crypto import salted_hmac
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from django.db.models import Model
+    from django.db.models import Field, Model
 
 PLAIN_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,99}")
 
@@ -37,9 +38,16 @@ def values_of(record: Model, names: Collection[str]) -> list[object]:
     relations = [field for field in record._meta.many_to_many if field.name in names]
     return [
         str(record.pk),
-        *(None if field.value_from_object(record) is None else field.value_to_string(record) for field in columns),
-        *(sorted(str(other.pk) for other in field.value_from_object(record)) for field in relations),
+        *(_value_of(record, field) for field in columns),
+        *(sorted(str(other.pk) for other in getattr(record, field.name).using(record._state.db)) for field in relations),
     ]
+
+
+def _value_of(record: Model, field: Field) -> object:
+    value = field.value_from_object(record)
+    if isinstance(value, datetime) and value.tzinfo:
+        return value.astimezone(timezone.utc).isoformat()
+    return None if value is None else field.value_to_string(record)
 
 
 def version_of(values: list[object]) -> str:
@@ -47,7 +55,11 @@ def version_of(values: list[object]) -> str:
     return str(salted_hmac("rtm_locks.version", json.dumps(values, sort_keys=True, default=str), algorithm="sha256").hexdigest()[:32])
 
 
-def select_for_update(model: type[Model], pks: Iterable[Any]) -> dict[Any, Model]:
+def database_of(record: Model) -> str:
+    return str(router.db_for_write(record._meta.model, instance=record))
+
+
+def select_for_update(model: type[Model], database: str, pks: Iterable[Any]) -> dict[Any, Model]:
     """Locks the rows until the transaction ends, and returns the stored records by primary key."""
-    rows = model._base_manager.using(router.db_for_write(model)).select_for_update().filter(pk__in=pks).order_by("pk")
+    rows = model._base_manager.using(database).select_for_update().filter(pk__in=list(pks)).order_by("pk")
     return {record.pk: record for record in rows}

@@ -11,7 +11,9 @@ STATIC_URL = "/static/"
 MEDIA_ROOT = "media"
 USE_TZ = True
 DEFAULT_AUTO_FIELD = "django.db.models.AutoField"
-DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite3", "OPTIONS": {"timeout": 60}}}
+DATABASES = {
+    name: {"ENGINE": "django.db.backends.sqlite3", "NAME": f"{name}.db", "OPTIONS": {"timeout": 60}} for name in ("default", "other")
+}
 INSTALLED_APPS = [f"django.contrib.{name}" for name in ("admin", "auth", "contenttypes", "sessions", "messages", "staticfiles")]
 INSTALLED_APPS += ["shop", "rtm_locks"]
 MIDDLEWARE = [

@@ -13,8 +13,12 @@ from django.conf import settings
 from django.contrib.admin.utils import quote
 from django.contrib.auth.models import Permission, User
 from django.core.checks import run_checks
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.forms import modelform_factory
 from django.test import TestCase, override_settings
-from rtm_locks.records import channel_of, lock_name_of
+from django.utils import timezone
+from rtm_locks.admin import LockMixin
+from rtm_locks.records import channel_of, lock_name_of, values_of
 from rtm_locks.service import login_token
 
 from .admin import ProductAdmin
@@ -75,6 +79,8 @@ class ShopTest(TestCase):
 
 
 class ChangeFormTest(ShopTest):
+    databases = {"default", "other"}
+
     def test_owner_saves(self):
         with edited_by("alice", self.lamp):
             self.client.post(self.url, self.open_form())
@@ -129,6 +135,20 @@ class ChangeFormTest(ShopTest):
         with edited_by("bob", self.lamp), service_is_down:
             self.client.post(self.url, form)
         self.assert_names("Lamp", "Desk", "By Alice")
+
+    def test_admin_with_a_form_of_its_own_cannot_bypass_the_check(self):
+        form = self.open_form()
+        own = modelform_factory(Product, fields=["name"])
+        with patch.object(ProductAdmin, "get_form", lambda *_, **__: own), edited_by("bob", self.lamp):
+            self.assertEqual(self.client.post(self.url, form).status_code, 403)
+        self.assert_names("Lamp", "Desk")
+
+    def test_admin_of_another_database_saves(self):
+        Document.objects.using("other").create(key="minutes", title="Old")
+        url = "/admin/shop/document/minutes/change/"
+        with patch.object(LockMixin, "get_queryset", lambda *_: Document.objects.using("other")):
+            self.client.post(url, {**versions_in(self.client.get(url)), "key": "minutes", "title": "New"})
+        self.assertEqual(Document.objects.using("other").get().title, "New")
 
     def test_proxy_model_has_the_same_lock(self):
         url = f"/admin/shop/offer/{self.lamp.pk}/change/"
@@ -186,15 +206,15 @@ class RightsTest(ShopTest):
         return json.loads(base64.urlsafe_b64decode(payload + b"=="))["allow"]
 
     def test_take_over_needs_the_permission_to_delete(self):
-        watch, lock = "shop.product=subscribe,get", f"shop.product/{self.lamp.pk}=set,acquire,release"
-        self.assertEqual(self.rights_from(self.url), [watch, f"{lock},revoke"])
+        watch, lock = ["*=release", "shop.product=subscribe,get"], f"shop.product/{self.lamp.pk}=set,acquire"
+        self.assertEqual(self.rights_from(self.url), [*watch, f"{lock},revoke"])
         self.sign_in_with("change_product")
-        self.assertEqual(self.rights_from(self.url), [watch, lock])
+        self.assertEqual(self.rights_from(self.url), [*watch, lock])
         self.assertNotContains(self.client.get(self.url), "take-over")
 
     def test_viewer_only_watches(self):
         self.sign_in_with("view_product")
-        self.assertEqual(self.rights_from(LIST), ["shop.product=subscribe,get"])
+        self.assertEqual(self.rights_from(LIST), ["*=release", "shop.product=subscribe,get"])
         response = self.client.get(f"{self.url}?lock-token=")
         self.assertContains(response, "<html")
         self.assertNotContains(response, "<rtm-lock")
@@ -226,6 +246,12 @@ class OtherWritesTest(ShopTest):
             self.client.post(LIST, self.open_list("1.00", "7.00"))
         self.assert_prices(1, 7)
 
+    @patch.object(ProductAdmin, "list_display", ["id", "name"])
+    @patch.object(ProductAdmin, "list_editable", ["name"])
+    def test_list_names_a_record_as_it_is_stored(self):
+        with edited_by("bob", self.lamp):
+            self.assertContains(self.client.post(LIST, {**self.open_list(1, 1), "form-0-name": "New", "form-1-name": "Desk"}), TAKEN)
+
     def test_stale_list_overwrites_nothing(self):
         touched, untouched = self.open_list("5.00", "6.00"), self.open_list("1.00", "7.00")
         Product.objects.filter(pk=self.lamp.pk).update(price=3)
@@ -234,6 +260,19 @@ class OtherWritesTest(ShopTest):
         self.assertContains(self.client.post(LIST, {**touched, **versions_in(refused)}), STALE)
         self.client.post(LIST, untouched)
         self.assert_prices(3, 7)
+
+    @patch.object(ProductAdmin, "list_display", ["name", "leaflet"])
+    @patch.object(ProductAdmin, "list_editable", ["leaflet"])
+    def test_list_saves_an_upload_with_the_name_of_the_stored_file(self):
+        Product.objects.update(leaflet="same.txt")
+        self.client.post(LIST, {**self.open_list(1, 1), "form-0-leaflet": SimpleUploadedFile("same.txt", b"New")})
+        with Product.objects.first().leaflet as leaflet:
+            self.assertEqual(leaflet.read(), b"New")
+
+    def test_version_of_a_time_does_not_depend_on_its_zone(self):
+        now = timezone.now()
+        first, second = (values_of(User(last_login=time), ["last_login"]) for time in (now, timezone.localtime(now)))
+        self.assertEqual(first, second)
 
     def test_action_is_refused_unless_it_only_reads(self):
         with edited_by("bob", self.lamp):

@@ -157,6 +157,8 @@ class DjangoAdminTest {
         assertThat(alice.locator("[name=post]")).hasCount(1);
         assertThat(part(alice, "note")).hasText("bob is waiting.");
         save(alice, "#content [type=submit]", "was deleted successfully");
+        // The list has a token with other rights, and still releases the lock.
+        expectState(bob, "stale");
     }
 
     private void savesDuringAnOutage(Page alice, Page bob) {

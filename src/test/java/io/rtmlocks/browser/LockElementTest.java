@@ -333,17 +333,29 @@ class LockElementTest extends FormTests {
         expectState(alice, "waiting");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "htmx of the form", "htmx4 of the form"})
+    void buttonThatIsIgnored_needsNoLock(String kind) {
+        useLibrary(kind);
+        site.versionField = "<button data-rtm-ignore>Save as new</button>";
+        site.tokenStatus = 403;
+        Page alice = open("alice", "error");
+
+        alice.getByText("Save as new").click();
+
+        assertThat(alice.locator("form")).hasAttribute("data-posts", "1");
+    }
+
     @Test
-    void staleForm_passesTheLockOn_andAButtonThatIsIgnoredNeedsNone() {
-        site.versionField = VERSION.formatted(1) + "<button data-rtm-ignore>Save as new</button>";
+    void staleForm_passesTheLockOn() {
+        site.versionField = VERSION.formatted(1);
         Page alice = open("alice", "editing");
         site.versionField = VERSION.formatted(2);
         makeStale(alice);
 
         open("bob", "editing");
-        alice.waitForResponse("**/edit", () -> alice.getByText("Save as new").click());
 
-        assertThat(site.posts).singleElement().matches(post -> !post.contains("lock_ticket"));
+        expectState(alice, "stale");
     }
 
     @Test
@@ -370,6 +382,11 @@ class LockElementTest extends FormTests {
         expectState(bob, "reading");
         bob.click("[value=continue]");
         assertThat(bob.locator("form")).hasAttribute("data-posts", "2");
+        bob.evaluate("document.querySelector('rtm-lock').remove()");
+        Page carol = open("carol", "reading");
+        assertThat(carol.locator("[name=body]")).isEditable();
+        carol.locator("[name=body]").evaluate("(field) => ((field.value = 'From a picker'), field.focus())");
+        expectState(carol, "editing");
         assertThat(site.posts).noneMatch(post -> post.get("lock_ticket").isEmpty());
     }
 
