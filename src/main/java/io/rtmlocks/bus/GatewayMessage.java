@@ -37,6 +37,9 @@ public sealed interface GatewayMessage extends NodeMessage
 
         void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed);
 
+        /** The node with this address is {@linkplain NodePulses#isGone gone}. */
+        void onNodeGone(String node);
+
         void onForwardedRequest(ForwardedRequest request);
 
         void onForwardedResponse(ForwardedRequest.Response response);

@@ -73,8 +73,11 @@ public final class NodeBus {
         this.address = address;
         this.node = sibling == null ? new LocalNode(address) : sibling.node;
         this.pulses = sibling == null ? new NodePulses(vertx.eventBus(), this) : sibling.pulses;
-        this.outbox =
-                new Outbox(vertx.eventBus(), busContext, receiver -> liveNodes().versionFor(receiver));
+        this.outbox = new Outbox(
+                vertx.eventBus(),
+                busContext,
+                receiver -> liveNodes().versionFor(receiver),
+                receiver -> pulses.onRefused(nodeOf(receiver)));
         node.gateways.put(address, this);
     }
 
@@ -199,6 +202,16 @@ public final class NodeBus {
         }
     }
 
+    void deliverNodeGone(String other) {
+        node.shards.values().forEach(shard -> shard.runLater(ShardEndpoint::onNodeGone));
+        for (NodeBus each : node.gateways.values()) {
+            Registration<GatewayEndpoint> registration = each.gateway;
+            if (registration != null) {
+                registration.runLater(endpoint -> endpoint.onNodeGone(other));
+            }
+        }
+    }
+
     void deliverToMember(MemberMessage message) {
         Registration<Consumer<byte[]>> registration = node.member;
         if (registration != null) {
@@ -280,8 +293,12 @@ public final class NodeBus {
             if (Vertx.currentContext() == context) {
                 call.accept(endpoint);
             } else {
-                context.runOnContext(v -> call.accept(endpoint));
+                runLater(call);
             }
+        }
+
+        void runLater(Consumer<T> call) {
+            context.runOnContext(v -> call.accept(endpoint));
         }
     }
 }

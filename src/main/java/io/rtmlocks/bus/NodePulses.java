@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
@@ -13,7 +14,10 @@ import java.util.function.LongSupplier;
  * no other work and over a connection that carries nothing else, so no load delays it.
  *
  * <p>Pulses are read by the event loop of the bus, which can be busy itself. Silence is therefore measured on a clock that runs only while
- * that loop keeps reading. Nodes of earlier releases send no pulses, and are always silent. Thread-safe.
+ * that loop keeps reading. Nodes of earlier releases send no pulses, and are always silent.
+ *
+ * <p>A node whose port refuses a connection is <i>gone</i>: it counts as silent at once. A firewall or a proxy can refuse for a node that
+ * runs, so the next pulse withdraws that, and further refusals of the node are then ignored for a while. Thread-safe.
  */
 public final class NodePulses {
 
@@ -23,7 +27,7 @@ public final class NodePulses {
     /** The period of {@link #onListening}. */
     public static final long LISTENING_PERIOD_MILLIS = PERIOD_MILLIS / 2;
 
-    /** The silence of a node from which no pulse has ever arrived. */
+    /** The silence of a node that is gone, or from which no pulse has ever arrived. */
     public static final long NEVER_HEARD = Long.MAX_VALUE;
 
     /** A node counts as silent when three pulses in a row are missing. */
@@ -32,11 +36,16 @@ public final class NodePulses {
     /** The most that the clock advances between two calls of {@link #onListening}. */
     private static final long STEP_MILLIS_MAX = LISTENING_PERIOD_MILLIS + 25;
 
+    /** False refusals cause at most one election in this time. */
+    static final long DISTRUST_MILLIS = 30_000;
+
     private static final String PREFIX = "pulse.";
 
     private final EventBus eventBus;
     private final NodeBus bus;
     private final Map<String, Long> heardMillisByNode = new ConcurrentHashMap<>();
+    private final Set<String> goneNodes = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> distrustEndsByNode = new ConcurrentHashMap<>();
     private volatile Step lastStep = new Step(() -> 0, 0, 0);
 
     /** At this time of the monotonic clock, the node had listened for so long. */
@@ -72,7 +81,10 @@ public final class NodePulses {
         Step step = lastStep;
         long nowMillis = step.monotonicMillis.getAsLong();
         lastStep = new Step(step.monotonicMillis, nowMillis, step.listenedMillisAt(nowMillis));
-        heardMillisByNode.keySet().retainAll(bus.liveNodes().addresses());
+        Set<String> live = bus.liveNodes().addresses();
+        heardMillisByNode.keySet().retainAll(live);
+        distrustEndsByNode.keySet().retainAll(live);
+        goneNodes.retainAll(live);
     }
 
     /** Sends a pulse to every other node that is up. Call it on a thread that no load reaches. */
@@ -82,19 +94,38 @@ public final class NodePulses {
         for (String node : nodes.addresses()) {
             int version = nodes.versionFor(node);
             if (version >= Pulse.SINCE && !bus.isLocal(node)) {
-                Outbox.send(eventBus, addressOf(node), NodeMessageCodec.encode(pulse, version));
+                Outbox.send(eventBus, addressOf(node), NodeMessageCodec.encode(pulse, version), () -> onRefused(node));
             }
         }
     }
 
     void onPulse(String node) {
-        heardMillisByNode.put(node, lastStep.listenedMillisNow());
+        long nowMillis = lastStep.listenedMillisNow();
+        heardMillisByNode.put(node, nowMillis);
+        if (goneNodes.remove(node)) {
+            distrustEndsByNode.put(node, nowMillis + DISTRUST_MILLIS);
+        }
+    }
+
+    /** A node that has never sent a pulse could not disprove it, and may still be starting. */
+    void onRefused(String node) {
+        boolean isCredible = heardMillisByNode.containsKey(node)
+                && lastStep.listenedMillisNow() >= distrustEndsByNode.getOrDefault(node, 0L);
+        if (isCredible && goneNodes.add(node)) {
+            bus.deliverNodeGone(node);
+        }
+    }
+
+    public boolean isGone(String node) {
+        return goneNodes.contains(node);
     }
 
     /** For how long this node has listened in vain for a pulse of another, or {@link #NEVER_HEARD}. */
     public long silentMillis(String node) {
         Long heardMillis = heardMillisByNode.get(node);
-        return heardMillis == null ? NEVER_HEARD : Math.max(0, lastStep.listenedMillisNow() - heardMillis);
+        return heardMillis == null || isGone(node)
+                ? NEVER_HEARD
+                : Math.max(0, lastStep.listenedMillisNow() - heardMillis);
     }
 
     /** Whether the node has sent pulses, and they have stopped. */

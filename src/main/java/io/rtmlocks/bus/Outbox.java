@@ -4,6 +4,7 @@ package io.rtmlocks.bus;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.EventBus;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ final class Outbox {
     private static final int TASKS_BEFORE_FLUSH = 5;
 
     private final EventBus bus;
+    private final Consumer<String> onRefused;
     private final Context context;
     private final ToIntFunction<String> versions;
     private final Queue<QueuedMessage> queue = new ConcurrentLinkedQueue<>();
@@ -51,8 +54,10 @@ final class Outbox {
     /**
      * @param context the context that sends
      * @param versions the version in which a receiver gets its messages
+     * @param onRefused is given a receiver whose node has refused the connection
      */
-    Outbox(EventBus bus, Context context, ToIntFunction<String> versions) {
+    Outbox(EventBus bus, Context context, ToIntFunction<String> versions, Consumer<String> onRefused) {
+        this.onRefused = onRefused;
         this.bus = bus;
         this.context = context;
         this.versions = versions;
@@ -92,13 +97,18 @@ final class Outbox {
     }
 
     private void send(String receiver, List<NodeMessage> messages) {
-        send(bus, receiver, NodeMessageCodec.encode(messages, versions.applyAsInt(receiver)));
+        byte[] body = NodeMessageCodec.encode(messages, versions.applyAsInt(receiver));
+        send(bus, receiver, body, () -> onRefused.accept(receiver));
     }
 
     /** Vert.x can throw when the connection to a node ends. Then only the messages for this node are lost. */
-    static void send(EventBus bus, String receiver, byte[] body) {
+    static void send(EventBus bus, String receiver, byte[] body, Runnable onRefused) {
         try {
-            bus.send(receiver, body);
+            bus.sender(receiver).write(body).onFailure(failure -> {
+                if (failure instanceof ConnectException) {
+                    onRefused.run();
+                }
+            });
         } catch (IllegalStateException e) {
             LogEvent.MESSAGE_LOST
                     .on(LOG)

@@ -29,5 +29,8 @@ public sealed interface ShardMessage extends NodeMessage
         void onBlocksWanted(BlockList.Wanted wanted);
 
         void onReplicaMessage(byte[] message);
+
+        /** Another node is {@linkplain NodePulses#isGone gone}. */
+        void onNodeGone();
     }
 }

@@ -8,7 +8,7 @@ import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Effect;
 import io.rtmlocks.time.TimerWheel;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,9 @@ final class SessionLocator {
     private final ShardSender shardSender;
     private final Presence presence;
     private final TimerWheel timers;
-    private final Set<ClientSession> awaitingConfirmation = new HashSet<>();
+    /** With the node of the former gateway. */
+    private final Map<ClientSession, String> awaitingConfirmation = new LinkedHashMap<>();
+
     private final Set<ClientSession> dueForSearch = new LinkedHashSet<>();
     private final Map<Long, Search> searches = new HashMap<>();
     private long lastSearch;
@@ -78,7 +80,7 @@ final class SessionLocator {
             return;
         }
         if (!bus.pulses().hasFallenSilent(NodeBus.nodeOf(formerGateway))) {
-            awaitingConfirmation.add(session);
+            awaitingConfirmation.put(session, NodeBus.nodeOf(formerGateway));
             timers.after(TAKEOVER_TIMEOUT_MILLIS, () -> onTimeout(session));
         }
         SessionLogins logins = session.logins();
@@ -88,9 +90,15 @@ final class SessionLocator {
     }
 
     private void onTimeout(ClientSession session) {
-        if (awaitingConfirmation.remove(session)) {
+        if (awaitingConfirmation.remove(session) != null) {
             search(session);
         }
+    }
+
+    void onNodeGone(String node) {
+        List.copyOf(awaitingConfirmation.keySet()).stream()
+                .filter(session -> node.equals(awaitingConfirmation.get(session)))
+                .forEach(this::onTimeout);
     }
 
     /** Another gateway takes a session over. The confirmation has what this gateway knows of it and could not deliver. */
@@ -132,7 +140,7 @@ final class SessionLocator {
             return;
         }
         // After a search, the confirmation may name shards that have denied knowing the session.
-        boolean isBeforeSearch = awaitingConfirmation.remove(session);
+        boolean isBeforeSearch = awaitingConfirmation.remove(session) != null;
         if (isBeforeSearch && confirmed.location() != null) {
             session.shards().onMoveConfirmed();
         }
@@ -156,7 +164,7 @@ final class SessionLocator {
 
     /** Asks the shards that may know the session, unless its former gateway is about to name them. */
     private void search(ClientSession session) {
-        if (session.shards().uncertain().isEmpty() || awaitingConfirmation.contains(session)) {
+        if (session.shards().uncertain().isEmpty() || awaitingConfirmation.containsKey(session)) {
             return;
         }
         if (dueForSearch.isEmpty()) {
@@ -166,10 +174,14 @@ final class SessionLocator {
         dueForSearch.add(session);
     }
 
-    /** A search in the former stream has no answer. */
+    /** A search in the former stream has no answer. The logins have waited for this leader, so they do not wait for the next search. */
     void onStreamStarted(int shard) {
         searches.values().removeIf(search -> search.shard == shard);
-        sessions.all().stream().filter(each -> each.shards().isUncertain(shard)).forEach(this::search);
+        sendSearches(
+                shard,
+                sessions.all().stream()
+                        .filter(each -> each.shards().isUncertain(shard) && !awaitingConfirmation.containsKey(each))
+                        .toList());
     }
 
     private void sendSearches() {
@@ -177,11 +189,15 @@ final class SessionLocator {
         dueForSearch.clear();
         nextSearchMillis = timers.monotonicMillis() + SEARCH_INTERVAL_MILLIS;
         for (int shard = 0; shard < shardSender.shardCount(); shard++) {
-            for (int from = 0;
-                    from < due.size() && shardSender.stream(shard).hasLeader();
-                    from += SESSIONS_PER_SEARCH_MAX) {
-                sendSearch(shard, due.subList(from, Math.min(due.size(), from + SESSIONS_PER_SEARCH_MAX)));
-            }
+            sendSearches(shard, due);
+        }
+    }
+
+    private void sendSearches(int shard, List<ClientSession> due) {
+        for (int from = 0;
+                from < due.size() && shardSender.stream(shard).hasLeader();
+                from += SESSIONS_PER_SEARCH_MAX) {
+            sendSearch(shard, due.subList(from, Math.min(due.size(), from + SESSIONS_PER_SEARCH_MAX)));
         }
     }
 

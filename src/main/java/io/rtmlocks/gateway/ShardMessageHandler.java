@@ -155,6 +155,11 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
     }
 
     @Override
+    public void onNodeGone(String node) {
+        gateway.locator().onNodeGone(node);
+    }
+
+    @Override
     public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {
         gateway.locator().onConfirmed(confirmed);
     }

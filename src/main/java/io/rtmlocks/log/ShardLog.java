@@ -123,6 +123,9 @@ public interface ShardLog {
     /** Handles a message of another replica of the shard. */
     default void onMessage(byte[] message) {}
 
+    /** Another node has refused a connection. If it leads this shard, the followers elect without waiting for a timeout. */
+    default void onNodeGone() {}
+
     /** @param incarnations of every node that is up, by its name */
     default void onMembershipChange(Map<String, String> incarnations) {}
 

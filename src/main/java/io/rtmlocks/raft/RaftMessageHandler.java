@@ -69,8 +69,7 @@ record RaftMessageHandler(
         } else if (message instanceof PreVoteResponse response && isTermStale(response)) {
             node.toFollower(response.getTerm());
         } else if (message instanceof PreVoteRequest || message instanceof VoteRequest) {
-            liveness.refresh();
-            node.handle(message);
+            liveness.onCandidate(message);
         } else {
             node.handle(message);
         }

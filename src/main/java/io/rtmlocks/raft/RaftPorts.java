@@ -60,5 +60,8 @@ public record RaftPorts(
 
         /** See {@link NodePulses#silentMillis}, for the node of an endpoint. An endpoint that has been replaced is never heard. */
         long silentMillis(ReplicaEndpoint peer);
+
+        /** See {@link NodePulses#isGone}, for the node of an endpoint. */
+        boolean isGone(ReplicaEndpoint peer);
     }
 }

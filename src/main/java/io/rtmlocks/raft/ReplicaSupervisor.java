@@ -277,6 +277,13 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
+    @Override
+    public void onNodeGone() {
+        if (log != null) {
+            log.onNodeGone();
+        }
+    }
+
     /** The request is no committed removal, so only a replica without files follows it. */
     private void onRestartRequest() {
         halt(new IllegalStateException("a leader of an earlier release cannot bring this replica up to date"));

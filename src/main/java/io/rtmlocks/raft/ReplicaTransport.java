@@ -99,6 +99,12 @@ final class ReplicaTransport implements RaftPorts.Transport {
     }
 
     @Override
+    public boolean isGone(ReplicaEndpoint peer) {
+        String address = factory.addressLookup().apply(peer.node(), peer.nodeIncarnation());
+        return address != null && factory.bus().pulses().isGone(address);
+    }
+
+    @Override
     public long silentMillis(ReplicaEndpoint peer) {
         String address = factory.addressLookup().apply(peer.node(), peer.nodeIncarnation());
         boolean isReplaced = endpointsByNode.getOrDefault(peer.node(), peer).isLaterThan(peer);

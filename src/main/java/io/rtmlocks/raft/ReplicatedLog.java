@@ -237,6 +237,10 @@ public final class ReplicatedLog {
         }
     }
 
+    void onNodeGone() {
+        executor.execute(liveness::onNodeGone);
+    }
+
     /** Whether this replica leads, and has not given the other one up. */
     boolean isResponding(ReplicaEndpoint follower) {
         return QuorumCheck.isResponding(node, follower);

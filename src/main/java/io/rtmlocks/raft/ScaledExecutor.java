@@ -65,7 +65,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
         return source.withZone(ZoneOffset.UTC);
     }
 
-    /** Runs a task while the {@link #clock} shows the time of so many real milliseconds ago. */
+    /** Runs a task while the {@link #clock} shows the time of so many real milliseconds ago; for a negative number, a later one. */
     void runBackdated(long millis, Runnable task) {
         backdatedMillis = millis;
         try {

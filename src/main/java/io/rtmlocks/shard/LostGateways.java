@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
+import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Times;
@@ -23,11 +24,18 @@ final class LostGateways {
 
     static final int SESSIONS_PER_SLICE = 500;
 
+    /**
+     * After a refused connection, a leader can be elected this much sooner than after missing heartbeats, while its predecessor still
+     * acknowledges messages. No gateway counts as down before.
+     */
+    static final long EARLY_ELECTION_MILLIS = 2 * NodePulses.PERIOD_MILLIS;
+
     private final LockTable table;
     private final Slices slices;
     private final Predicate<String> isLive;
     private final Predicate<Command> append;
     private final Map<String, Long> downSinceMillisByGateway = new HashMap<>();
+    private long firstSweepMillis = Long.MAX_VALUE;
     private long sweepMillis;
     private boolean isVisiting;
 
@@ -43,7 +51,9 @@ final class LostGateways {
     void sweep(long nowMillis) {
         sweepMillis = nowMillis;
         Set<String> gateways = table.onlineGateways();
-        gateways.forEach(gateway -> downSinceMillisByGateway.putIfAbsent(gateway, nowMillis));
+        firstSweepMillis = Math.min(firstSweepMillis, nowMillis);
+        long sinceMillis = Math.max(nowMillis, firstSweepMillis + EARLY_ELECTION_MILLIS);
+        gateways.forEach(gateway -> downSinceMillisByGateway.putIfAbsent(gateway, sinceMillis));
         downSinceMillisByGateway.keySet().removeIf(isLive);
         if (!isVisiting && gateways.stream().anyMatch(this::isLost)) {
             isVisiting = true;

@@ -172,6 +172,11 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         log.onMessage(message);
     }
 
+    @Override
+    public void onNodeGone() {
+        log.onNodeGone();
+    }
+
     // The state machine of the log
 
     @Override

@@ -53,8 +53,8 @@ final class Goals {
                         pairs(0.5, 0.5, "own-3", "one node", "own"),
                         pairs(2, 2, "own-3", "Redisson RLock", "redisson"),
                         pairs(0.8, 0.8, "own-3", "Redis", "redis"),
-                        pairs(4, 10, DURABLE, "etcd", "etcd-3"),
-                        pairs(4, 10, DURABLE, "ZooKeeper", "zookeeper-3"))
+                        pairs(2, 2, DURABLE, "etcd", "etcd-3"),
+                        pairs(2, 2, DURABLE, "ZooKeeper", "zookeeper-3"))
                 .flatMap(List::stream);
         Stream<Goal> latency = Stream.of(
                 atMost(

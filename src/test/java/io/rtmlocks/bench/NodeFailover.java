@@ -19,6 +19,9 @@ record NodeFailover(String name, int pages) implements FreshServersWorkload {
 
     private static final long WAIT_SECONDS_MAX = 45;
 
+    /** Real survivors have served clients before. With more pages than this, their return is warm-up enough. */
+    private static final int WARM_UP_VIEWS = 3_000;
+
     @Override
     public Map<Measure, Double> measure(BenchmarkEnvironment stage, Servers servers) throws Exception {
         Usage.awaitBalance(stage, servers);
@@ -28,7 +31,12 @@ record NodeFailover(String name, int pages) implements FreshServersWorkload {
         List<Page> all = IntStream.range(0, pages)
                 .mapToObj(i -> Page.ofDocuments(stage, counts, i, pages))
                 .toList();
-        stage.forEach(all, page -> page.logIn(attempt -> full).compose(v -> page.show()));
+        for (int i = 0; i < WARM_UP_VIEWS / pages; i++) {
+            stage.forEach(all, page -> PageViews.reload(page, servers));
+        }
+        stage.forEach(
+                all,
+                page -> page.leave().compose(v -> page.logIn(attempt -> full)).compose(v -> page.show()));
         stage.idle(2 * Times.HEARTBEAT_MILLIS / 1e3);
 
         Map<Measure, Double> values = new EnumMap<>(Measure.class);

@@ -47,7 +47,7 @@ record PageViews(String name, int pages) implements FreshServersWorkload {
         return values;
     }
 
-    private static Future<Void> reload(Page page, Servers servers) {
+    static Future<Void> reload(Page page, Servers servers) {
         List<Endpoint> nodes = servers.endpoints();
         return page.leave()
                 .compose(v -> page.logIn(

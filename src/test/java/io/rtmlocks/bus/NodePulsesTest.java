@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.sim.Stub;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
+import java.net.ConnectException;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +25,17 @@ class NodePulsesTest {
     private final NodeBus bus = new NodeBus(vertx, "self");
     private final List<Object> receivers = new ArrayList<>();
     private final NodePulses pulses = new NodePulses(
-            new Stub().run("send", given -> receivers.add(given[0])).as(EventBus.class), bus);
+            new Stub()
+                    .answer("sender", given -> Stub.producer(body -> send(given[0])))
+                    .as(EventBus.class),
+            bus);
     private long nowMillis;
+    private Future<Void> written = Future.succeededFuture();
+
+    private Future<Void> send(Object receiver) {
+        receivers.add(receiver);
+        return written;
+    }
 
     @BeforeEach
     void start() {
@@ -61,6 +73,34 @@ class NodePulsesTest {
 
         assertThat(pulses.isRunning(OTHER)).isFalse();
         assertThat(pulses.silentMillis(OTHER)).isEqualTo(3 * NodePulses.PERIOD_MILLIS);
+    }
+
+    @Test
+    void refusal_countsAsSilence_unlessAPulseHasDisprovedOneLately() {
+        written = Future.failedFuture(new ConnectException("Connection refused"));
+        assertThat(isGoneAfterSending()).as("before its first pulse").isFalse();
+        pulses.onPulse(OTHER);
+        assertThat(isGoneAfterSending()).isTrue();
+        assertThat(pulses.hasFallenSilent(OTHER)).isTrue();
+
+        pulses.onPulse(OTHER);
+        listenFor(NodePulses.DISTRUST_MILLIS - NodePulses.PERIOD_MILLIS);
+        assertThat(isGoneAfterSending()).isFalse();
+        listenFor(NodePulses.PERIOD_MILLIS);
+        assertThat(isGoneAfterSending()).isTrue();
+    }
+
+    @Test
+    void connectionThatCloses_isNoRefusal() {
+        written = Future.failedFuture(new ClosedChannelException());
+        pulses.onPulse(OTHER);
+
+        assertThat(isGoneAfterSending()).isFalse();
+    }
+
+    private boolean isGoneAfterSending() {
+        pulses.send();
+        return pulses.isGone(OTHER);
     }
 
     /** Pulses may wait in its connections, also when its timer has run first. */

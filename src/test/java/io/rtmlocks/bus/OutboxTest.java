@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.sim.Stub;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.eventbus.EventBus;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,20 +17,25 @@ import org.junit.jupiter.api.Test;
 class OutboxTest {
 
     private final List<String> sent = new ArrayList<>();
+    private final List<String> refused = new ArrayList<>();
     private final List<Handler<?>> scheduledTasks = new ArrayList<>();
 
     private final Outbox outbox = new Outbox(
-            new Stub().run("send", given -> send((String) given[0])).as(EventBus.class),
+            new Stub()
+                    .answer("sender", given -> Stub.producer(body -> send((String) given[0])))
+                    .as(EventBus.class),
             new Stub()
                     .run("runOnContext", given -> scheduledTasks.add((Handler<?>) given[0]))
                     .as(Context.class),
-            receiver -> FormatVersion.CURRENT);
+            receiver -> FormatVersion.CURRENT,
+            refused::add);
 
-    private void send(String receiver) {
+    private Future<Void> send(String receiver) {
         if (receiver.equals("closing")) {
             throw new IllegalStateException("Promise already completed");
         }
         sent.add(receiver);
+        return receiver.equals("dead") ? Future.failedFuture(new ConnectException()) : Future.succeededFuture();
     }
 
     private void runScheduledTasks() {
@@ -55,6 +62,13 @@ class OutboxTest {
         }
         runScheduledTasks();
         assertThat(sent).containsExactly("a", "a", "b", "a");
+    }
+
+    @Test
+    void refusedConnection_isReported() {
+        List.of("a", "dead").forEach(receiver -> outbox.post(receiver, new MemberMessage(new byte[0])));
+        runScheduledTasks();
+        assertThat(refused).containsExactly("dead");
     }
 
     @Test

@@ -127,6 +127,8 @@ class SessionShardsInClusterTest {
                 3, "cluster.shards", "" + SHARDS, "session.heartbeatMs", "200", "session.offlineAfterMs", "700");
         TestClient owner = impatient.login(2, "owner");
         IntStream.range(0, SHARDS).forEach(shard -> acquire(owner, shard));
+        // Its machine is lost too, so no refused connection shortens the wait.
+        impatient.isolate(2, FAILOVER_MILLIS);
         impatient.kill(2);
 
         JsonObject reply = impatient.connect(0).call("login", "userId", "owner", "resumeToken", owner.resumeToken);

@@ -29,6 +29,20 @@ class SessionTakeoverTest {
         second.callLock("releaseLock", "once");
     }
 
+    /** Without the refusal, the login would wait a second for the former node, and the shards 750 ms for their leaders. */
+    @Test
+    void formerNodeIsDead_resumeWaitsForNoTimeout() {
+        TestClient home = cluster.login(0, "alice");
+        home.callLock("acquireLock", "kept", "create", true);
+        long beforeMillis = home.callSuccessfully(home.request("ping")).getLong("timestamp");
+        cluster.kill(0);
+
+        TestClient resumed = cluster.resume(1, home);
+
+        assertThat(resumed.loginReply.getJsonArray("held")).hasSize(1);
+        assertThat(resumed.loginReply.getLong("timestamp") - beforeMillis).isLessThan(400);
+    }
+
     /** No shard knows the session, so only the new node can tell the former one. */
     @Test
     void resumeWithoutLocks_closesTheFormerConnection() {

@@ -230,7 +230,7 @@ class ShardStreamTest {
         }
     }
 
-    /** A leader steps down at its next heartbeat, and no other is elected before two heartbeats are missing. */
+    /** A leader steps down at its next heartbeat, and the next one counts no gateway as down for two of them. */
     @Test
     void acknowledgementOfAReplacedLeader_expiresBeforeTheNextLeaderCountsTheGatewayAsLost() {
         assertThat(Times.BUSY_REPLICA_MILLIS + NodePulses.PERIOD_MILLIS + ShardStream.ACKNOWLEDGED_WITHIN_MILLIS)

@@ -64,6 +64,11 @@ final class VirtualPorts {
             }
 
             @Override
+            public boolean isGone(ReplicaEndpoint peer) {
+                return false;
+            }
+
+            @Override
             public long silentMillis(ReplicaEndpoint peer) {
                 return NodePulses.NEVER_HEARD;
             }

@@ -19,6 +19,9 @@ class LostGatewaysTest {
 
     private static final int SESSIONS = 10 * LostGateways.SESSIONS_PER_SLICE;
 
+    /** For a gateway that is down from the first sweep on. */
+    private static final long LOST_MILLIS = LostGateways.EARLY_ELECTION_MILLIS + Times.FAILURE_DETECTION_MILLIS;
+
     private final LockTable table = new LockTable(TableLimits.STANDARD);
     private final Set<String> live = new HashSet<>(Set.of("g0", "g1"));
     private final Queue<Runnable> slices = new ArrayDeque<>();
@@ -52,9 +55,9 @@ class LostGatewaysTest {
     private void loseGateway() {
         live.remove("g1");
         lostGateways.sweep(0);
-        lostGateways.sweep(Times.FAILURE_DETECTION_MILLIS - 1);
+        lostGateways.sweep(LOST_MILLIS - 1);
         assertThat(appended).isZero();
-        lostGateways.sweep(Times.FAILURE_DETECTION_MILLIS);
+        lostGateways.sweep(LOST_MILLIS);
     }
 
     private void runSlices() {

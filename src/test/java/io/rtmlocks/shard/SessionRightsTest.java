@@ -168,6 +168,9 @@ class SessionRightsTest implements GatewayEndpoint {
     public void onSessionTakeover(SessionTakeover takeover) {}
 
     @Override
+    public void onNodeGone(String node) {}
+
+    @Override
     public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {}
 
     @Override

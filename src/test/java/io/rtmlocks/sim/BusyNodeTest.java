@@ -3,6 +3,7 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Times;
 import java.util.List;
@@ -106,10 +107,33 @@ class BusyNodeTest {
     }
 
     @Test
-    void leaderDies_isReplacedAfterTheHeartbeatTimeout() {
+    void leaderDies_isReplacedAsSoonAsItsPortRefuses() {
         forEachGroup(group -> {
             group.leader.process().kill();
-            assertThat(group.millisUntilReplaced()).isLessThan(FAILOVER_MILLIS);
+            assertThat(group.millisUntilReplaced()).isLessThan(NodePulses.PERIOD_MILLIS + 150);
+        });
+    }
+
+    @Test
+    void oneFollowerIsRefused_noElection() {
+        forEachGroup(group -> {
+            String follower = group.followers.get(0).process().name();
+            String leader = group.leader.process().name();
+            group.simulation.network().partition(follower, leader, LONG_MILLIS);
+            group.simulation.network().refuse(leader, List.of(follower), LONG_MILLIS);
+            group.simulation.runFor(LONG_MILLIS);
+            group.assertNoElection();
+        });
+    }
+
+    /** Each node is given up once for every 30 seconds in which its pulses disprove the refusals. */
+    @Test
+    void allAreRefusedFalsely_noStormOfElections() {
+        forEachGroup(group -> {
+            Simulation.NODES.forEach(node -> group.simulation.network().refuse(node, Simulation.NODES, LONG_MILLIS));
+            group.simulation.runFor(LONG_MILLIS - 1_000);
+            assertThat(group.simulation.counts().get("leaders")).isLessThanOrEqualTo(group.leadersBefore + 2);
+            assertThat(group.simulation.nodes()).anyMatch(each -> each.replica().isServing());
         });
     }
 

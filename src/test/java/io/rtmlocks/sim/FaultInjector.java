@@ -170,5 +170,9 @@ final class FaultInjector {
         int millis = isLong ? LONG_PARTITION_MILLIS : random.nextInt(PARTITION_MILLIS_MAX);
         network.partition(node, kind == 0 ? others.subList(0, 1) : others, kind != 1, kind != 2, millis);
         simulation.count("cuts");
+        if (millis % 2 == 1) {
+            network.refuse(node, kind == 0 ? others.subList(0, 1) : others, millis);
+            simulation.count("refusals");
+        }
     }
 }

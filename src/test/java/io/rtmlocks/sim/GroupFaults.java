@@ -155,6 +155,9 @@ final class GroupFaults {
         List<String> others =
                 simulation.nodes().stream().map(each -> each.process().name()).toList();
         shard.network().partition(node.process().name(), others, kind != 0, kind != 1, millis);
+        if (millis % 2 == 1) {
+            shard.network().refuse(node.process().name(), others, millis);
+        }
     }
 
     private void pause(SimulatedProcess process) {

@@ -359,6 +359,7 @@ final class GroupSimulation {
         }
         for (GroupNode node : nodes.values()) {
             if (node.replica().hasAddress(address)) {
+                shard.network().connect(sender, node.process());
                 shard.network()
                         .sendDatagram(
                                 sender.process().name(),

@@ -24,6 +24,9 @@ final class Network {
     /** The number of partitions between two nodes, in this direction. */
     private final Map<String, Integer> partitions = new HashMap<>();
 
+    /** Until when connections to a node are refused, in this direction. */
+    private final Map<String, Long> refusalEnds = new HashMap<>();
+
     private final Map<String, Long> lastArrivals = new HashMap<>();
     private FaultRates faultRates = FaultRates.NONE;
 
@@ -64,8 +67,28 @@ final class Network {
                 () -> partitions.computeIfPresent(from + ">" + to, (key, count) -> count > 1 ? count - 1 : null));
     }
 
+    /**
+     * Refuses the connections of others to a node for a while, as a firewall or a proxy does. Unless there is a partition too, the refusals
+     * are false: the messages arrive.
+     */
+    void refuse(String node, Collection<String> others, long millis) {
+        others.forEach(other -> refusalEnds.merge(other + ">" + node, scheduler.nowMillis() + millis, Math::max));
+    }
+
+    /** Tells the sender if its connection is refused. The machine of a dead process does that, unless it is cut off. */
+    void connect(SimulatedVertx sender, SimulatedProcess receiver) {
+        String from = sender.process().name();
+        boolean isClosed = receiver.isDead() && !isPartitioned(from, receiver.name());
+        boolean isBlocked = !refusalEnds.isEmpty()
+                && scheduler.nowMillis() < refusalEnds.getOrDefault(from + ">" + receiver.name(), 0L);
+        if (isClosed || isBlocked) {
+            sender.refuseConnection();
+        }
+    }
+
     /** Ends all partitions and other faults. */
     void heal() {
+        refusalEnds.clear();
         partitions.clear();
         faultRates = FaultRates.NONE;
     }

@@ -199,6 +199,11 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host
     public void onBlocksWanted(BlockList.Wanted wanted) {}
 
     @Override
+    public void onNodeGone() {
+        log.onNodeGone();
+    }
+
+    @Override
     public void onReplicaMessage(byte[] message) {
         log.onMessage(message);
     }

@@ -266,6 +266,7 @@ final class ReplicaSimulation {
     void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
         String from = sender.process().name();
         String to = address.substring(address.lastIndexOf('.') + 1);
+        shard.network().connect(sender, node(to).process());
         if (type == ReplicaMessage.class) {
             defect.fromReplica(message).forEach(each -> send(from, to, address, each));
         } else {

@@ -144,6 +144,10 @@ public final class SimulatedCluster {
         nodes.get(number).process().resume();
     }
 
+    long syncs() {
+        return disks.values().stream().mapToLong(SimulatedDisk::syncs).sum();
+    }
+
     /** The disk of a node has no more space than it uses now. */
     void fillDisk(int number) {
         disks.get(number).setCapacity(disks.get(number).usedBytes());
@@ -312,6 +316,7 @@ public final class SimulatedCluster {
         messageObserver.accept(address, message);
         for (ScriptedNode node : nodes.values()) {
             if (node.platform().hasConsumer(address)) {
+                network.connect(sender, node.process());
                 Runnable arrival = () -> node.platform().receive(address, message);
                 network.sendInOrder(
                         sender.process().name(),

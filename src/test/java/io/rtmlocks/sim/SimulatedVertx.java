@@ -17,6 +17,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
+import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ final class SimulatedVertx {
     }
 
     private static final long WORK_MILLIS = 300;
+    private static final int REFUSAL_MILLIS = 2;
 
     private final SimulatedProcess process;
     private final MessageRouter router;
@@ -48,6 +50,7 @@ final class SimulatedVertx {
 
     private final Deque<Handler<HttpServerRequest>> requestHandlers = new ArrayDeque<>();
     private long lastTimerId;
+    private boolean isRefused;
 
     SimulatedVertx(SimulatedProcess process, MessageRouter router) {
         this.process = process;
@@ -117,7 +120,7 @@ final class SimulatedVertx {
                 .answer("completion", none -> Future.succeededFuture())
                 .as(MessageConsumer.class);
         return new Stub()
-                .run("send", given -> send((String) given[0], (byte[]) given[1]))
+                .answer("sender", given -> Stub.producer(body -> send((String) given[0], body)))
                 .run("serializableChecker", given -> {})
                 .run("clusterSerializableChecker", given -> {})
                 .answer("consumer", given -> {
@@ -128,10 +131,21 @@ final class SimulatedVertx {
     }
 
     /** Each message is lost, delayed or doubled independently, also those that a real connection would keep together. */
-    private void send(String address, byte[] body) {
+    private Future<Void> send(String address, byte[] body) {
+        isRefused = false;
         int version = NodeMessages.versionOf(body);
         NodeMessages.decode(body)
                 .forEach(each -> router.send(this, address, each.getClass(), NodeMessages.encode(each, version)));
+        Promise<Void> written = Promise.promise();
+        if (isRefused) {
+            process.after(REFUSAL_MILLIS, () -> written.fail(new ConnectException("Connection refused")));
+        }
+        return written.future();
+    }
+
+    /** For the router: the connection for the message that is being sent is refused. */
+    void refuseConnection() {
+        isRefused = true;
     }
 
     private Vertx vertx() {

@@ -580,6 +580,7 @@ final class Simulation {
         for (SimulatedNode node : nodesByName.values()) {
             if (node.platform().hasConsumer(address)) {
                 SimulatedProcess receiver = node.process();
+                network.connect(sender, receiver);
                 Runnable arrival = () -> receiver.run(() -> {
                     if (isConnected(sender.process().name(), node) && isReadable(receiver.name(), message)) {
                         node.platform().receive(address, message);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.MessageProducer;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -27,6 +29,13 @@ public final class Stub implements InvocationHandler {
             action.accept(arguments);
             return this;
         });
+    }
+
+    /** What {@code EventBus.sender} returns. */
+    public static MessageProducer<?> producer(Function<byte[], Future<Void>> write) {
+        return new Stub()
+                .answer("write", given -> write.apply((byte[]) given[0]))
+                .as(MessageProducer.class);
     }
 
     /** @param others more interfaces that it implements */

@@ -48,9 +48,15 @@ public final class SimulatedDisk implements Disk {
     private long capacityBytes = Long.MAX_VALUE;
     private long callsLeft = Long.MAX_VALUE;
     private @Nullable Random syncFailure;
+    private long syncs;
     private Predicate<String> isReadFailing = name -> false;
 
     private record NameChange(String name, Content content) {}
+
+    /** How often a file has been synced. */
+    public long syncs() {
+        return syncs;
+    }
 
     /** The bytes of a file as processes read them, those on the disk, and the sectors that the next sync writes. */
     private static final class Content {
@@ -290,6 +296,7 @@ public final class SimulatedDisk implements Disk {
 
         @Override
         public void sync() throws IOException {
+            syncs++;
             call();
             if (syncFailure != null) {
                 content.sync(syncFailure::nextBoolean);
