@@ -14,6 +14,9 @@ node:
   # The node's failure domain, such as a rack or a data centre. If zones are set, the replicas of a shard are placed in different zones.
   # Leave it empty if you do not use zones.
   zone: ""
+  # When a node on Linux first has 500 clients or loses another node, it lowers the priority of the JVM's optimizing compiler, so that a
+  # crowd can log in faster. Only root could raise it again, so that lasts until the node restarts. Set it to false to prevent it.
+  lowerCompilerPriority: true
 
 # Persistence across restarts.
 data:

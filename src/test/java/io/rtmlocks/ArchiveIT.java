@@ -54,14 +54,17 @@ class ArchiveIT {
     }
 
     @Test
-    void node_startsFromTheClassArchive_andGrantsALock() throws Exception {
-        Process node = start("-Xlog:class+load:file=classes.log -XX:+UseSerialGC", "dev", "--port", "0");
+    void smallNode_startsFromTheClassArchive_andGrantsALock() throws Exception {
+        String smallInstallation = Files.readString(Path.of("src/docs/operating/memory.md"))
+                .replaceAll("(?s).*JAVA_OPTS=\"([^\"]+)\".*", "$1");
+        Process node = start(smallInstallation + " -Xlog:class+load:file=classes.log", "dev", "--port", "0");
         String url = readyUrl(node).replace("http", "ws") + "rtm";
 
         Process exec = start("", "exec", "--url", url, "--user", "alice", "--create", "c/l", "--", "echo", "it works");
 
         assertThat(exec.inputReader().readLine()).as(ArchiveIT::log).isEqualTo("it works");
         assertThat(exec.waitFor()).isZero();
+        assertThat(residentKib(node)).isLessThan(200 * 1024);
         node.destroy();
         assertThat(node.waitFor()).as(ArchiveIT::log).isZero();
         assertThat(Files.readString(directory.resolve("classes.log")))
@@ -110,6 +113,11 @@ class ArchiveIT {
         String line = node.inputReader().readLine();
         assertThat(line).as(ArchiveIT::log).startsWith("ready http://");
         return line.split(" ")[1];
+    }
+
+    private static long residentKib(Process node) throws IOException {
+        String status = Files.readString(Path.of("/proc", String.valueOf(node.pid()), "status"));
+        return Long.parseLong(status.replaceAll("(?s).*VmRSS:\\s*(\\d+).*", "$1"));
     }
 
     private static String log() {

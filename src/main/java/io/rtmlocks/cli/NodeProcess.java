@@ -7,6 +7,7 @@ import io.rtmlocks.node.Node;
 import io.rtmlocks.node.PortDiagnosis;
 import io.rtmlocks.ops.BlockedLoopWatchdog;
 import io.rtmlocks.ops.CompilerPriority;
+import io.rtmlocks.ops.IdleMemory;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.Future;
@@ -94,14 +95,17 @@ record NodeProcess(
     }
 
     /** Returns when a disk has failed, or an event loop stays blocked. The supervisor of the process then starts it again. */
-    private static void awaitFailure(List<Node> nodes) throws InterruptedException {
+    private void awaitFailure(List<Node> nodes) throws InterruptedException {
         CountDownLatch failed = new CountDownLatch(1);
         nodes.forEach(node -> node.failed().toCompletionStage().thenRun(failed::countDown));
         BlockedLoopWatchdog watchdog = new BlockedLoopWatchdog(
                 nodes.stream().flatMap(node -> node.eventLoops().stream()).toList());
         CompilerPriority compiler = new CompilerPriority(ProcessHandle.current().pid());
+        IdleMemory.enable();
         while (!failed.await(BlockedLoopWatchdog.CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-            compiler.update(nodes.get(0).runningNodes(), nodes.get(0).clientCount());
+            if (configs.get(0).node().lowerCompilerPriority()) {
+                compiler.update(nodes.get(0).runningNodes(), nodes.get(0).clientCount());
+            }
             Thread blocked = watchdog.check();
             if (blocked != null) {
                 logBlocked(blocked);

@@ -38,8 +38,9 @@ public record Config(
     /**
      * @param name unique in the cluster, and the same after a restart
      * @param zone nodes of one zone may fail together; an empty text for none
+     * @param lowerCompilerPriority whether the JVM's optimizing compiler gives way from the first crowd on
      */
-    public record NodeSettings(String name, String zone) {}
+    public record NodeSettings(String name, String zone, boolean lowerCompilerPriority) {}
 
     /**
      * The durable state of a node.

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public enum ConfigKey {
     NODE_NAME("node.name", "node-1", IDENTIFIER),
     NODE_ZONE("node.zone", "", TEXT),
+    NODE_LOWER_COMPILER_PRIORITY("node.lowerCompilerPriority", "true", oneOf("true", "false")),
     DATA_DIR("data.dir", "", TEXT),
     DATA_WAIT_AFTER_LOSS_SECONDS("data.waitAfterLossSeconds", "0", seconds(0, 86_400)),
 

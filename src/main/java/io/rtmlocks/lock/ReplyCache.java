@@ -125,10 +125,9 @@ final class ReplyCache {
             highestId = Math.max(highestId, number(oldestRow, REQUEST_ID));
             evictOldest();
         }
-        List<Snapshot.CachedReply> kept = entries();
-        reset(capacity);
-        add(dropped.get(dropped.size() - 1).toMarker(highestId));
-        restore(kept);
+        oldestRow = row(-1);
+        size++;
+        fill(oldestRow, dropped.get(dropped.size() - 1).toMarker(highestId));
         return dropped;
     }
 
@@ -190,7 +189,10 @@ final class ReplyCache {
         if (rowsById == null && cached.requestId() <= highestRequestId) {
             rowsById = indexRows();
         }
-        int row = row(size++);
+        fill(row(size++), cached);
+    }
+
+    private void fill(int row, Snapshot.CachedReply cached) {
         writeRow(row, cached);
         if (rowsById != null) {
             rowsById.put(cached.requestId(), row);

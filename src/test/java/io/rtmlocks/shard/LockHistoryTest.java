@@ -85,8 +85,27 @@ class LockHistoryTest {
         assertThat(history.transitionsOf(CHANNEL, "b".repeat(250))).hasSize(1);
     }
 
+    @Test
+    void historyTurnsOverTooFast_onlyOrdinaryEventsAreLeftOut_andOnlyForAWhile() {
+        LockHistory history = new LockHistory(() -> FOUR_EVENTS_BYTES);
+        List.of("a", "b", "b", "c").forEach(lock -> addEvent(history, lock));
+
+        addEvent(history, "c", LockEvent.Type.ACQUIRED);
+        addEvent(history, "c", LockEvent.Type.EXPIRED);
+        seq += LockHistory.SPAN_MILLIS_MIN;
+        addEvent(history, "c", LockEvent.Type.ACQUIRED);
+
+        assertThat(history.transitionsOf(CHANNEL, "c"))
+                .extracting(LockEvent::seq)
+                .containsExactly(4L, 6L, 7L + LockHistory.SPAN_MILLIS_MIN);
+    }
+
     private void addEvent(LockHistory history, String lock) {
-        LockEvent event = LockEvents.event(LockEvent.Type.SET, CHANNEL, lock, 0, false, ++seq, 1_000 + seq);
+        addEvent(history, lock, LockEvent.Type.SET);
+    }
+
+    private void addEvent(LockHistory history, String lock, LockEvent.Type type) {
+        LockEvent event = LockEvents.event(type, CHANNEL, lock, 0, false, ++seq, 1_000 + seq);
         history.addPublished(List.of(new Effect.LockEventPublished(event)));
     }
 }
