@@ -24,8 +24,8 @@ import java.util.function.ToLongFunction;
  * records take too much memory, those of the locks are removed that have not been changed or read for the longest time.
  *
  * <p>Keeping records is expensive, because the garbage collector copies each. When they come so fast that the history would last less than
- * {@value #SPAN_MILLIS_MIN} ms, nobody could read them anyway. Ordinary grants and releases are then left out, until the oldest records have
- * reached that age. Confined to the shard's context.
+ * {@value #SPAN_MILLIS_MIN} ms, nobody could read them anyway. Ordinary grants and releases are then left out, until the oldest records
+ * have reached that age. Confined to the shard's context.
  */
 public final class LockHistory {
 

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag(Tags.SLOW)
 class JdbcLockProviderTest extends LockProviderContract {
     private final JdbcTemplate database =
-            new JdbcTemplate(new SimpleDriverDataSource(new Driver(),"jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"));
+            new JdbcTemplate(new SimpleDriverDataSource(new Driver(), "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"));
 
     @BeforeEach
     void createTable() {
