@@ -2,8 +2,45 @@
 import js from "@eslint/js";
 import globals from "globals";
 
+const SDK = "src/main/js";
+
+/**
+ * The layers of the SDK from the bottom up, each with its folders and entry points. A module may import from its own layer and from those
+ * below it. Types are not restricted, because the entry points declare the public ones.
+ */
+const LAYERS = [
+  ["base/"],
+  ["transport/"],
+  ["locks/"],
+  ["channels/"],
+  ["session/"],
+  ["api/"],
+  ["rtm-locks.js", "http.js", "several.js", "using.js"],
+  ["handle/"],
+  ["handle.js"],
+  ["hooks/"],
+  ["react.js", "vue.js"],
+  ["elements/", "elements.js"],
+  ["testing/"],
+];
+
+/** Forbids the imports of everything that is not in the layer of `part` or below it, so a part that is missing above cannot be used. */
+function restrictImports(part, level) {
+  const isFolder = part.endsWith("/");
+  const allowed = LAYERS.slice(0, level + 1).flat().join("|").replaceAll(".", "[.]");
+  const regex = `^${isFolder ? "[.][.]" : "[.]"}/(?!${allowed})`;
+  const message = `${part} may import only from its own layer and those below it. See LAYERS in eslint.config.js.`;
+  return {
+    files: [`${SDK}/${part}${isFolder ? "*.js" : ""}`],
+    rules: {
+      "no-restricted-imports": ["error", { patterns: [{ regex, message }] }],
+      "no-restricted-syntax": ["error", { selector: `ImportExpression[source.value=/${regex.replaceAll("/", "\\u002f")}/]`, message }],
+    },
+  };
+}
+
 export default [
-  { ignores: ["target/", "src/main/js/dist/"] },
+  { ignores: ["target/", `${SDK}/dist/`] },
   js.configs.recommended,
   {
     languageOptions: { globals: globals.browser },
@@ -17,4 +54,5 @@ export default [
   },
   { files: ["src/test/resources/site/**"], languageOptions: { globals: { NODE_URLS: "readonly" } } },
   { files: ["src/test/**", "src/build/**"], languageOptions: { globals: globals.node } },
+  ...LAYERS.flatMap((parts, level) => parts.map((part) => restrictImports(part, level))),
 ];

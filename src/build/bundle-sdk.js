@@ -4,7 +4,7 @@
  * package.json derived from the top-level one. Maven runs it in every build, and npm runs it when it installs the SDK from a Git URL.
  * The output depends only on the sources and on the version of esbuild.
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -108,7 +108,8 @@ if (esbuild.version !== devDependencies.esbuild) {
 
 rmSync(join(SDK, "dist"), { recursive: true, force: true });
 mkdirSync(join(SDK, "dist"));
-write("package.json", toJson({ ...manifest, files: ["*.js", "*.d.ts", "dist", "elements", "testing"] }));
+const folders = readdirSync(SDK, { withFileTypes: true }).filter((entry) => entry.isDirectory() && entry.name !== "node_modules");
+write("package.json", toJson({ ...manifest, files: ["*.js", "*.d.ts", ...folders.map(({ name }) => name).sort()] }));
 write("dist/package.json", toJson({ type: "commonjs" }));
 write("LICENSE", read("../../../LICENSE"));
 
@@ -119,7 +120,7 @@ for (const [name, { default: source, types, require: forRequire }] of Object.ent
   await bundleForRequire(source, forRequire.default, entry);
   write(forRequire.types, typesForRequire(source, types, isCore));
 }
-await bundle("dist/no-websocket.min.mjs", { entryPoints: ["no-websocket.js"], format: "esm", banner: { js: LICENCE.trim() } });
+await bundle("dist/no-websocket.min.mjs", { entryPoints: ["transport/no-websocket.js"], format: "esm", banner: { js: LICENCE.trim() } });
 // The elements with their client, as the one script that a page needs.
 await bundle("dist/elements.min.js", {
   entryPoints: ["elements.js"],

@@ -3,18 +3,18 @@
  * The handle of a page: `import { lockHandle } from "rtm-locks/handle"`. It is a store of one lock at a time. When it turns to another
  * lock, the former one is saved and let go by itself.
  */
-import { createDrafts } from "./drafts.js";
-import { createEditing } from "./editing.js";
-import { BUSY } from "./errors.js";
-import { createStore } from "./events.js";
-import { HANDLE_PORT, OFF } from "./handle-port.js";
-import { holdKeyOf } from "./holds.js";
-/** @import { Editing } from "./editing.js" */
+import { HANDLE_PORT, OFF } from "./api/handle-port.js";
+import { BUSY } from "./base/errors.js";
+import { createStore } from "./base/events.js";
+import { createDrafts } from "./handle/drafts.js";
+import { createEditing } from "./handle/editing.js";
+import { holdKeyOf } from "./handle/holds.js";
+/** @import { Editing } from "./handle/editing.js" */
 /** @import { HandleOptions } from "./rtm-locks.js" */
 
 /** @type {typeof import("./handle.js").lockHandle} */
 export function lockHandle(rtm, initial) {
-  /** @type {import("./handle-port.js").HandlePort | undefined} */
+  /** @type {import("./api/handle-port.js").HandlePort | undefined} */
   const offered = Reflect.get(rtm?.lock ?? {}, HANDLE_PORT)?.();
   if (!offered) throw new TypeError("the first argument of lockHandle must be a client of the same version of rtm-locks");
   const port = offered;

@@ -2,13 +2,13 @@
 "use client";
 /** Hooks for React: react.d.ts has their API. */
 import { useEffect, useMemo, useState, useSyncExternalStore } from "react";
-import { CLIENT } from "./client-store.js";
-import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./lock-stores.js";
+import { CLIENT } from "./hooks/client-store.js";
+import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
 
 /**
  * @import * as Api from "./react.js"
  * @import RTM from "./rtm-locks.js"
- * @import { Store, StoreKind } from "./lock-stores.js"
+ * @import { Store, StoreKind } from "./hooks/lock-stores.js"
  */
 
 /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A lock that ends with its block: `import { holdLock } from "rtm-locks/using"`. A module of its own, because few apps need it. */
-import { ignore } from "./promises.js";
+import { ignore } from "./base/promises.js";
 
 /** A `withLock` whose function ends with the block. @type {typeof import("./using.js").holdLock} */
 export const holdLock = (rtm, lock) =>

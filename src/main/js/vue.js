@@ -4,14 +4,14 @@ import {
   computed, getCurrentInstance, getCurrentScope, nextTick, onActivated, onDeactivated, onMounted, onScopeDispose, shallowRef, toRaw, unref,
   watch,
 } from "vue";
-import { CLIENT } from "./client-store.js";
-import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./lock-stores.js";
+import { CLIENT } from "./hooks/client-store.js";
+import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
 
 /**
  * @import { Ref } from "vue"
  * @import * as Api from "./vue.js"
  * @import RTM from "./rtm-locks.js"
- * @import { Store, StoreKind } from "./lock-stores.js"
+ * @import { Store, StoreKind } from "./hooks/lock-stores.js"
  */
 
 /** Vue has `toValue` only since 3.3. @template T @param {Api.Source<T>} source @returns {T} */

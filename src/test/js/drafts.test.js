@@ -48,7 +48,7 @@ const inTab = (story) => inMemory(async (scene) => {
 
 /** The next page of the tab has modules of its own. */
 async function draftsOfNextPage(userId) {
-  const { createDrafts } = await import(`../../main/js/drafts.js?${Math.random()}`);
+  const { createDrafts } = await import(`../../main/js/handle/drafts.js?${Math.random()}`);
   return createDrafts({ userId }, "value", DOC).list().map((json) => JSON.parse(json));
 }
 

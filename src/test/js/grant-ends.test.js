@@ -2,8 +2,8 @@
 /** A grant is trusted until the earliest end that the client knows of, and while the heartbeats list it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { now } from "../../main/js/clock.js";
-import { createGrants } from "../../main/js/grants.js";
+import { now } from "../../main/js/base/clock.js";
+import { createGrants } from "../../main/js/locks/grants.js";
 import { inWorld, standing } from "./page.js";
 import { LOCK, granted, turn } from "./scripted-server.js";
 

@@ -156,7 +156,7 @@ class Slow {
 
 test("webSocketOnASlowLine_isNotTakenForBlocked", inNetwork(Slow, async ({ world, page, http }) => {
   globalThis.fetch = (...request) => new Promise((resolve) => setTimeout(() => resolve(http.fetch(...request)), 800));
-  const cause = (await page.module("no-websocket.js")).explore("ws://one/rtm");
+  const cause = (await page.module("transport/no-websocket.js")).explore("ws://one/rtm");
   await world.time.advance(5000);
   assert.equal(await cause, "");
 }));

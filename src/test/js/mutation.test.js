@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HANDLE_PORT } from "../../main/js/handle-port.js";
+import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
 import { TabStorage } from "./page.js";
 import {
   dropping, inBrowser, inClient, inFrames, inHandles, inOptions, receiving, scaledTimeouts, sending, without,

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
 import { ownerView } from "../../main/js/elements/view.js";
-import { lockStore, onlineStore } from "../../main/js/lock-stores.js";
+import { lockStore, onlineStore } from "../../main/js/hooks/lock-stores.js";
 import { DOC, inMemory } from "./in-memory.js";
 import { inWorld } from "./page.js";
 

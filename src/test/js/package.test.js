@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
 import { gzipSync } from "node:zlib";
-import { startTimer } from "../../main/js/clock.js";
+import { startTimer } from "../../main/js/base/clock.js";
 import { LockLostError } from "../../main/js/rtm-locks.js";
 import { LockService } from "../../main/js/testing/index.js";
 import { SDK, inWorld } from "./page.js";

@@ -2,7 +2,7 @@
 /** The decoder of packed frames. `PackedListTest` also runs it on what the service writes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { unpack } from "../../main/js/packed.js";
+import { unpack } from "../../main/js/transport/packed.js";
 
 test("an ordinary frame stays as it is", () => {
   const frame = { id: 1, errorCode: 0 };

@@ -12,7 +12,8 @@ export const SDK = fileURLToPath(new URL("../../main/js/", import.meta.url));
 const folders = [];
 process.on("exit", () => folders.forEach((folder) => rmSync(folder, { recursive: true })));
 
-const MODULE = /(package.json|[^/]+\.js)$/;
+/** The folders of the SDK that a page does not load. */
+const UNUSED = ["dist", "elements", "node_modules", "testing"].map((name) => join(SDK, name));
 
 /** One tab's `sessionStorage`. */
 export class TabStorage {
@@ -47,12 +48,12 @@ export class Page {
   async load() {
     const { window } = this;
     const folder = mkdtempSync(join(tmpdir(), "page-"));
-    cpSync(SDK, folder, { recursive: true, filter: (path) => path === SDK || MODULE.test(path) });
+    cpSync(SDK, folder, { recursive: true, filter: (path) => !UNUSED.includes(path) && !path.endsWith(".d.ts") });
     globalThis.addEventListener = (...args) => window.addEventListener(...args);
     globalThis.removeEventListener = (...args) => window.removeEventListener(...args);
     const { default: RTM, RtmError } = await import(pathToFileURL(join(folder, "rtm-locks.js")).href);
     // The client does so when no WebSocket opens: then it is there at once.
-    await import(pathToFileURL(join(folder, "no-websocket.js")).href);
+    await import(pathToFileURL(join(folder, "transport/no-websocket.js")).href);
     folders.push(folder);
     return Object.assign(this, { RTM, RtmError, folder });
   }

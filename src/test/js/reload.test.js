@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createInheritedLocks } from "../../main/js/inherited-locks.js";
+import { createInheritedLocks } from "../../main/js/locks/inherited-locks.js";
 import { Page, TabStorage, inWorld } from "./page.js";
 import { LOCK, turn } from "./scripted-server.js";
 

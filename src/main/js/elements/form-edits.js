@@ -42,7 +42,7 @@ const jsonOf = (/** @type {Widget} */ widget) => JSON.stringify(safely(() => wid
 
 /**
  * @param {HTMLElement} host
- * @param {import("../drafts.js").Drafts} drafts
+ * @param {import("../handle/drafts.js").Drafts} drafts
  * @param {Rendering} rendering
  * @param {{ isFromCache: boolean, isFromHistory: boolean }} origin
  */

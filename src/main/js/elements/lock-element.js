@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `<rtm-lock>`. Every change, of the lock or of the form, leads to `render`, which asks the pure modules and shows their answer. */
-import { createDrafts } from "../drafts.js";
+import { createDrafts } from "../handle/drafts.js";
 import { lockHandle } from "../handle.js";
 import { createBar } from "./bar.js";
 import { BaseElement } from "./base-element.js";

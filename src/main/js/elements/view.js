@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the elements say and offer in each situation. Pure: it names texts and buttons, and knows no DOM. */
-import { NO_TICKET_MS } from "../timetable.js";
+import { NO_TICKET_MS } from "../handle/timetable.js";
 /** @import { FormState, TextName } from "../elements.js" */
 /** @import { HandleState, OwnerState, Profile } from "../rtm-locks.js" */
 /** @import { Freshness } from "./freshness.js" */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads a frame as a request with its defaults, or refuses it as a gateway does (protocol.md §1, §3 and §4). */
-import { BUSY, UNDECIDED } from "../errors.js";
+import { BUSY, UNDECIDED } from "../base/errors.js";
 
 const RETRYABLE = [...UNDECIDED, BUSY];
 /** Storage has codes of its own for three errors. */

@@ -6,13 +6,13 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -370,14 +370,11 @@ class DocumentedAppTest {
 
     @BeforeEach
     void pasteCode() throws IOException {
-        for (String folder : List.of("", "testing")) {
-            Path installed = Files.createDirectories(
-                    app.resolve("node_modules/rtm-locks").resolve(folder));
-            Path sdk = Path.of("src/main/js").resolve(folder);
-            try (DirectoryStream<Path> sources = Files.newDirectoryStream(sdk, "*.{js,ts,json}")) {
-                for (Path source : sources) {
-                    Files.copy(source, installed.resolve(source.getFileName()));
-                }
+        Path sdk = Path.of("src/main/js");
+        Path installed = Files.createDirectories(app.resolve("node_modules")).resolve("rtm-locks");
+        try (Stream<Path> sources = Files.walk(sdk)) {
+            for (Path source : sources.toList()) {
+                Files.copy(source, installed.resolve(sdk.relativize(source)));
             }
         }
         Files.writeString(app.resolve("package.json"), "{\"type\": \"module\"}");

@@ -90,7 +90,7 @@ class PackedListTest {
     void randomObjects_areUnpackedByTheSdk(@TempDir Path directory) throws Exception {
         StringBuilder script =
                 new StringBuilder("import assert from 'node:assert/strict';\nimport { unpack } from '%s';\n"
-                        .formatted(Path.of("src/main/js/packed.js").toUri()));
+                        .formatted(Path.of("src/main/js/transport/packed.js").toUri()));
         for (List<Described> objects : randomLists()) {
             script.append("assert.deepEqual(unpack(%s), %s);\n".formatted(FrameWriter.batch(objects), plain(objects)));
         }

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `keepLock`: a claim (keeper.js) that lasts until the app ends it, or until a script replaces the page. */
+import { inItsZone, startTimer } from "../base/clock.js";
+import { LockLostError } from "../base/errors.js";
+import { guarded } from "../base/events.js";
+import { keyOf } from "../base/lock-ref.js";
+import { createKeeper } from "./keeper.js";
+/** @import { Timer } from "../base/internal.js" */
+/** @import { LockApi, RtmError } from "../rtm-locks.js" */
+
+const PAGE_CHECK_MS = 1000;
+
+const addressNow = () => globalThis.location?.href.split("#")[0];
+
+/** Tells whether another page has taken the place of what the document shows now. Turbo and others replace its content. */
+function watchPage() {
+  const address = addressNow();
+  const elements = Array.from(globalThis.document?.body?.children ?? []);
+  const isReplaced = () => !!elements.length && elements.every(({ isConnected }) => !isConnected);
+  return { isReplaced, isLeft: () => isReplaced() && addressNow() !== address };
+}
+
+/** @param {import("../session/session.js").Session} session @returns {LockApi["keepLock"]} */
+export function createKeepLock(session) {
+  /** @type {Set<{ key: string, page: ReturnType<typeof watchPage>, end: (reason?: RtmError) => void }>} */
+  const kept = new Set();
+  /** @type {Timer} */
+  let timer;
+
+  /** Looks again and again while a lock is kept, because no event says that a script has replaced the page. */
+  const endLeft = () => {
+    for (const { page, end } of kept) if (page.isLeft()) end(new LockLostError({ cause: "RELEASED" }));
+    clearTimeout(timer);
+    if (kept.size) timer = startTimer(endLeft, PAGE_CHECK_MS);
+  };
+
+  return (lock, onChange) => {
+    const tell = guarded(onChange);
+    const key = keyOf(lock);
+    // The same page again, in the place of the former one.
+    for (const other of kept) if (other.key === key && other.page.isReplaced()) other.end(new LockLostError({ cause: "RELEASED" }));
+
+    const onError = (/** @type {RtmError | undefined} */ error) => error && kept.has(entry) && tell(null, error);
+    const options = { ...lock, retry: true, onWaiting: inItsZone(lock.onWaiting), onWanted: inItsZone(lock.onWanted) };
+    let isShown = false;
+    const showLoss = (/** @type {RtmError | undefined} */ reason) => {
+      if (!isShown) return;
+      isShown = false;
+      tell(null, reason);
+    };
+    const keeper = createKeeper(session, options, {
+      onGrant: (grant) => (isShown = kept.has(entry)) && tell(grant),
+      onLoss: showLoss,
+      onRefusal: onError,
+      onEnd(error) {
+        onError(error);
+        kept.delete(entry);
+      },
+    });
+    const end = (/** @type {RtmError | undefined} */ reason = undefined) => {
+      if (!kept.delete(entry)) return;
+      keeper.end(true);
+      queueMicrotask(() => showLoss(reason));
+    };
+    const entry = { key, page: watchPage(), end };
+    if (kept.add(entry).size === 1) endLeft();
+    return Object.assign(() => end(), { takeOver: keeper.takeOver, cancelTakeOver: keeper.cancelTakeOver });
+  };
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The claim of a page, for `keepLock` and the handles. It logs in by itself, also after a logout. Its listener is called in order, each
+ * time in a microtask of its own, so it may run code of the app.
+ */
+import { BUSY, refusal } from "../base/errors.js";
+import { isHolding } from "../locks/lock-turns.js";
+/** @import { ClaimListener, ClaimOptions } from "../base/internal.js" */
+/** @import { RtmError, TakeOver } from "../rtm-locks.js" */
+
+/** @param {import("../session/session.js").Session} session @param {ClaimOptions} options @param {ClaimListener} listener */
+export function createKeeper(session, options, listener) {
+  const { claims, connection } = session;
+  /** @template {unknown[]} A @param {(...args: A) => void} [tell] */
+  const later = (tell) => (/** @type {A} */ ...args) => tell && queueMicrotask(() => tell(...args));
+  const onRefusal = later(listener.onRefusal);
+
+  /** @type {RtmError | undefined} */
+  let reported;
+  const onTokensRefused = (/** @type {RtmError} */ error) => {
+    if (error !== reported && !isHolding(claim)) onRefusal((reported = error));
+  };
+
+  const claim = claims.create({ create: true, ...options }, { kind: "page" }, {
+    onAsk: later(listener.onAsk),
+    onGrant: later(listener.onGrant),
+    onLoss: later(listener.onLoss),
+    onRefusal,
+    onEnd(error) {
+      connection.tokenListeners.delete(onTokensRefused);
+      later(listener.onEnd)(error);
+    },
+  });
+  connection.tokenListeners.add(onTokensRefused);
+  session.revive(() => claims.begin(claim));
+
+  return {
+    claim,
+    update: (/** @type {ClaimOptions} */ next) => claims.update(claim, { create: true, ...next }),
+
+    /** @param {TakeOver | null} [how] other properties, such as those of an event, are ignored */
+    takeOver(how) {
+      if (claim.phase === "DONE" || isHolding(claim)) return;
+      if (claim.isShared) return onRefusal(refusal("changeWait", BUSY, "a shared request cannot take over", "OTHER_MODE"));
+      const { noticeSeconds, reason, own } = how ?? {};
+      claims.takeOver(claim, { noticeSeconds, reason, own });
+    },
+
+    cancelTakeOver: () => claims.takeOver(claim, undefined),
+
+    /** Resolves when the lock is released. @param {boolean} staysReserved for a grant with `keepSeconds` */
+    end(staysReserved) {
+      connection.tokenListeners.delete(onTokensRefused);
+      claims.withdraw(claim, staysReserved);
+      return claims.released(claim.refs);
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createKeeper>} Keeper */

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The calls for locks and for the storage of channels. Each takes one object, with the lock in `lockName` or several of a channel in
+ * `lockNames`, and resolves to the service's reply. The caller of `acquireLock` releases the lock; `withLock` does both.
+ */
+import { inItsZone, startTimer } from "../base/clock.js";
+import { BUSY, LockLostError, inUse, refusal, requireFunction, waitsForItself } from "../base/errors.js";
+import { deferred, ignore, reasonOf } from "../base/promises.js";
+import { blockerOf, isHolding } from "../locks/lock-turns.js";
+/** @import { ClaimOptions, Fields, Ref, Timer } from "../base/internal.js" */
+/** @import { Claim, Wish } from "../locks/lock-turns.js" */
+/** @import { AcquireOptions, Grant, Reply } from "../rtm-locks.js" */
+
+/**
+ * @typedef {(grant: Grant) => unknown} Work
+ * @typedef {Pick<Wish, "mayJoin" | "steals"> & { isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskKind
+ */
+
+/** After so long behind the function that made it and awaits it, a call is refused. */
+const NESTED_MS = 2000;
+/** After so long behind one call of the same client, the console says that it may be waiting for itself. */
+const SUSPICIOUS_MS = 10_000;
+
+/**
+ * The promise of a call that was made inside of another one. It notices `await`, `return` and `Promise.all`, which pass both callbacks.
+ * @template T
+ * @extends {Promise<T>}
+ */
+class NestedPromise extends Promise {
+  isAwaited = false;
+
+  /** @type {Promise<T>["then"]} */
+  then(onValue, onError) {
+    if (onValue && onError) this.isAwaited = true;
+    return super.then(onValue, onError);
+  }
+}
+
+/** @param {import("../session/session.js").Session} session */
+export function createLockApi(session) {
+  const { claims, requests, writers } = session;
+  /** The task whose function is on the stack. A browser cannot tell that after the function's first `await`. @type {Claim | undefined} */
+  let running;
+  let isWarned = false;
+
+  /** @param {ClaimOptions} options */
+  const warnOnce = (options) => {
+    if (!isWarned) console.warn(`rtm-locks: a call has waited for ${SUSPICIOUS_MS} ms. ${waitsForItself(options).reason}`);
+    isWarned = true;
+  };
+
+  /**
+   * Makes a claim, and waits for its grant.
+   * @param {ClaimOptions} given
+   * @param {TaskKind & Pick<Wish, "kind">} how
+   * @returns {Promise<{ claim: Claim, grant: Grant }>}
+   */
+  const acquire = async (given, { isAwaitedBy, onClaim, ...how }) => {
+    const { signal, timeoutMs = Infinity } = given;
+    if (signal?.aborted) throw reasonOf(signal);
+    /** @type {import("../base/promises.js").Deferred<Grant>} */
+    const { promise, resolve, reject } = deferred();
+    /** @type {Timer[]} */
+    const timers = [];
+    const stopTimers = () => timers.splice(0).forEach((timer) => clearTimeout(timer));
+    const giveUp = (/** @type {unknown} */ error) => {
+      reject(error);
+      if (!isHolding(claim)) claims.withdraw(claim);
+    };
+    const onQueued = () => {
+      const blocker = blockerOf(claim);
+      const ifBlocked = (/** @type {(holder: Claim) => void} */ act) => () => blocker && isHolding(blocker) && act(blocker);
+      timers.push(startTimer(() => giveUp(inUse()), timeoutMs));
+      if (!blocker || timeoutMs < Infinity) return;
+      if (isAwaitedBy) timers.push(startTimer(ifBlocked((holder) => isAwaitedBy(holder) && giveUp(waitsForItself(given))), NESTED_MS));
+      if (!isWarned) timers.push(startTimer(ifBlocked(() => warnOnce(given)), SUSPICIOUS_MS));
+    };
+    const options = { ...given, onWaiting: inItsZone(given.onWaiting), onWanted: inItsZone(given.onWanted) };
+    const claim = claims.create(options, how, { onQueued, onAsk: stopTimers, onGrant: resolve, onEnd: reject });
+    const onAbort = () => signal && giveUp(reasonOf(signal));
+    signal?.addEventListener("abort", onAbort);
+    claims.begin(claim);
+    onClaim?.(claim);
+    try {
+      return { claim, grant: await promise };
+    } finally {
+      stopTimers();
+      signal?.removeEventListener("abort", onAbort);
+    }
+  };
+
+  /** @param {Claim} claim @param {() => unknown} work */
+  const runAs = (claim, work) => {
+    running = claim;
+    try {
+      return work();
+    } finally {
+      running = undefined;
+    }
+  };
+
+  /**
+   * Acquires in its turn, runs the function, and releases whatever happens. A function that goes on without the lock does not keep it.
+   * @param {ClaimOptions} options
+   * @param {Work} work
+   * @param {TaskKind} [how]
+   */
+  const hold = async (options, work, how) => {
+    const mayWrite = options.mode !== "shared" && !writers.isInCallback();
+    const { claim, grant } = await acquire(options, { kind: "task", ...how });
+    const { signal } = grant;
+    /** @type {import("../base/promises.js").Deferred<void>} */
+    const turn = deferred();
+    const endTurn = () => {
+      signal.removeEventListener("abort", endTurn);
+      if (mayWrite) for (const lock of claim.refs) writers.noteWrite(lock);
+      turn.resolve();
+    };
+    if (mayWrite) signal.addEventListener("abort", endTurn);
+    try {
+      const turnBegins = mayWrite && claim.isGuest && writers.turnOfTask(grant, turn.promise);
+      if (turnBegins) await turnBegins;
+      signal.throwIfAborted();
+      const result = await runAs(claim, () => work(grant));
+      // The service may refuse to hand the lock over.
+      await requests.matching("releaseLock", grant)[0]?.promise.catch(ignore);
+      // Looks at the clocks first.
+      const end = signal.aborted && (signal.reason?.detail ?? { cause: "UNCERTAIN" });
+      if (end && end.cause !== "RELEASED") throw new LockLostError(end, { result });
+      return result;
+    } finally {
+      endTurn();
+      claims.withdraw(claim);
+      await claims.released(claim.refs);
+    }
+  };
+
+  /** @param {ClaimOptions} lock @param {AcquireOptions | Work} options @param {Work} [work] @returns {Promise<unknown>} */
+  const withLock = (lock, options, work = /** @type {Work} */ (options)) => {
+    const outer = running;
+    const isAwaitedBy = outer && ((/** @type {Claim} */ holder) => holder === outer && !!nested?.isAwaited);
+    const call = async () => {
+      requireFunction(work);
+      const all = { retry: true, ...lock, ...options };
+      return hold(all, work, { mayJoin: !all.lockNames, isAwaitedBy });
+    };
+    /** @type {NestedPromise<unknown> | undefined} */
+    const nested = outer && new NestedPromise((resolve, reject) => call().then(resolve, reject));
+    return nested ?? call();
+  };
+
+  const acquireLock = async (/** @type {ClaimOptions} */ options) => (await acquire(options, { kind: "call" })).grant;
+
+  const cancelAcquire = async (/** @type {Ref} */ lock) => {
+    const wasQueued = claims.cancel(lock, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));
+    const reply = await session.start("cancelAcquire", lock).promise;
+    return wasQueued ? { ...reply, cancelled: true } : reply;
+  };
+
+  /** Claims that wait in this client send the message as soon as they wait at the service. */
+  const askForLock = async (/** @type {Ref & { message: string }} */ ask) => {
+    const isOnlyHere = claims.leaveMessage(ask) && !requests.matching("acquireLock", ask).length;
+    return isOnlyHere ? {} : session.start("askForLock", ask).promise;
+  };
+
+  /** Calls that are the request of the same name. @returns {Record<string, (fields: Fields) => Promise<Reply>>} */
+  const requestsFor = (/** @type {string[]} */ ...ops) =>
+    Object.fromEntries(ops.map((op) => [op, async (/** @type {Fields} */ fields) => session.start(op, fields).promise]));
+
+  const lock = {
+    ...requestsFor("setLock", "revokeLock", "getLock", "removeLock"),
+    acquireLock,
+    cancelAcquire,
+    releaseLock: claims.release,
+    commitLock: claims.commit,
+    askForLock,
+  };
+  const storage = requestsFor("setChannelMetadata", "updateChannelMetadata", "removeChannelMetadata", "getChannelMetadata");
+  return { lock, storage, withLock, hold };
+}
+
+/** @typedef {ReturnType<typeof createLockApi>} LockApi */

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Watching who has a lock: `owner` for one lock, `watchOwners` for all of a channel. Both log in by themselves, also after a logout. */
+import { createStore, guarded } from "../base/events.js";
+import { ignore } from "../base/promises.js";
+import { FREE } from "../channels/channel-view.js";
+/** @import { LockApi, OwnerState, RtmError } from "../rtm-locks.js" */
+
+/** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
+export function createOwners({ subscriptions, ownTokens }, userId) {
+  const { watch } = subscriptions;
+
+  return {
+    owner(lock) {
+      const { lockName, withQueue } = lock;
+      /** @returns {OwnerState} */
+      const read = () => {
+        const { locks, error, isStale } = subscriptions.look(lock);
+        const isFailed = !!error && (!locks || !error.retryable);
+        const { holders, users, note, profile, ownerOnline, waiters } = (!isFailed && locks?.get(lockName)) || FREE;
+        return {
+          status: isFailed ? "error" : locks ? "ready" : "loading",
+          error: isFailed ? error : undefined,
+          stale: !!locks && !!isStale,
+          owner: users[0] ?? "",
+          users: users.length ? users : FREE.users,
+          note,
+          profile,
+          mine: holders.some(({ isOwn }) => isOwn) && !ownTokens.isLost(lock),
+          otherTab: holders.some((holder) => holder.userId === userId && !holder.isOwn),
+          ownerOnline: !withQueue || ownerOnline,
+          waiters: withQueue ? waiters : 0,
+        };
+      };
+      const store = createStore(read);
+      return {
+        get state() {
+          return store.get();
+        },
+        subscribe(listener) {
+          const ends = [store.subscribe(listener), watch(lock, { lockName, withQueue, onChange: store.notify })];
+          return () => ends.forEach((end) => end());
+        },
+      };
+    },
+
+    watchOwners(channel, show, onError = console.error) {
+      const ref = typeof channel === "object" ? channel : { channel };
+      const [tell, tellError] = [guarded(show), guarded(onError)];
+      /** The latest snapshot that was shown, and its users when it was last shown. @type {[unknown, string[][]]} */
+      let shown = [undefined, []];
+      /** @type {RtmError | undefined} */
+      let reported;
+      let onChange = () => {
+        const { locks, error } = subscriptions.look(ref);
+        if (error && !error.retryable && error !== reported) tellError((reported = error));
+        const all = [...(locks ?? [])];
+        const [before, usersBefore] = shown;
+        const isSame = locks === before && all.length === usersBefore.length && all.every(([, { users }], i) => users === usersBefore[i]);
+        if (!locks || isSame) return;
+        shown = [locks, all.map(([, { users }]) => users)];
+        const owners = all.map(([name, { users }]) => [name, users[0] ?? ""]);
+        tell(Object.fromEntries(owners), Object.fromEntries(all.map(([name, { users }]) => [name, [...users]])));
+      };
+      const end = watch(ref, { onChange: () => onChange() });
+      // Others may be watching the channel already.
+      queueMicrotask(() => onChange());
+      return () => {
+        onChange = ignore;
+        end();
+      };
+    },
+  };
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The adapter for apps that come from other SDKs; no other module knows their forms and names. Calls take names one by one, as in
+ * `setLock(channelName, channelType, lockName, options)`, and resolve to the reply under the names of that form. Some calls, options and
+ * events have a second name, and the constructor may begin with an app id.
+ */
+import { RtmError } from "../base/errors.js";
+/** @import { Emit } from "../base/events.js" */
+/** @import { LockAnswer, LockEvent, LockRef, RTMOptions, SubscribeOptions } from "../rtm-locks.js" */
+
+/** Any call in the object form. It resolves to a reply. @typedef {(fields: never) => Promise<import("../base/internal.js").Json>} Call */
+
+/** The names after those of the channel, where it is not just the lock's. @type {Record<string, string[]>} */
+const NAMES = {
+  revokeLock: ["lockName", "owner"],
+  askForLock: ["lockName", "message"],
+  getLock: [],
+  setChannelMetadata: ["data"],
+  updateChannelMetadata: ["data"],
+  removeChannelMetadata: [],
+  getChannelMetadata: [],
+};
+
+/** @param {string} method @param {Call} run */
+const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) => {
+  if (typeof args[0] === "object") return run(/** @type {never} */ (args[0]));
+  const keys = ["channel", "channelType", ...(NAMES[method] ?? ["lockName"])];
+  const fields = { .../** @type {Record<string, unknown>} */ (args[keys.length]) };
+  // As an option, the empty name is the default of other SDKs, and means no lock.
+  if (fields.lockName === "") delete fields.lockName;
+  keys.forEach((key, i) => (fields[key] = args[i]));
+  try {
+    const { id, errorCode, channel: channelName, locks, ...reply } = await run(/** @type {never} */ (fields));
+    return { channelName, ...reply, ...(locks && { lockDetails: locks }) };
+  } catch (error) {
+    throw error instanceof RtmError ? Object.assign(error, { operation: method }) : error;
+  }
+};
+
+/** The same calls, which also take names one by one. @param {Record<string, Call>} api */
+export const withPositionalForm = (api) =>
+  Object.fromEntries(Object.entries(api).map(([method, run]) => [method, inBothForms(method, run)]));
+
+/** The calls for locks in both forms and under all their names. @param {import("./lock-api.js").LockApi["lock"]} api */
+export const withLockAliases = (api) => {
+  // A grant of the positional form has `channelName`.
+  const releaseLock = (/** @type {LockRef & Partial<LockAnswer>} */ lock) =>
+    api.releaseLock({ ...lock, channel: lock.channel ?? lock.channelName });
+  const lock = withPositionalForm({ ...api, releaseLock });
+  return { ...lock, getLocks: lock.getLock, getLockLock: lock.getLock, revokeLockLock: lock.revokeLock, removeLockLock: lock.removeLock };
+};
+
+/** `withMetadata` is `withStorage`. @param {(channel: string, options: SubscribeOptions) => Promise<unknown>} subscribe */
+export const withSubscribeAlias = (subscribe) => (/** @type {string} */ channel, /** @type {SubscribeOptions | undefined} */ options) =>
+  subscribe(channel, { ...options, withStorage: options?.withStorage ?? options?.withMetadata });
+
+/** @param {Emit} emit @returns {Emit} */
+export const withEventAliases = (emit) => (type, event) => {
+  const ofChannel = /** @type {LockEvent} */ (event);
+  if (type === "lock" || type === "storage") ofChannel.channelName = ofChannel.channel;
+  emit(type, event);
+  // Its listeners get the name of the channel whose token ends; the empty name means the token of the login.
+  if (type === "tokenWillExpire") emit("tokenPrivilegeWillExpire", "");
+};
+
+/** The options of a client, from what its constructor was given. @param {RTMOptions | string} first @returns {RTMOptions} */
+export const optionsOf = (first, userId = "", more = {}) => (typeof first === "object" ? first : { ...more, userId });

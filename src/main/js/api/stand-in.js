@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the place of a Web Locks writer that waits for the readers of its own page.
+ *
+ * The service does not let a session wait for a lock that it shares, so readers of other pages would overtake that writer. A second session
+ * of the same user waits instead. When it has the lock, the writer moves the lock to its own session. Whenever the stand-in fails, the
+ * writer simply asks when its turn in the page has come.
+ */
+import { startTimer } from "../base/clock.js";
+import { deferred, ignore } from "../base/promises.js";
+import { blockerOf, isQueued } from "../locks/lock-turns.js";
+import { createSession } from "../session/session.js";
+import { createLockApi } from "./lock-api.js";
+/** @import { ClaimOptions, Settings, Timer } from "../base/internal.js" */
+/** @import { Claim } from "../locks/lock-turns.js" */
+/** @import { Grant } from "../rtm-locks.js" */
+/** @import { Session } from "../session/session.js" */
+
+/** The stand-in lets go as soon as it hears of the move. The notice protects another tab of the user that has got the lock meanwhile. */
+const MOVE = { own: true, noticeSeconds: 60 };
+/** The second session logs out when it has not been needed for so long. */
+const IDLE_MS = 10_000;
+
+/** @param {Claim} claim */
+const waitsForOwnReaders = (claim) => {
+  const before = claim.locks[0]?.claims.slice(0, claim.locks[0].claims.indexOf(claim)) ?? [];
+  return !claim.isShared && isQueued(claim) && before.length > 0 && before.every(({ isShared }) => isShared);
+};
+
+/** @param {Session} own @param {Settings} settings */
+export function createStandIn({ claims, listeners, token, isOnline }, settings) {
+  /** @type {{ session: Session, hold: import("./lock-api.js").LockApi["hold"] } | undefined} */
+  let second;
+  /** Each resolves when its wait is in the queue, or over. @type {Set<Promise<void>>} */
+  const arrivals = new Set();
+  /** What ends each grant, by fencing token. @type {Map<number, () => void>} */
+  const grants = new Map();
+  let places = 0;
+  /** @type {Timer} */
+  let timer;
+
+  const close = () => {
+    clearTimeout(timer);
+    listeners.logout.delete(close);
+    second?.session.logout();
+    return (second = undefined);
+  };
+
+  const open = () => {
+    /** It does not reconnect, which would double the client's attempts during an outage. */
+    const giveUp = () => {
+      if (second?.session !== session) return;
+      session.connection.close({ state: "FAILED", reason: "the connection is lost" });
+      close();
+    };
+    const onEvent = (/** @type {string} */ type, /** @type {unknown} */ event) => {
+      if (type === "lockEnding") grants.get(/** @type {Grant} */ (event).fencingToken)?.();
+      if (type === "linkState" && !session.isOnline()) queueMicrotask(giveUp);
+    };
+    const session = createSession({ ...settings, urls: [...settings.urls], token: token(), onFrame: undefined, isStandIn: true }, onEvent);
+    listeners.logout.add(close);
+    return { session, hold: createLockApi(session).hold };
+  };
+
+  /** @param {Claim} claim @param {ClaimOptions} options @param {AbortController} dismissal */
+  const standIn = async (claim, { ttl, onWaiting }, dismissal) => {
+    const { signal } = dismissal;
+    /** @type {import("../base/promises.js").Deferred<void>} */
+    const arrival = deferred();
+
+    /** @type {ClaimOptions["onWaiting"]} */
+    const onPlace = (place) => {
+      arrival.resolve();
+      if (!isQueued(claim)) return dismissal.abort();
+      claims.followStandIn(claim, { isPostponed: true });
+      onWaiting?.(place);
+    };
+
+    const offer = (/** @type {Grant} */ { fencingToken, signal: ended }) => new Promise((resolve) => {
+      const end = () => resolve(grants.delete(fencingToken));
+      arrival.resolve();
+      // The readers before it may have had to wait behind the stand-in.
+      if (signal.aborted || !isQueued(claim) || blockerOf(claim)) return end();
+      grants.set(fencingToken, end);
+      for (const each of [signal, ended]) each.addEventListener("abort", end);
+      claims.followStandIn(claim, { isPostponed: false, takeOver: MOVE });
+    });
+
+    places++;
+    clearTimeout(timer);
+    arrivals.add(arrival.promise);
+    arrival.promise.then(() => arrivals.delete(arrival.promise));
+    await (second ??= open()).hold({ ...claim.refs[0], create: true, retry: true, ttl, signal, onWaiting: onPlace }, offer).catch(ignore);
+    arrival.resolve();
+    if (isQueued(claim)) claims.followStandIn(claim, { isPostponed: false, takeOver: undefined });
+    if (--places === 0 && second) timer = startTimer(close, IDLE_MS);
+  };
+
+  return {
+    /** Resolves when the service lists all stand-ins; nothing if it does already. */
+    arrivals: () => (arrivals.size ? Promise.all(arrivals) : undefined),
+
+    /**
+     * Does nothing for a claim that needs no stand-in.
+     * @param {Claim} claim one that has begun @param {ClaimOptions} options
+     * @returns {() => void} call it when the claim has the lock, or is over
+     */
+    keepPlace(claim, options) {
+      if (!waitsForOwnReaders(claim) || !isOnline()) return ignore;
+      const dismissal = new AbortController();
+      standIn(claim, options, dismissal);
+      return () => dismissal.abort();
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createStandIn>} StandIn */

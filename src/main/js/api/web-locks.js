@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `rtm.locks(channel)`: the shape of `navigator.locks`, across devices.
+ *
+ * To steal a lock is to take it over. When this page has the lock or waits for it itself, or may remove locks but not revoke them, a steal
+ * removes the lock and acquires the new one in the same breath; when somebody else was quicker, once more.
+ */
+import { BUSY, FORBIDDEN, LockLostError, NO_SUCH_LOCK, codeOf, domError, requireFunction } from "../base/errors.js";
+import { keyOf } from "../base/lock-ref.js";
+import { abort, ignore } from "../base/promises.js";
+import { isAsking, isHolding, isQueued } from "../locks/lock-turns.js";
+/** @import { ClaimOptions } from "../base/internal.js" */
+/** @import { ChannelRef, Grant, LockListReply, LockMode, WebLock, WebLockFields, WebLockInfo, WebLocks } from "../rtm-locks.js" */
+/** @import { Work } from "./lock-api.js" */
+
+/** @typedef {(lock: WebLock | null) => unknown} Callback */
+
+const EXCLUSIVE = "exclusive";
+const SHARED = "shared";
+
+/** @param {WebLockFields} options */
+const checkOptions = ({ mode = EXCLUSIVE, ifAvailable, steal, signal }) => {
+  if (mode !== EXCLUSIVE && mode !== SHARED) throw new TypeError(`unknown mode: ${mode}`);
+  if ((steal && (mode === SHARED || ifAvailable)) || (signal && (ifAvailable || steal)))
+    throw domError("NotSupportedError", "this combination of options is not supported");
+};
+
+/**
+ * Runs the callback until it settles or the lock is lost, whichever comes first. One that hands the lock over goes on.
+ * @param {Grant} grant
+ * @param {Callback} callback
+ * @param {LockMode} mode
+ */
+const runUntilLost = (grant, callback, mode = EXCLUSIVE) => {
+  const result = callback({ ...grant, name: grant.lockName, mode });
+  const { signal } = grant;
+  const lost = new Promise((_, reject) => signal.addEventListener("abort", () => signal.reason.detail.to || reject(signal.reason)));
+  return Promise.race([result, lost]);
+};
+
+/**
+ * @param {import("../session/session.js").Session} session
+ * @param {import("./lock-api.js").LockApi} lockApi
+ * @param {import("./stand-in.js").StandIn} standIn
+ * @param {string} userId
+ * @returns {(channel: ChannelRef) => WebLocks}
+ */
+export function createWebLocks({ claims, requests, start }, { hold }, standIn, userId) {
+  /** The latest steal of each lock that has not got it yet. @type {Map<string, AbortController>} */
+  const steals = new Map();
+
+  /** @param {ClaimOptions} lock @param {Work} work @param {() => boolean} hasBegun */
+  const takeOver = (lock, work, hasBegun) => {
+    if (claims.machine.claimsOf(lock).some((claim) => isAsking(claim) || isHolding(claim))) return stealLock(lock, work);
+    return hold({ ...lock, takeOver: {} }, work, { steals: true }).catch((error) => {
+      if (hasBegun() || codeOf(error) !== FORBIDDEN) throw error;
+      return stealLock(lock, work);
+    });
+  };
+
+  /** @param {ClaimOptions} lock @param {Work} work */
+  const stealLock = async (lock, work) => {
+    const stealing = new AbortController();
+    const former = steals.get(keyOf(lock));
+    if (former) abort(former, new LockLostError({ cause: "STOLEN" }));
+    steals.set(keyOf(lock), stealing);
+    for (;;) {
+      const removal = start("removeLock", lock);
+      removal.promise.catch((error) => codeOf(error) !== NO_SUCH_LOCK && abort(stealing, error));
+      const runStolen = (/** @type {Grant} */ grant) => {
+        requests.abandon(removal, "granted");
+        if (steals.get(keyOf(lock)) === stealing) steals.delete(keyOf(lock));
+        return work(grant);
+      };
+      try {
+        return await hold({ ...lock, retry: false, signal: stealing.signal }, runStolen, { steals: true });
+      } catch (error) {
+        if (![BUSY, NO_SUCH_LOCK].includes(codeOf(error))) throw error;
+        await removal.promise.catch(ignore);
+      }
+    }
+  };
+
+  /** @param {ClaimOptions} lock @param {WebLockFields} options @param {Callback} callback */
+  const acquireAndRun = async (lock, options, callback) => {
+    let hasBegun = false;
+    let dismissStandIn = ignore;
+    const onClaim = (/** @type {import("../locks/lock-turns.js").Claim} */ claim) => void (dismissStandIn = standIn.keepPlace(claim, lock));
+    const work = (/** @type {Grant} */ grant) => {
+      hasBegun = true;
+      dismissStandIn();
+      return runUntilLost(grant, callback, lock.mode);
+    };
+    try {
+      return await (options.steal ? takeOver(lock, work, () => hasBegun) : hold(lock, work, { onClaim }));
+    } catch (error) {
+      // As `navigator.locks` names it.
+      if (error instanceof LockLostError) throw new LockLostError(error.detail, { name: "AbortError", result: error.result });
+      if (options.ifAvailable && !hasBegun && codeOf(error) === BUSY) return callback(null);
+      throw error;
+    } finally {
+      dismissStandIn();
+    }
+  };
+
+  /** @param {ChannelRef} channel @returns {WebLockInfo[]} */
+  const waitingHere = (channel) =>
+    claims.machine.claimsIn(channel).filter((claim) => isQueued(claim) && !claim.isPostponed)
+      .flatMap(({ refs, isShared }) => refs.map(({ lockName: name }) => ({ name, mode: isShared ? SHARED : EXCLUSIVE, clientId: userId })));
+
+  return (channel) => ({
+    async request(name = "", /** @type {unknown[]} */ ...args) {
+      const [given, callback] = /** @type {[WebLockFields | null, Callback]} */ (args.length > 1 ? args : [{}, ...args]);
+      const options = given ?? {};
+      requireFunction(callback);
+      checkOptions(options);
+      const { ifAvailable, steal, ...fields } = options;
+      return acquireAndRun({ ...fields, ...channel, lockName: `${name}`, create: true, retry: !ifAvailable }, options, callback);
+    },
+
+    async query() {
+      const arriving = standIn.arrivals();
+      if (arriving) await arriving;
+      /** @type {LockListReply} */
+      const { locks } = await start("getLock", { ...channel, withQueue: true }).promise;
+      /** @type {Record<string, WebLockInfo[]>} */
+      const { held, pending } = { held: [], pending: [] };
+      for (const { lockName: name, owner, mode = EXCLUSIVE, holders, queue = [] } of locks) {
+        for (const { userId: clientId } of holders ?? [{ userId: owner }]) if (clientId) held.push({ name, mode, clientId });
+        for (const { userId: clientId, mode = EXCLUSIVE } of queue) pending.push({ name, mode, clientId });
+      }
+      return { held, pending: [...pending, ...waitingHere(channel)] };
+    },
+  });
+}

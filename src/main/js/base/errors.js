@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Error codes (protocol.md §4) and the errors of the SDK. */
+/** @import * as Api from "../rtm-locks.js" */
+
+export const TOKEN_REFUSED = [-10005, -10009];
+export const NOT_LOGGED_IN = -10002;
+export const RATE_LIMITED = -10021;
+/** For the SDK itself: a refusal that another try does not change, and a lock that was lost. */
+export const FAILED = -14001;
+/** Another call of this client waits for the lock. */
+export const WAITS_ALREADY = -14003;
+export const BUSY = -14007;
+export const NO_SUCH_LOCK = -14008;
+export const UNAVAILABLE = -14009;
+export const FORBIDDEN = -14010;
+export const STORAGE_FORBIDDEN = -12020;
+/** The request may have had its effect. */
+export const OUTCOME_UNKNOWN = [-14002, -12018];
+
+/** No shard has decided yet: the same request, with the same id, may still succeed. */
+export const UNDECIDED = [...OUTCOME_UNKNOWN, UNAVAILABLE, RATE_LIMITED, -12019];
+
+/** What a failed reply has, or what the SDK says in its place. @typedef {Partial<Api.RtmError> & { errorCode: number }} ErrorFields */
+
+/** A refusal by the service, with the fields of its reply, or by the SDK. */
+export class RtmError extends Error {
+  /** @type {Api.RtmError["name"]} */
+  name = "RtmError";
+  /** @type {true} */
+  error = true;
+
+  /** @param {ErrorFields} fields */
+  constructor(fields) {
+    super(fields.reason);
+    this.code = this.errorCode = fields.errorCode;
+    this.operation = fields.operation ?? "";
+    this.reason = this.message;
+    this.retryable = UNDECIDED.includes(this.code);
+    Object.assign(this, fields);
+  }
+}
+
+/** A lock ended before its owner released it: `detail` says how, `result` is what the owner's function returned all the same. */
+export class LockLostError extends RtmError {
+  /** @param {Api.LockLostError["detail"]} detail @param {Partial<Api.LockLostError>} [more] */
+  constructor(detail, more) {
+    super({ errorCode: FAILED, operation: "acquireLock", reason: `the lock was lost: ${detail.cause}`, retryable: true, ...more });
+    this.detail = detail;
+    this.result = more?.result;
+  }
+}
+
+/**
+ * A refusal by the SDK.
+ * @param {string} operation
+ * @param {number} errorCode
+ * @param {string} reason
+ * @param {string} [cause]
+ */
+export const refusal = (operation, errorCode, reason, cause) =>
+  new RtmError({ errorCode, operation, reason, detail: cause ? { cause } : undefined });
+
+export const inUse = () => refusal("acquireLock", BUSY, "the lock is in use by another call", "TIMEOUT");
+
+/** @param {{ lockName?: string, lockNames?: string[] }} lock */
+export const waitsForItself = ({ lockName, lockNames }) => {
+  const reason = `This client waits for the lock "${lockName ?? lockNames}", which other code of the same client has or is waiting for. `
+    + "If that code needs this call to finish, neither ends: pass its grant on instead of asking for the lock again";
+  return refusal("acquireLock", FAILED, reason, "WAITS_FOR_ITSELF");
+};
+
+/** An error as the browser's own APIs throw it. React Native has no `DOMException`. @param {string} name @param {string} message */
+export const domError = (name, message) =>
+  typeof DOMException === "function" ? new DOMException(message, name) : Object.assign(new Error(message), { name });
+
+/** @param {Api.RtmError | undefined} error */
+export const causeOf = (error) => error?.detail?.cause ?? "";
+
+/** The code of a refusal; 0 for anything else that was thrown. @param {unknown} error */
+export const codeOf = (error) => (error instanceof RtmError ? error.errorCode : 0);
+
+/** Whether `changeWait` found no wait: it has ended, or its acquire has not arrived. @param {Api.RtmError} error */
+export const isNotWaiting = (error) => causeOf(error) === "NOT_WAITING" || error.errorCode === NO_SUCH_LOCK;
+
+export const requireFunction = (/** @type {unknown} */ value) => {
+  if (typeof value !== "function") throw new TypeError(`not a function: ${value}`);
+};

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How a lock and a channel are named, whether the name comes from the app, a reply, an event or a grant. */
+/** @import { ChannelRef, LockMode, LockRef } from "../rtm-locks.js" */
+/** @import { Acquired, AcquireReply, GrantRef, Ref } from "./internal.js" */
+
+/**
+ * The fields that name a lock and one grant of it. The first of `lockNames` stands for all. The service refuses a missing name.
+ * @template {Partial<Ref>} T
+ * @param {T} from
+ */
+export const lockRefOf = ({ channel, channelType, lockNames, lockName = lockNames?.[0], fencingToken }) =>
+  /** @type {T extends GrantRef ? GrantRef : LockRef & Ref} */ ({ channel, channelType, lockName, fencingToken });
+
+/**
+ * The locks that the app names, each once: one in `lockName`, or several of a channel in `lockNames`.
+ * @param {Partial<Ref>} from
+ */
+export const locksIn = ({ lockName, lockNames = [], ...channel }) => {
+  // A text would be the locks of its letters.
+  if (!Array.isArray(lockNames)) throw new TypeError(`not a list: ${lockNames}`);
+  return (lockNames.length ? [...new Set(lockNames)] : [lockName]).map((name) => lockRefOf({ ...channel, lockName: name }));
+};
+
+/** The reply to an acquire, as one reply for each of its locks. @param {AcquireReply} reply @returns {Acquired[]} */
+export const repliesIn = ({ locks, ...reply }) => (locks ?? [reply]).map((lock) => ({ ...reply, ...lock }));
+
+/** @param {{ mode?: LockMode }} from */
+export const modeOf = ({ mode = "exclusive" }) => mode;
+
+/** @param {ChannelRef} from @returns {ChannelRef} */
+export const channelRefOf = ({ channel, channelType }) => ({ channel, channelType });
+
+/** Equal for equal channels. No valid name contains the separator. @param {Partial<ChannelRef>} ref */
+export const channelKeyOf = ({ channel, channelType }) => `${channelType == 2 || channelType === "STREAM"}\n${channel}`;
+
+/** @param {Partial<Ref>} ref */
+const namesIn = ({ lockName, lockNames }) => (Array.isArray(lockNames) ? lockNames : [lockName]);
+
+/** Equal for equal locks. @param {Partial<Ref>} ref */
+export const keyOf = (ref) => `${channelKeyOf(ref)}\n${ref.lockName ?? ref.lockNames?.[0]}`;
+
+/** The key of each lock that a reference names. @param {Partial<Ref>} ref */
+export const keysOf = (ref) => namesIn(ref).map((lockName) => `${channelKeyOf(ref)}\n${lockName}`);
+
+/**
+ * Whether two references have a lock in common; without locks, whether they name the same channel.
+ * @param {Partial<Ref>} a
+ * @param {Partial<Ref>} b
+ */
+export const overlap = (a, b) => namesIn(a).some((name) => namesIn(b).includes(name)) && channelKeyOf(a) === channelKeyOf(b);

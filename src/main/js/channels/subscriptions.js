@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * One subscription for each channel, shared by the app's own `subscribe` and by all that watch its owners. It has the options that any
+ * of them needs. It ends with each connection, so each login renews it.
+ *
+ * | who uses the channel | what the service gets |
+ * | --- | --- |
+ * | somebody | `subscribe`, whenever the options differ from those that it has; again and again while it refuses for the moment |
+ * | nobody, since the app has unsubscribed | `unsubscribe` |
+ * | nobody, since the last watch has ended | `unsubscribe`; but while the client has or wants a lock there, `subscribe` to nothing |
+ *
+ * An unsubscribe ends the session's waits in the channel and starts the ttl of its locks, so only the app's own call may do that.
+ */
+import { startTimer } from "../base/clock.js";
+import { causeOf } from "../base/errors.js";
+import { channelKeyOf, channelRefOf } from "../base/lock-ref.js";
+import { ignore } from "../base/promises.js";
+import { backoffMs } from "../transport/requests.js";
+import { createChannelView } from "./channel-view.js";
+/** @import { GrantRef, Timer } from "../base/internal.js" */
+/** @import { ChannelRef, LockEvent, Reply, RtmError, SubscribeOptions } from "../rtm-locks.js" */
+/** @import { ChannelView, Self } from "./channel-view.js" */
+
+/**
+ * @typedef {object} Watcher
+ * @property {string} [lockName] the only lock that it is told about
+ * @property {boolean} [withQueue]
+ * @property {() => void} onChange
+ *
+ * @typedef {object} Channel
+ * @property {ChannelRef} ref
+ * @property {SubscribeOptions} [own] the options of the app's own subscription
+ * @property {Map<string | undefined, Set<Watcher>>} watchers by lock
+ * @property {number} queueWatchers
+ * @property {ChannelView} view
+ * @property {string} [sent] the options that the service has on this connection
+ * @property {RtmError} [error] why it has not
+ * @property {boolean} [expectsSnapshot] for its watchers
+ * @property {boolean} [isStale] its view is from an earlier connection
+ * @property {number} inFlight
+ * @property {number} unsubscribes how many were made
+ * @property {Timer} [retry]
+ */
+
+const NOTHING = { withLock: false };
+
+/** @param {Channel} channel @param {SubscribeOptions} [own] @returns {SubscribeOptions | undefined} */
+const optionsOf = ({ watchers, queueWatchers }, own) =>
+  watchers.size ? { ...own, withLock: true, ...(queueWatchers > 0 && { withQueue: true }) } : own;
+
+/** @param {SubscribeOptions} options */
+const textOf = ({ withLock = true, withStorage = false, withQueue = false }) => `${[withLock, withStorage, withQueue]}`;
+
+/**
+ * @param {object} parts
+ * @param {import("../transport/requests.js").Start} parts.start
+ * @param {import("../locks/grants.js").Grants} parts.grants
+ * @param {Self} parts.self
+ * @param {(channel: ChannelRef) => boolean} parts.hasLocksIn whether the session may own or wait for a lock there
+ * @param {() => boolean} parts.isLoggedIn
+ * @param {() => boolean} parts.isEnded
+ * @param {(run: () => void) => void} parts.revive undoes a logout
+ */
+export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedIn, isEnded, revive }) {
+  /** @type {Map<string, Channel>} */
+  const channels = new Map();
+  /** Those that are subscribed to nothing until their locks are gone. @type {Set<Channel>} */
+  const muted = new Set();
+
+  /** @param {Channel} channel @param {string} [lockName] */
+  const tell = ({ watchers }, lockName) => {
+    const groups = lockName === undefined ? [...watchers.values()] : [watchers.get(undefined), watchers.get(lockName)];
+    for (const group of groups) group?.forEach(({ onChange }) => onChange());
+  };
+
+  const open = (/** @type {ChannelRef} */ given) => {
+    const ref = channelRefOf(given);
+    /** @type {Channel} */
+    const channel = channels.get(channelKeyOf(ref)) ?? {
+      ref,
+      watchers: new Map(),
+      queueWatchers: 0,
+      view: createChannelView(ref, self, (lockName) => tell(channel, lockName)),
+      inFlight: 0,
+      unsubscribes: 0,
+    };
+    channels.set(channelKeyOf(ref), channel);
+    return channel;
+  };
+
+  /** @param {Channel} channel @param {string} op @param {object} fields @param {() => void} onReply @returns {Promise<Reply>} */
+  const send = async (channel, op, fields, onReply) => {
+    channel.inFlight++;
+    try {
+      return await start(op, { ...channel.ref, ...fields }, { onReply: (reply) => (onReply(), reply) }).promise;
+    } finally {
+      channel.inFlight--;
+    }
+  };
+
+  /** @param {Channel} channel @param {SubscribeOptions} options @param {() => void} [onLatest] runs unless an unsubscribe has followed */
+  const subscribe = (channel, options, onLatest) => {
+    const { unsubscribes } = channel;
+    return send(channel, "subscribe", { compact: true, ...options }, () => {
+      channel.sent = textOf(options);
+      channel.error = undefined;
+      channel.expectsSnapshot = options.withLock !== false;
+      if (channel.unsubscribes > unsubscribes) return;
+      grants.onSubscribed(channel.ref);
+      onLatest?.();
+    });
+  };
+
+  /** @param {Channel} channel @param {boolean} hasLocks @param {object} [fields] */
+  const unsubscribe = (channel, hasLocks, fields = {}) => {
+    const number = ++channel.unsubscribes;
+    if (!isEnded()) grants.onUnsubscribing(channel.ref);
+    return send(channel, "unsubscribe", fields, () => {
+      channel.sent = undefined;
+      channel.view.clear();
+      if (channel.unsubscribes === number) grants.onUnsubscribed(channel.ref, hasLocks);
+      for (const other of channels.values()) if (causeOf(other.error) === "TOO_MANY_SUBSCRIPTIONS") retry(other);
+    });
+  };
+
+  /** @param {Channel} channel */
+  const retry = (channel) => {
+    clearTimeout(channel.retry);
+    channel.retry = undefined;
+    if (!channel.error?.retryable) channel.error = undefined;
+    sync(channel);
+  };
+
+  /** @param {Channel} channel @param {RtmError} error */
+  const onFailure = (channel, error) => {
+    if (isEnded()) return sync(channel);
+    channel.error = error;
+    if (error.retryable) channel.retry = startTimer(retry, backoffMs(), channel);
+    else if (!channel.watchers.size) console.error(error);
+    tell(channel);
+  };
+
+  /** Sends what the service lacks, one request at a time. @param {Channel} channel */
+  function sync(channel) {
+    const { ref, own, watchers, view, sent, error } = channel;
+    if (!watchers.size) {
+      view.clear();
+      channel.expectsSnapshot = false;
+    }
+    if (channel.inFlight || channel.retry) return;
+    const wanted = optionsOf(channel, own);
+    muted.delete(channel);
+    if (!wanted && !(sent && isLoggedIn())) return void (channels.get(channelKeyOf(ref)) === channel && channels.delete(channelKeyOf(ref)));
+    // A watch connects by itself. The app's own subscription waits for the next login.
+    if (isEnded() || !(watchers.size || isLoggedIn())) return;
+    const finish = (/** @type {Promise<Reply>} */ request) => void request.then(() => sync(channel), (e) => onFailure(channel, e));
+    if (!wanted && !hasLocksIn(ref)) return finish(unsubscribe(channel, false));
+    if (!wanted) muted.add(channel);
+    const options = wanted ?? NOTHING;
+    const needsSnapshot = watchers.size > 0 && !view.locks() && !channel.expectsSnapshot;
+    if ((error && !error.retryable) || (textOf(options) === sent && !needsSnapshot)) return;
+    finish(subscribe(channel, options));
+  }
+
+  return {
+    /** @param {string} name @param {SubscribeOptions} [options] */
+    subscribe(name, options = {}) {
+      const channel = open({ channel: name, ...options });
+      const reply = subscribe(channel, optionsOf(channel, options) ?? options, () => (channel.own = options));
+      reply.catch(ignore).then(() => sync(channel));
+      return reply.then();
+    },
+
+    /** Watchers keep the subscription. @param {string} name @param {Pick<SubscribeOptions, "channelType">} [options] */
+    unsubscribe(name, options) {
+      const channel = open({ channel: name, ...options });
+      const rest = optionsOf(channel);
+      channel.own = undefined;
+      if (rest) channel.unsubscribes++;
+      const reply = rest ? subscribe(channel, rest) : unsubscribe(channel, true, options);
+      reply.catch(ignore).then(() => sync(channel));
+      return reply.then();
+    },
+
+    /**
+     * The changes of one task are sent together.
+     * @param {ChannelRef} ref
+     * @param {Watcher} watcher
+     * @returns {() => void} ends the watch
+     */
+    watch(ref, watcher) {
+      const channel = open(ref);
+      const { watchers } = channel;
+      const { lockName, withQueue } = watcher;
+      if (!watchers.size) channel.error = undefined;
+      watchers.set(lockName, (watchers.get(lockName) ?? new Set()).add(watcher));
+      if (withQueue) channel.queueWatchers++;
+      const syncSoon = () => queueMicrotask(() => sync(channel));
+      revive(syncSoon);
+      return () => {
+        if (!watchers.get(lockName)?.delete(watcher)) return;
+        if (!watchers.get(lockName)?.size) watchers.delete(lockName);
+        if (withQueue) channel.queueWatchers--;
+        syncSoon();
+      };
+    },
+
+    /** What the watchers of a channel see. @param {ChannelRef} ref */
+    look(ref) {
+      const { view, error, isStale } = channels.get(channelKeyOf(ref)) ?? {};
+      return { locks: view?.locks(), error, isStale };
+    },
+
+    // What the session hears
+
+    /** @param {LockEvent} event @returns whether it is for the app's listeners too */
+    onLockEvent(event) {
+      const channel = channels.get(channelKeyOf(event));
+      if (!channel) return true;
+      if (event.eventType === "SNAPSHOT") channel.expectsSnapshot = channel.isStale = false;
+      if (channel.watchers.size || channel.view.locks()) channel.view.onEvent(event);
+      return event.eventType !== "QUEUE" || !!channel.own?.withQueue;
+    },
+
+    /** This client has got or lost a grant. @param {GrantRef} grant */
+    onOwnGrant(grant) {
+      const channel = channels.get(channelKeyOf(grant));
+      channel?.view.onOwnGrant(grant);
+      if (channel) tell(channel, grant.lockName);
+    },
+
+    onDisconnect: () => channels.forEach((channel) => tell(Object.assign(channel, { isStale: true }))),
+
+    /** A new token does not allow the subscription. Its watchers may need fewer rights than the app. @param {ChannelRef} ref */
+    onEnded(ref) {
+      const channel = channels.get(channelKeyOf(ref));
+      if (!channel) return;
+      channel.sent = undefined;
+      if (channel.watchers.size) channel.own = undefined;
+      if (!channel.own) sync(channel);
+    },
+
+    /** The client may have got rid of its last lock in a channel. */
+    tidy: () => [...muted].forEach(sync),
+
+    onLogin() {
+      for (const channel of channels.values()) {
+        channel.sent = undefined;
+        retry(channel);
+      }
+    },
+
+    onNewToken: () => channels.forEach((channel) => channel.error && retry(channel)),
+
+    /** The session is over, and with it the app's own subscriptions. Watchers go on after the next login. */
+    onSessionEnd() {
+      for (const channel of channels.values()) {
+        channel.own = channel.sent = undefined;
+        channel.view.clear();
+        if (!channel.watchers.size || isEnded()) retry(channel);
+        tell(channel);
+      }
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createSubscriptions>} Subscriptions */

@@ -1,0 +1,509 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What a handle does about one lock: when it wants it, loads, saves and gives way.
+ *
+ * | status | what happens | next status |
+ * | --- | --- | --- |
+ * | idle | created without `manual`, `acquire`, `touch`, `takeOver`; the login or the token that it was stopped for | pending |
+ * | pending | the lock is busy | waiting; with `wait: false`, idle |
+ * | pending, waiting | granted, and the working copy is current | held |
+ * | pending, waiting | granted otherwise | pending while the copy is refreshed; then held |
+ * | pending, waiting | refused for good, `load` fails, or `release` | idle; edits made while pending wait for the answer first |
+ * | pending | `isCurrent` says no, and there is no `load` | idle |
+ * | held | `saveAfterMs` after an edit, the page is hidden, a task begins, or somebody begins to take the lock over | held: saves |
+ * | held | something else in the page has written, or a save conflicts | held: refreshes; pending while `load` replaces the app's text |
+ * | held | `release`, `give`, closed, `logout`, or idle for `idleMs` while somebody waits | ending: saves |
+ * | held | its latest end is near | ending: saves; held again if the end is withdrawn |
+ * | ending | saved | idle; after `give`, pending |
+ * | ending | the save fails three times, or takes `LEAVE_MS_MAX` | idle; held if it was only to give way |
+ * | ending | `acquire`; `touch` while it gives way | held |
+ * | held, ending | lost | pending; with `wait: false` or at a deadline, idle |
+ *
+ * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once.
+ */
+import { NEXT_RENDER } from "../api/handle-port.js";
+import { startTimer } from "../base/clock.js";
+import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
+import { guarded } from "../base/events.js";
+import { deferred, ignore } from "../base/promises.js";
+import { NO_DRAFTS, createDraftList } from "./draft-list.js";
+import { NO_WAITERS, joinHold } from "./holds.js";
+import { createTicketGrace } from "./ticket-grace.js";
+import { createTimetable } from "./timetable.js";
+import { createWorkingCopy } from "./working-copy.js";
+/** @import { Timer } from "../base/internal.js" */
+/** @import { Deferred } from "../base/promises.js" */
+/** @import { Grant, HandleOptions, HandleState, LockPhase, LockStatus, RtmError, TakeOver } from "../rtm-locks.js" */
+/** @import { Hold, Member } from "./holds.js" */
+
+/**
+ * Why a handle lets go. After `RELEASE` and `CLOSE` it does so even if the last save fails; `SAVE` only waits for that save.
+ * @typedef {"RELEASE" | "CLOSE" | "IDLE" | "SAVE"} Departure
+ */
+
+const LEAVE_MS_MAX = 30_000;
+
+/**
+ * @param {import("../api/handle-port.js").HandlePort} port
+ * @param {import("./drafts.js").Drafts} drafts
+ * @param {HandleOptions} options
+ */
+export function createEditing(port, drafts, options, onChange = ignore) {
+  const { listeners, writers, now, LockLostError, refusal } = port;
+  const lock = { channel: options.channel, channelType: options.channelType, lockName: options.lockName };
+  /** @type {Hold | undefined} */
+  let hold;
+  /** The grant of the hold from its arrival, and as the app sees it once the copy is current. @type {Grant | undefined} */
+  let taken;
+  /** @type {Grant | undefined} */
+  let grant;
+  /** The latest one that the handle has taken. @type {Grant | undefined} */
+  let latestGrant;
+  /** @type {{ why: Departure, until: number, done: Deferred<boolean>, hasConflict?: boolean } | undefined} */
+  let leaving;
+  /** @type {Deferred<Grant | null> | undefined} */
+  let acquiring;
+  /** @type {Pick<HandleState, "lost" | "error">} */
+  let trouble = {};
+  let timetable = createTimetable(now);
+  const copy = createWorkingCopy(port, drafts, { lock, options: () => options, onConflict, onChange: advance });
+  const draftList = createDraftList(drafts, (draft) => guarded(options.onDraft ?? ignore)(draft), onChange);
+  const ticketGrace = createTicketGrace(now, advance);
+  let [isEnding, isGiving, isTakingOver, isReporting, isAwaitingTurn] = [false, false, false, false, false];
+  /** Not before the first load, which may find that a draft was saved after all. */
+  let showsDrafts = false;
+  let touchedAt = 0;
+  /** @type {Timer} */
+  let timer;
+
+  const { edits } = copy;
+  const { isUnsaved } = edits;
+  const waits = () => options.wait !== false;
+  const owesSave = () => isUnsaved() && !!options.save;
+  /** Of a text that the app keeps and saves by itself, the handle cannot know that. */
+  const isSurelyUnsaved = () => owesSave() || (isUnsaved() && copy.hasEditedValue());
+  const isWaiting = () => !!hold && (hold.state.position > 0 || hold.state.isQueued);
+  const isDeparting = () => leaving?.why === "RELEASE" || leaving?.why === "CLOSE";
+  const shownGrant = () => (copy.replacingUnder() ? undefined : grant);
+  const nextRender = () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.());
+  const busy = () => refusal("acquireLock", BUSY, "somebody else has the lock", "BUSY");
+  const notSaved = () => refusal("save", FAILED, "the latest edits could not be saved", "NOT_SAVED");
+
+  /** @returns {LockStatus} */
+  const status = () => {
+    if (!hold) return "idle";
+    if (shownGrant()) return leaving || isEnding || isGiving ? "ending" : "held";
+    return isWaiting() ? "waiting" : "pending";
+  };
+
+  /** @returns {LockPhase} */
+  const phase = () => {
+    const current = status();
+    if (hold && !port.isOnline()) return "offline";
+    if (current !== "pending") return current;
+    return hold?.state.grant ? "loading" : "connecting";
+  };
+
+  // Tell the app
+
+  /** An app without `onLost` finds the reason in the state, but edits without a draft must not go unnoticed. @param {RtmError} reason */
+  const tellLost = (reason, costsEdits = false) => {
+    if (options.onLost) return guarded(options.onLost)(reason);
+    if (!costsEdits || copy.hasEditedValue()) return;
+    console.warn(reason);
+    if (options.onConflict && latestGrant) guarded(options.onConflict)(latestGrant);
+  };
+
+  /** @param {Grant} under @param {RtmError} error */
+  function onConflict(under, error) {
+    trouble = { ...trouble, error };
+    if (leaving) leaving.hasConflict = true;
+    // The callback may call `touch`.
+    isReporting = true;
+    if (options.onConflict) guarded(options.onConflict)(under);
+    else tellLost(error, true);
+    isReporting = false;
+  }
+
+  /**
+   * The handle will not save its edits for now. A value becomes a draft; the app's own text stays unsaved if the handle may wait again.
+   * @returns whether there are edits of which the app has not been told
+   */
+  const abandonEdits = () => {
+    if (!isSurelyUnsaved()) return false;
+    const isNews = edits.report();
+    if (copy.hasEditedValue() || !waits()) copy.giveUp();
+    showsDrafts = true;
+    return isNews;
+  };
+
+  // The hold
+
+  /** @type {Member} */
+  const member = {
+    options() {
+      const { manual, wait, idleMs, idleWarningMs, onLost, onConflict, onDraft, ...rest } = options;
+      const { value, isCurrent, load, save, saveAfterMs, ...fields } = rest;
+      return { ...fields, retry: waits() || isTakingOver };
+    },
+    isLeaving: () => !!grant && isDeparting(),
+    isTakingOver: () => isTakingOver,
+    onChange: advance,
+    onLoss(lost) {
+      const wasTaken = !!taken;
+      const isOver = !waits() || (!!lost.detail.to && !!options.manual);
+      taken = grant = undefined;
+      trouble = { lost };
+      // Other code of the app has ended the grant, for example with `commitLock`.
+      if (lost.detail.cause === "RELEASED" && !lost.detail.to) writers.noteWrite(lock);
+      const costsEdits = isOver && drop(true);
+      if (costsEdits || (wasTaken && !lost.detail.to)) tellLost(lost, costsEdits);
+      advance();
+    },
+    onRefusal(error) {
+      trouble = { ...trouble, error };
+      advance();
+    },
+    onEnd(error) {
+      const needsLogin = port.isEnded() || [FORBIDDEN, ...TOKEN_REFUSED].includes(error?.errorCode ?? 0);
+      if (needsLogin && !options.manual && !isDeparting()) listeners.authorized.add(want);
+      stop(error);
+    },
+  };
+
+  /** @type {import("../locks/writers.js").Watcher} */
+  const watcher = {
+    onWrite: advance,
+    onTask() {
+      if (!options.save) return copy.expectWrite();
+      if (!isUnsaved()) return;
+      edits.hurry();
+      takeTurn();
+    },
+  };
+
+  /** @param {"add" | "delete"} change */
+  const listen = (change) => {
+    listeners.hidden[change](saveNow);
+    listeners.logout[change](saveLast);
+    listeners.online[change](advance);
+    writers.watchersOf(lock)[change](watcher);
+  };
+
+  function want() {
+    enter();
+    advance();
+  }
+
+  const enter = () => {
+    listeners.authorized.delete(want);
+    if (leaving && leaving.why !== "SAVE") stay();
+    if (hold) return hold;
+    trouble = { lost: trouble.lost };
+    listen("add");
+    return (hold = joinHold(port, member));
+  };
+
+  /**
+   * Leaves the hold. A page that does not wait starts afresh each time.
+   * @param {boolean} staysReserved
+   * @returns {boolean} whether that costs edits of which the app has not been told
+   */
+  const drop = (staysReserved) => {
+    const [left, departure] = [hold, leaving];
+    const keepsEdits = departure?.why === "IDLE" && !options.save;
+    const isSaved = !isSurelyUnsaved() && !departure?.hasConflict;
+    hold = taken = grant = leaving = undefined;
+    isTakingOver = false;
+    const costsEdits = !keepsEdits && abandonEdits();
+    if (!options.load && (!waits() || (departure?.why === "RELEASE" && isSaved))) copy.forget();
+    listen("delete");
+    const released = left?.leave(member, staysReserved);
+    if (!departure) return costsEdits;
+    // Without a connection, the release is sent later.
+    const limit = startTimer(departure.done.resolve, departure.until - now(), isSaved);
+    released?.then(() => (clearTimeout(limit), departure.done.resolve(isSaved)));
+    return costsEdits;
+  };
+
+  /** @param {RtmError} [error] */
+  const stop = (error) => {
+    const costsEdits = drop(true);
+    if (costsEdits) error ??= notSaved();
+    if (error) {
+      trouble = error instanceof LockLostError ? { lost: error } : { ...trouble, error };
+      tellLost(error, costsEdits);
+    }
+    advance();
+  };
+
+  // Load and save
+
+  /** @param {Grant} given */
+  const take = (given) => {
+    latestGrant = taken = { ...given, changedHands: !copy.follows(given), ticket: () => ticketGrace.ticketOf(given) };
+    trouble = {};
+    edits.forgetFailures();
+  };
+
+  /** @param {Grant} mine */
+  const showGrant = (mine) => {
+    copy.verify(mine);
+    [grant, touchedAt, timetable] = [mine, now(), createTimetable(now)];
+  };
+
+  /** @param {Grant} mine */
+  const refresh = async (mine) => {
+    const before = trouble;
+    try {
+      await copy.refresh(mine, () => taken === mine);
+      // A save that has failed may have landed after all.
+      if (grant === mine && trouble === before && !isUnsaved()) trouble = { lost: trouble.lost };
+    } catch (thrown) {
+      const error = /** @type {RtmError} */ (thrown);
+      if (taken !== mine) return;
+      // A grant in doubt ends, or the next attempt finds it valid. An owner does not lose its lock for one failure.
+      if (!mine.signal.aborted && (!grant || !options.load)) return stop(error);
+      if (grant) trouble = { ...trouble, error };
+      edits.fail();
+    }
+  };
+
+  /** @param {Grant} mine */
+  const save = (mine) => copy.save(mine, (error) => grant === mine && (trouble = { lost: trouble.lost, error }));
+
+  /** What the copy needs a turn for now. */
+  const dueWork = () => {
+    if (grant && !options.save && !copy.hasValue()) copy.acceptWrites();
+    if (!taken || edits.isPaused() || (leaving && !isUnsaved())) return undefined;
+    if (copy.needsRefresh(taken)) return refresh;
+    return grant && options.save && edits.isDue(!!leaving || isEnding) ? save : undefined;
+  };
+
+  const takeTurn = () => {
+    if (isAwaitingTurn) return;
+    isAwaitingTurn = true;
+    writers.inTurn(lock, async () => {
+      for (let rendered = nextRender(); rendered; rendered = nextRender()) await rendered;
+      isAwaitingTurn = false;
+      const work = dueWork();
+      if (!work || !taken) return;
+      await work(taken);
+      advance();
+    });
+  };
+
+  const saveNow = () => {
+    if (!isUnsaved()) return;
+    edits.hurry();
+    advance();
+  };
+
+  /** What a logout waits for. */
+  const saveLast = () => (grant && (owesSave() || edits.isSaving()) ? leave("SAVE") : undefined);
+
+  /** Each time, so that the app has the latest text when `load` replaces it. */
+  const reportEditDuringLoad = () => {
+    const under = copy.replacingUnder();
+    if (!under || !isUnsaved() || isReporting) return;
+    const rendered = nextRender();
+    if (rendered) rendered.then(() => isUnsaved() && (copy.conflict(under), advance()));
+    else copy.conflict(under);
+  };
+
+  const onActivity = () => {
+    touchedAt = now();
+    // There is no save that would clear it.
+    if (grant && !options.save && !isReporting) trouble = { lost: trouble.lost };
+    reportEditDuringLoad();
+    if (isDeparting()) advance();
+    else want();
+  };
+
+  // Leave
+
+  /** @param {Departure} why @returns {Promise<boolean>} whether everything was saved */
+  const leave = (why) => {
+    if (!hold) {
+      const isSaved = !isSurelyUnsaved();
+      if (abandonEdits()) tellNotSaved();
+      advance();
+      return Promise.resolve(isSaved);
+    }
+    if (!leaving) edits.forgetFailures();
+    if (!leaving || !isDeparting()) leaving = { done: deferred(), ...leaving, why, until: now() + LEAVE_MS_MAX };
+    const { done } = leaving;
+    advance();
+    return done.promise;
+  };
+
+  const tellNotSaved = () => {
+    trouble.error ??= notSaved();
+    tellLost(notSaved(), true);
+  };
+
+  const stay = () => {
+    leaving?.done.resolve(!owesSave());
+    leaving = undefined;
+    touchedAt = now();
+  };
+
+  /** @param {NonNullable<typeof leaving>} departure */
+  const mustStay = ({ why, until, hasConflict }) => {
+    // A refresh may find that the app has saved the value by itself.
+    const maySettle = owesSave() || (isSurelyUnsaved() && !!taken && copy.needsRefresh(taken));
+    const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (!!grant || isDeparting());
+    const needsTicket = why === "CLOSE" && !!grant && !options.save && ticketGrace.isRunning();
+    const needsText = hasConflict && !!copy.replacingUnder();
+    return now() < until && (edits.isSaving() || canSave || needsTicket || needsText);
+  };
+
+  const finishLeaving = () => {
+    if (isDeparting()) {
+      if (drop(leaving?.why === "CLOSE")) tellNotSaved();
+    } else if (leaving?.why === "IDLE" && !owesSave() && grant && timetable.isWanted()) {
+      drop(false);
+      tellLost((trouble.lost = new LockLostError({ cause: "IDLE" })));
+    } else stay();
+  };
+
+  /** @param {string} userId */
+  const give = async (userId) => {
+    isGiving = true;
+    try {
+      if (!grant) throw refusal("releaseLock", FAILED, "this page does not have the lock");
+      if (!(await leave("SAVE"))) throw trouble.error ?? notSaved();
+      await grant?.handOver(userId);
+    } finally {
+      isGiving = false;
+      advance();
+    }
+  };
+
+  // Time
+
+  /** Acts on the clock while the page has the lock. @param {Grant} held @returns {number[]} the moments at which to look again */
+  const watch = (held) => {
+    const end = port.grants.endOf(held);
+    const isWanted = !!hold?.state.waiters.some(({ online }) => online);
+    const needsTicket = !!options.save && ticketGrace.wasAsked();
+    const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options, end ?? {}, touchedAt, { isWanted, needsTicket });
+    if (isNewEnd && end?.revokedBy) edits.hurry();
+    // The user has moved on to another tab.
+    if (isNewEnd && end?.revokedBy === held.owner) queueMicrotask(() => give(held.owner).catch(ignore));
+    isEnding = now() >= lastSaveAt;
+    if (now() >= givesWayAt && !leaving) {
+      // The app sees each grant, even one that gives way at once.
+      onChange();
+      leave("IDLE");
+    }
+    return [...warningsAt, givesWayAt, lastSaveAt];
+  };
+
+  /** Does what is due, after any change. The app's callbacks may call it again from within. */
+  function advance() {
+    const startedAt = now();
+    if (isTakingOver && !hold?.isTakingOver()) {
+      isTakingOver = false;
+      hold?.update();
+    }
+    if (isWaiting() && !waits() && !isTakingOver) return stop(/** @type {RtmError} */ (trouble.error) ?? busy());
+    const needsGrant = !taken && (!leaving || (owesSave() && startedAt < leaving.until));
+    if (hold?.state.grant && needsGrant && !hold.isHandingOn(member)) take(hold.state.grant);
+    copy.followOption(!!taken);
+    if (taken && !grant && !copy.needsRefresh(taken)) showGrant(taken);
+    const moments = grant ? watch(grant) : [];
+    if (dueWork()) takeTurn();
+    if (taken) moments.push(...edits.moments());
+    if (leaving && !mustStay(leaving)) {
+      finishLeaving();
+      return advance();
+    }
+    if (leaving) moments.push(leaving.until, ticketGrace.endsAt());
+    clearTimeout(timer);
+    if (hold) timer = startTimer(advance, Math.min(...moments.filter((moment) => moment > startedAt)) - now());
+    if (status() === "held" || status() === "idle") {
+      acquiring?.resolve(grant ?? null);
+      acquiring = undefined;
+    }
+    showsDrafts ||= !options.load || !["connecting", "loading"].includes(phase());
+    if (showsDrafts && options.onDraft) queueMicrotask(draftList.report);
+    onChange();
+  }
+
+  return {
+    lock,
+    give,
+    start: () => (options.manual ? advance() : want()),
+
+    /** @returns {HandleState} */
+    state: () => ({
+      lock,
+      status: status(),
+      phase: phase(),
+      editable: status() === "held",
+      value: copy.value(),
+      version: copy.version(),
+      drafts: showsDrafts ? draftList.get() : NO_DRAFTS,
+      grant: shownGrant() ?? null,
+      position: hold?.state.position ?? 0,
+      waiters: (grant && hold?.state.waiters) ?? NO_WAITERS,
+      unsaved: isUnsaved(),
+      takingOver: !!hold?.isTakingOver(),
+      expiresAt: grant && timetable.shown.expiresAt,
+      endsAt: grant && timetable.shown.endsAt,
+      endCause: grant && timetable.shown.endCause,
+      lost: trouble.lost,
+      error: trouble.error ?? hold?.state.obstacle,
+    }),
+
+    /** @param {HandleOptions} next for the same lock and mode */
+    update(next) {
+      const isStarted = options.manual && !next.manual;
+      options = next;
+      hold?.update();
+      if (isStarted) want();
+      else advance();
+    },
+
+    acquire() {
+      const { promise } = (acquiring ??= deferred());
+      want();
+      return promise;
+    },
+
+    /** @param {"RELEASE" | "CLOSE"} why */
+    release(why) {
+      listeners.authorized.delete(want);
+      return leave(why);
+    },
+
+    touch() {
+      copy.touch();
+      onActivity();
+    },
+
+    /** @param {unknown} value */
+    edit(value) {
+      copy.edit(value);
+      onActivity();
+    },
+
+    /** @param {TakeOver} [how] */
+    takeOver(how) {
+      isTakingOver = true;
+      trouble = { lost: trouble.lost };
+      const { update, keeper } = enter();
+      update();
+      keeper.takeOver(how);
+      advance();
+    },
+
+    cancelTakeOver() {
+      hold?.keeper.cancelTakeOver();
+      advance();
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createEditing>} Editing */

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The handles of a client that want the same lock in the same mode share a hold: one claim, with one grant and one place in the queue. */
+import { keyOf, modeOf } from "../base/lock-ref.js";
+import { blockerOf } from "../locks/lock-turns.js";
+/** @import { HandlePort } from "../api/handle-port.js" */
+/** @import { ClaimOptions } from "../base/internal.js" */
+/** @import { Grant, LockLostError, QueueEntry, RtmError } from "../rtm-locks.js" */
+
+/**
+ * @typedef {object} Member
+ * @property {() => ClaimOptions} options
+ * @property {() => boolean} isLeaving
+ * @property {() => boolean} isTakingOver
+ * @property {() => void} onChange
+ * @property {(error: LockLostError) => void} onLoss
+ * @property {(error: RtmError) => void} onRefusal
+ * @property {(error?: RtmError) => void} onEnd the hold is over, and has no members any more
+ */
+
+/** @type {QueueEntry[]} */
+export const NO_WAITERS = [];
+
+/** @param {HandlePort} port @param {Member} first @param {() => void} onOver */
+function createHold(port, first, onOver) {
+  const members = new Set([first]);
+  /** @type {Set<Member>} */
+  const arriving = new Set();
+  const tell = (/** @type {(member: Member) => void} */ news) => [...members].forEach((member) => members.has(member) && news(member));
+  const set = (/** @type {Partial<typeof state>} */ change) => {
+    Object.assign(state, change);
+    tell((member) => member.onChange());
+  };
+
+  /** Where the members differ, the one that joined last decides. The hold waits if any of them does. @returns {ClaimOptions} */
+  const options = () => {
+    const all = [...members].map((member) => member.options());
+    const stated = all.flatMap((each) => Object.entries(each)).filter(([, value]) => value !== undefined);
+    // These two exclude each other.
+    const { keepSeconds, minHoldSeconds } = all.filter((each) => each.keepSeconds || each.minHoldSeconds).at(-1) ?? {};
+    return {
+      ...all[0],
+      ...Object.fromEntries(stated),
+      keepSeconds,
+      minHoldSeconds,
+      retry: all.some(({ retry }) => retry),
+      onWaiting: ({ position }) => queueMicrotask(() => state.grant || set({ position })),
+      onWanted: ({ queue }) => queueMicrotask(() => set({ waiters: queue })),
+    };
+  };
+
+  const keeper = port.keep(options(), {
+    onAsk: () => set({ position: 0, isQueued: false, obstacle: undefined }),
+    onGrant(grant) {
+      const watched = port.grants.get(grant);
+      if (watched) watched.onEndChange = () => queueMicrotask(() => set({}));
+      set({ grant, position: 0 });
+    },
+    onLoss(error) {
+      Object.assign(state, { grant: undefined, waiters: NO_WAITERS });
+      tell((member) => member.onLoss(error));
+    },
+    onRefusal: (error) => tell((member) => member.onRefusal(error)),
+    onEnd(error) {
+      onOver();
+      tell((member) => members.delete(member) && member.onEnd(error));
+    },
+  });
+
+  const blocker = blockerOf(keeper.claim);
+  const state = {
+    /** @type {Grant | undefined} */
+    grant: undefined,
+    position: 0,
+    waiters: NO_WAITERS,
+    /** It waits for another claim of this client. */
+    isQueued: !!blocker,
+    /** That claim is a page's, and may never end. */
+    obstacle: blocker?.kind === "page" ? port.waitsForItself(options()) : undefined,
+  };
+
+  const update = () => keeper.update(options());
+
+  return {
+    state,
+    keeper,
+    update,
+    isTakingOver: () => !!keeper.claim.takeOver,
+
+    add(/** @type {Member} */ member) {
+      members.add(member);
+      update();
+      // A handle that is turned off in the same task, before or after this, begins to leave a microtask later.
+      arriving.add(member);
+      queueMicrotask(() => queueMicrotask(() => arriving.delete(member) && set({})));
+    },
+
+    /** Whether another member may still have its last save to make. */
+    isHandingOn: (/** @type {Member} */ to) => arriving.has(to) || [...members].some((member) => member !== to && member.isLeaving()),
+
+    /** The last member ends the claim. @param {Member} member @param {boolean} staysReserved */
+    async leave(member, staysReserved) {
+      if (!members.delete(member)) return;
+      if (!members.size) {
+        onOver();
+        return keeper.end(staysReserved);
+      }
+      if (![...members].some((other) => other.isTakingOver())) keeper.cancelTakeOver();
+      update();
+      queueMicrotask(() => set({}));
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createHold>} Hold */
+
+/** By client, and by lock and mode. @type {WeakMap<HandlePort, Map<string, Hold>>} */
+const holdsOfClients = new WeakMap();
+
+/** Joins the hold of a lock, or begins one. @param {HandlePort} port @param {Member} member */
+export function joinHold(port, member) {
+  const holds = holdsOfClients.get(port) ?? new Map();
+  const key = holdKeyOf(member.options());
+  /** @type {Hold | undefined} */
+  const known = holds.get(key);
+  known?.add(member);
+  /** @type {Hold} */
+  const hold = known ?? createHold(port, member, () => holds.get(key) === hold && holds.delete(key));
+  holdsOfClients.set(port, holds.set(key, hold));
+  return hold;
+}
+
+export const holdKeyOf = (/** @type {ClaimOptions} */ options) => `${modeOf(options)} ${keyOf(options)}`;

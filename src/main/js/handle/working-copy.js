@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A handle's copy of the protected data, and the owner of its edits. It calls the app's `isCurrent`, `load` and `save`; editing.js says
+ * when.
+ *
+ * | the copy is | what happens | next state |
+ * | --- | --- | --- |
+ * | clean | `edit`, `touch` | dirty |
+ * | dirty | a save begins | saving |
+ * | saving | it succeeds | clean; dirty if there are newer edits |
+ * | saving | it fails, takes too long, or answers "conflict" | dirty |
+ * | dirty | a refresh finds the data that the edits are based on, or what one of their saves has sent | dirty, on that version |
+ * | dirty | a refresh finds the edited value | clean |
+ * | dirty | a refresh finds anything else, or the handle ends | clean: the edits are a draft |
+ *
+ * A copy needs a refresh when anything else may have written: another owner, another page of the tab, another handle or a task.
+ *
+ * With `touch`, the app keeps the text, and its `load` replaces it. There is then nothing to compare and no draft: a refresh reports a
+ * conflict before it loads, unless `isCurrent` vouches for the edits.
+ */
+import { startTimer } from "../base/clock.js";
+import { FAILED } from "../base/errors.js";
+import { ignore } from "../base/promises.js";
+import { createEdits } from "./edits.js";
+/** @import { Grant, HandleOptions, LockRef, RtmError } from "../rtm-locks.js" */
+
+/** @typedef {{ value?: unknown, json?: string }} Content the JSON is a snapshot, because the app may change the value in place */
+
+/** A callback that takes longer has failed. Each time that happens the limit doubles, so a slow one succeeds in the end. */
+const CALLBACK_MS = 30_000;
+
+/** @param {unknown} value @returns {Content} */
+const contentOf = (value) => ({ value, json: JSON.stringify(value) });
+
+/** Other results of `load` mean nothing. @param {unknown} result @param {"value" | "version"} name */
+const fieldOf = (result, name) => Object.getOwnPropertyDescriptor(Object(result), name)?.value;
+
+/**
+ * @param {import("../api/handle-port.js").HandlePort} port
+ * @param {import("./drafts.js").Drafts} drafts
+ * @param {object} handle
+ * @param {LockRef} handle.lock
+ * @param {() => HandleOptions} handle.options
+ * @param {(under: Grant, error: RtmError) => void} handle.onConflict the edits have been given up
+ * @param {() => void} handle.onChange
+ */
+export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, options, onConflict, onChange }) {
+  const edits = createEdits(now);
+  /** What the edits are based on. @type {Content} */
+  let base = {};
+  /** @type {unknown} */
+  let version;
+  /** The latest value that was passed to `edit`. Without one, the app keeps the text. @type {Content | undefined} */
+  let edited;
+  /** The values of the unsaved edits that a save may have stored. @type {Set<string | undefined>} */
+  const sent = new Set();
+  /** The latest grant under which the copy was current. @type {{ token: number, otherPages: number } | undefined} */
+  let verified;
+  /** The stamp of writers.js at which it was. @type {number | undefined} */
+  let seenStamp;
+  /** A save has answered "conflict". */
+  let isRefused = false;
+  /** The `load` that is running, even past its time limit, until a later refresh has succeeded. @type {{ under: Grant } | undefined} */
+  let loading;
+  /** The option `value`, and whether the copy has still to take it. @type {Content & { isNew?: boolean }} */
+  let offered = {};
+  let limitMs = CALLBACK_MS;
+
+  const { isUnsaved } = edits;
+  const changed = () =>
+    refusal("save", FAILED, "the latest edits were not saved, because somebody else may have changed the data", "CONFLICT");
+  const hasValue = () => !!edited || base.json !== undefined;
+  const content = () => (isUnsaved() && edited ? edited : base);
+
+  /**
+   * @template T
+   * @param {"isCurrent" | "load" | "save"} name @param {() => T} callback @param {() => void} [onLate] it has succeeded after its limit
+   * @returns {Promise<Awaited<T>>}
+   */
+  const call = (name, callback, onLate = ignore) => new Promise((resolve, reject) => {
+    const result = Promise.resolve(writers.call(callback));
+    const timer = startTimer(() => {
+      reject(refusal(name, FAILED, `${name} did not finish within ${limitMs / 1000} seconds`, "TIMEOUT"));
+      limitMs *= 2;
+      result.then(onLate, ignore);
+    }, limitMs);
+    result.then(resolve, reject).then(() => clearTimeout(timer));
+  });
+
+  /** @param {Content} stored */
+  const rebase = (stored) => {
+    base = stored;
+    offered.isNew = false;
+    sent.clear();
+    if (stored.json) drafts.remove(stored.json);
+  };
+
+  const backUp = () => drafts.backUp(isUnsaved() && edited?.json ? [edited.json] : []);
+
+  /** Drops the unsaved edits. Those that have a value become a draft. */
+  const giveUp = () => {
+    if (edited && isUnsaved()) {
+      if (edited.json === base.json && !sent.size) edits.drop();
+      backUp();
+      drafts.giveUp();
+      base = contentOf(base.json && JSON.parse(base.json));
+      seenStamp = undefined;
+    }
+    sent.clear();
+    edits.drop();
+  };
+
+  const conflict = (/** @type {Grant} */ under) => {
+    giveUp();
+    onConflict(under, changed());
+  };
+
+  /** Whether nobody else can have had the lock since the copy was current. @param {Grant} grant */
+  const follows = ({ fencingToken, previousToken }) =>
+    verified?.otherPages === writers.otherPages() && [fencingToken, previousToken].includes(verified.token);
+
+  const verify = (/** @type {Grant} */ { fencingToken }) => void (verified = { token: fencingToken, otherPages: writers.otherPages() });
+
+  /** @param {unknown} result of `load` @param {Grant} under */
+  const compare = (result, under) => {
+    const [stored, storedVersion] = [contentOf(fieldOf(result, "value")), fieldOf(result, "version")];
+    const isSameVersion = JSON.stringify(storedVersion) === JSON.stringify(version);
+    const isUnchanged = (version !== undefined && isSameVersion) || (!!stored.json && stored.json === base.json);
+    // A save that has not landed can still do so while the version stays the same.
+    const unlanded = isSameVersion ? [...sent] : [];
+    if (isUnsaved() && edited) {
+      if (stored.json === edited.json && !unlanded.length) edits.drop();
+      else if (!isUnchanged && stored.json !== edited.json && !sent.has(stored.json)) conflict(under);
+      else if (isRefused && isSameVersion) edits.fail();
+      else if (!isSameVersion) edits.forgetFailures();
+    }
+    rebase(stored);
+    version = storedVersion;
+    if (isUnsaved()) for (const json of unlanded) sent.add(json);
+    backUp();
+  };
+
+  /** A `load` has replaced the app's text at an unknown time. */
+  const onLateLoad = () => {
+    if (edited) return;
+    verified = undefined;
+    onChange();
+  };
+
+  /** Without a version, a save that lands late overwrites those that followed it. */
+  const onLateSave = (/** @type {Grant} */ under) => {
+    if (version !== undefined || under.signal.aborted || seenStamp !== writers.stampOf(lock)) return;
+    if (edited) edited = content();
+    edits.add(0);
+    onChange();
+  };
+
+  /** @param {Grant} under @returns {Promise<boolean>} false for a conflict */
+  const store = async (under) => {
+    under.signal.throwIfAborted();
+    const saved = content();
+    const data = hasValue() || version !== undefined ? { value: saved.value, version } : undefined;
+    const save = () => (data ? options().save?.(under, data) : /** @type {(grant: Grant) => unknown} */ (options().save)(under));
+    sent.add(saved.json);
+    const next = await call("save", save, () => onLateSave(under));
+    if (data && next === "conflict") return !(isRefused = true);
+    // The edits may have been given up meanwhile, and newer ones do not contain them.
+    if (edited && !sent.has(saved.json)) {
+      if (saved.json) drafts.remove(saved.json);
+      return true;
+    }
+    rebase(saved);
+    if (version !== undefined) version = next ?? version;
+    return true;
+  };
+
+  return {
+    edits,
+    giveUp,
+    conflict,
+    follows,
+    verify,
+    hasValue,
+    value: () => content().value,
+    version: () => version,
+    /** Whether the unsaved edits can become a draft. */
+    hasEditedValue: () => !!edited,
+    /** The grant under which the app's `load` may be about to replace its text. */
+    replacingUnder: () => (edited ? undefined : loading?.under),
+
+    /** The app keeps the data up to date by itself until the next grant. */
+    forget: () => void (verified = undefined),
+
+    /** The app keeps its text and saves it by itself, so the writes of this page are its own. */
+    acceptWrites: () => void (seenStamp = writers.stampOf(lock)),
+
+    /** The app may be saving the value by itself. */
+    expectWrite: () => void (isUnsaved() && sent.add(edited?.json)),
+
+    touch() {
+      const { save, load, isCurrent, onConflict: reports, saveAfterMs } = options();
+      if (!edited && (save || load || isCurrent || reports)) edits.add(saveAfterMs);
+    },
+
+    /** @param {unknown} value */
+    edit(value) {
+      const next = contentOf(value);
+      if (!next.json) throw new TypeError("edit needs a value that JSON can represent");
+      edited = next;
+      edits.add(options().saveAfterMs);
+      backUp();
+      drafts.remove(next.json);
+    },
+
+    /** Takes a new option `value`, when that replaces neither edits nor what `load` has found. @param {boolean} hasLock */
+    followOption(hasLock) {
+      const { value, load } = options();
+      if (value !== offered.value && contentOf(value).json !== offered.json) offered = { ...contentOf(value), isNew: value !== undefined };
+      if (!offered.isNew || isUnsaved() || (hasLock && load)) return;
+      if (offered.json !== base.json) [version, seenStamp] = [undefined, undefined];
+      rebase({ value: offered.value, json: offered.json });
+    },
+
+    /** @param {Grant} under */
+    needsRefresh(under) {
+      const { isCurrent, load } = options();
+      if (isRefused || !follows(under) || (loading && !edited)) return !!(isCurrent || load || verified || isRefused);
+      return seenStamp !== writers.stampOf(lock) && !!(load || (isCurrent && isUnsaved()));
+    },
+
+    /** Throws if it cannot make the copy current. @param {Grant} under @param {() => boolean} isWanted whether the grant still is */
+    async refresh(under, isWanted) {
+      const stamp = writers.stampOf(lock);
+      const isVouched = !isRefused && !!options().isCurrent && (await call("isCurrent", () => options().isCurrent?.(under)));
+      if (!isWanted()) return;
+      const { isCurrent, load } = options();
+      if (!isVouched && isCurrent && !load) {
+        isRefused = false;
+        throw changed();
+      }
+      if (!isVouched && isUnsaved() && !(edited && load)) conflict(under);
+      if (!isVouched && load && isWanted()) {
+        const mine = (loading = { under });
+        onChange();
+        const run = async () => load(under);
+        const result = await call("load", () => run().finally(() => loading === mine && (loading = undefined)), onLateLoad);
+        if (!isWanted()) return onLateLoad();
+        compare(result, under);
+      }
+      if (!isWanted()) return;
+      verify(under);
+      [seenStamp, isRefused, loading] = [stamp, false, undefined];
+    },
+
+    /** @param {Grant} under @param {(error?: Error) => void} onOutcome is not called for a conflict */
+    async save(under, onOutcome) {
+      const stamp = writers.stampOf(lock);
+      await edits.save(() => store(under)).then(() => isRefused || onOutcome(), onOutcome);
+      backUp();
+      const isUpToDate = seenStamp === stamp && writers.stampOf(lock) === stamp;
+      writers.noteWrite(lock);
+      if (isUpToDate) seenStamp = writers.stampOf(lock);
+    },
+  };
+}

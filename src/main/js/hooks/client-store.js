@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `useClient`: one client for each service and user, for as long as a component asks for it. `lock-stores.js` describes stores. */
+import RTM from "../rtm-locks.js";
+import { constantStore, sharedStore } from "./lock-stores.js";
+
+/**
+ * @import { RTMOptions } from "../rtm-locks.js"
+ * @import { Store, StoreKind } from "./lock-stores.js"
+ */
+
+/** The latest options of each client. @type {WeakMap<RTM, RTMOptions>} */
+const optionsByClient = new WeakMap();
+
+/** The client always calls the latest `getToken`, which may close over the state of a component. @param {RTMOptions} options */
+function createClient(options) {
+  const { getToken } = options;
+  /** @type {RTM} */
+  const rtm = new RTM({ ...options, getToken: getToken && (() => (optionsByClient.get(rtm)?.getToken ?? getToken)()) });
+  optionsByClient.set(rtm, options);
+  return rtm;
+}
+
+/**
+ * A refused token is reported where it matters: by the next call or handle that needs the service.
+ * @param {RTM} rtm @param {RTMOptions} options
+ */
+function updateClient(rtm, options) {
+  const { token } = options;
+  const isNewToken = token !== optionsByClient.get(rtm)?.token;
+  optionsByClient.set(rtm, options);
+  if (!token || !isNewToken) return;
+  (rtm.linkState === "CONNECTED" ? rtm.renewToken(token) : rtm.login({ token })).catch(() => {});
+}
+
+/** @type {StoreKind<RTM | null, RTMOptions>} */
+export const CLIENT = {
+  key: ({ url, userId }) => JSON.stringify([url, userId]),
+  create(_, firstOptions) {
+    if (!firstOptions) return constantStore(null);
+    let options = firstOptions;
+    /** @type {Store<RTM | null>} */
+    const store = sharedStore(CLIENT, CLIENT.key(options), /** @type {RTM | null} */ (null), (set) => {
+      const rtm = createClient(options);
+      set(rtm);
+      return () => void rtm.logout();
+    });
+    return {
+      ...store,
+      setOptions(latest) {
+        options = latest;
+        const rtm = store.get();
+        if (rtm) updateClient(rtm, latest);
+      },
+    };
+  },
+};

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the hooks for React and Vue show, as stores that know no framework. They use only the public API of the client.
+ *
+ * Creating a store has no effect, so it may happen while rendering, also on a server. A store works while it has a subscriber. A hook makes
+ * a new one when its client or the `key` of its options changes, so it never shows the state of one lock under the name of another.
+ * Without a client or without options, a store does nothing.
+ */
+import { NEXT_RENDER, OFF } from "../api/handle-port.js";
+import { deferred } from "../base/promises.js";
+import { lockHandle } from "../handle.js";
+
+/**
+ * @import RTM, { ChannelRef, HandleOptions, HandleState, LockHandle, LockRef, OwnerState } from "../rtm-locks.js"
+ * @import { LockState, OwnerOptions, OwnerView } from "../react.js"
+ */
+
+/**
+ * @template State, [Options=unknown]
+ * @typedef {object} Store
+ * @property {State} initial the state on a server, and before the first subscriber
+ * @property {() => State} get the same object until something changes
+ * @property {(listener: () => void) => () => void} subscribe
+ * @property {(options: Options, mark?: object) => void} [setOptions] for newer options with the same key; see `Rerender`
+ */
+
+/**
+ * Renders the component again, together with the changes that it has just made to its state. The options of that render come with the mark.
+ * @typedef {(mark: object) => void} Rerender
+ */
+
+/**
+ * A kind of store.
+ * @template State, Options
+ * @typedef {object} StoreKind
+ * @property {(options: Options) => string} key
+ * @property {(rtm: RTM | null, options: Options | null, rerender?: Rerender) => Store<State, Options>} create
+ */
+
+/** @template State @param {State} state @returns {Store<State>} */
+export const constantStore = (state) => ({ initial: state, get: () => state, subscribe: () => () => {} });
+
+/** @typedef {{ state: unknown, listeners: Set<() => void>, end: () => void }} Running */
+
+/** The shared stores that have subscribers, by their scope and key. @type {WeakMap<object, Map<string, Running>>} */
+const runningByScope = new WeakMap();
+
+/**
+ * A store that all components with the same key share. It ends a microtask after its last subscriber has left, so a component that takes
+ * the place of another, or mounts twice, goes on with it.
+ * @template State
+ * @param {object} scope
+ * @param {string} key
+ * @param {State} initial
+ * @param {(set: (state: State) => void) => () => void} start returns what ends it
+ * @returns {Store<State>}
+ */
+export function sharedStore(scope, key, initial, start) {
+  const byKey = runningByScope.get(scope) ?? new Map();
+  runningByScope.set(scope, byKey);
+
+  const open = () => {
+    /** @type {Running} */
+    const running = { state: initial, listeners: new Set(), end: () => {} };
+    running.end = start((state) => {
+      running.state = state;
+      for (const listener of running.listeners) listener();
+    });
+    byKey.set(key, running);
+    return running;
+  };
+
+  return {
+    initial,
+    get: () => (byKey.has(key) ? byKey.get(key).state : initial),
+    subscribe(listener) {
+      const running = byKey.get(key) ?? open();
+      running.listeners.add(listener);
+      return () => {
+        running.listeners.delete(listener);
+        queueMicrotask(() => {
+          if (running.listeners.size || byKey.get(key) !== running) return;
+          byKey.delete(key);
+          running.end();
+        });
+      };
+    },
+  };
+}
+
+/** @param {string | ChannelRef} channel @returns {ChannelRef} */
+const channelOf = (channel) =>
+  typeof channel === "string" ? { channel } : { channel: channel.channel, channelType: channel.channelType };
+
+/** @param {LockRef} lock @returns {LockRef} */
+const lockOf = (lock) => ({ ...channelOf(lock), lockName: lock.lockName });
+
+/** @param {object} a @param {object} b */
+const hasSameValues = (a, b) => {
+  const [first, second] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  return first.size === second.size && [...first].every(([name, value]) => second.get(name) === value);
+};
+
+// useOnline
+
+/** Whether the service is in reach. It counts as in reach until the first connection fails. @param {RTM | null} rtm */
+export function onlineStore(rtm) {
+  if (!rtm) return constantStore(true);
+  return sharedStore(rtm, "online", true, (set) => {
+    const show = () => set(rtm.online);
+    show();
+    rtm.addEventListener("linkState", show);
+    return () => rtm.removeEventListener("linkState", show);
+  });
+}
+
+/** @type {StoreKind<boolean, true>} */
+export const ONLINE = { key: () => "", create: onlineStore };
+
+// useOwner
+
+/** @type {OwnerState} */
+const LOADING = { status: "loading", stale: false, owner: "", users: [], mine: false, otherTab: false, ownerOnline: true, waiters: 0 };
+/** @type {OwnerView} */
+const NOT_WATCHED = { ...LOADING, status: "idle" };
+
+/** @param {RTM | null} rtm @param {OwnerOptions | null} lock @returns {Store<OwnerView>} */
+function ownerStore(rtm, lock) {
+  if (!rtm || !lock) return constantStore(NOT_WATCHED);
+  const owner = rtm.lock.owner({ ...lockOf(lock), withQueue: lock.withQueue });
+  return {
+    initial: LOADING,
+    get: () => (owner.state.status === "loading" ? LOADING : owner.state),
+    subscribe: (listener) => owner.subscribe(() => listener()),
+  };
+}
+
+/** @type {StoreKind<OwnerView, OwnerOptions>} */
+export const OWNER = { key: (lock) => JSON.stringify([lockOf(lock), !!lock.withQueue]), create: ownerStore };
+
+// useOwners
+
+/** @type {Record<string, string>} */
+const NO_OWNERS = {};
+
+/** @type {StoreKind<Record<string, string>, string | ChannelRef>} */
+export const OWNERS = {
+  key: (channel) => JSON.stringify(channelOf(channel)),
+  create(rtm, channel) {
+    if (!rtm || !channel) return constantStore(NO_OWNERS);
+    return sharedStore(rtm, `owners ${OWNERS.key(channel)}`, NO_OWNERS, (set) => rtm.lock.watchOwners(channelOf(channel), set));
+  },
+};
+
+// useViewers
+
+/** @type {string[]} */
+const NO_VIEWERS = [];
+
+/**
+ * Who has a page open, this user included: each holds a shared lock for as long as it does.
+ * @param {RTM | null} rtm @param {LockRef | null} lock
+ */
+export function viewersStore(rtm, lock) {
+  if (!rtm || !lock) return constantStore(NO_VIEWERS);
+  return sharedStore(rtm, `viewers ${VIEWERS.key(lock)}`, NO_VIEWERS, (set) => {
+    const handle = lockHandle(rtm, { ...lock, mode: "shared" });
+    const unsubscribe = rtm.lock.owner(lockOf(lock)).subscribe(({ users }) => set([...new Set(users)]));
+    return () => {
+      handle.update(null);
+      unsubscribe();
+    };
+  });
+}
+
+/** @type {StoreKind<string[], LockRef>} */
+export const VIEWERS = { key: (lock) => JSON.stringify(lockOf(lock)), create: viewersStore };
+
+// useLock
+
+/** @typedef {Pick<LockHandle, "acquire" | "release" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give">} Actions */
+
+const refuse = () => Promise.reject(new Error("useLock has no client or no lock"));
+
+/** @type {Actions} */
+const NO_ACTIONS = {
+  acquire: async () => null,
+  release: async () => true,
+  edit() {},
+  touch() {},
+  takeOver() {},
+  cancelTakeOver() {},
+  ask: refuse,
+  give: refuse,
+};
+
+/** @param {HandleState} state @param {OwnerView} seen @param {boolean} online @param {Actions} actions @returns {LockState} */
+function lockStateOf(state, { status, stale, owner, ownerOnline, profile, otherTab }, online, actions) {
+  const reason = /** @type {LockState["reason"]} */ (state.error ?? state.lost);
+  const ownerKnown = status === "ready" && !stale;
+  return { ...state, mine: !!state.grant, reason, ownerKnown, owner, ownerOnline, profile, otherTab, online, ...actions };
+}
+
+/**
+ * The handle of one component, with the owner of its lock and the state of the connection.
+ * @param {RTM | null} rtm @param {HandleOptions | null} firstOptions @param {Rerender} [rerender]
+ * @returns {Store<LockState, HandleOptions>}
+ */
+export function lockStore(rtm, firstOptions, rerender) {
+  if (!rtm || !firstOptions) return constantStore(lockStateOf(OFF, NOT_WATCHED, true, NO_ACTIONS));
+  const handle = lockHandle(rtm, null);
+  const owner = ownerStore(rtm, { ...lockOf(firstOptions), withQueue: firstOptions.wait !== false });
+  const online = onlineStore(rtm);
+  /** The render after the latest `touch`, until it is committed. @type {import("../base/promises.js").Deferred<void> | undefined} */
+  let rendered;
+  /** @type {object | undefined} */
+  let awaitedMark;
+  const withNextRender = (/** @type {HandleOptions} */ given) => ({ ...given, [NEXT_RENDER]: () => rendered?.promise });
+  let options = withNextRender(firstOptions);
+  let subscribers = 0;
+  let wasSubscribed = false;
+
+  /** `autoFocus` and the effects of children come before the component subscribes. */
+  const started = () => {
+    if (!wasSubscribed) handle.update(options);
+    return handle;
+  };
+
+  /** The callbacks of the present render do not see the edit yet. */
+  const touch = () => {
+    if (rerender && subscribers && (options.save || options.onConflict)) {
+      rendered ??= deferred();
+      rerender((awaitedMark = {}));
+    }
+    started().touch();
+  };
+
+  const endRender = () => {
+    rendered?.resolve();
+    rendered = undefined;
+  };
+
+  const { release, cancelTakeOver, ask, give } = handle;
+  /** @type {Actions} */
+  const actions = {
+    acquire: () => started().acquire(),
+    edit: (value) => started().edit(value),
+    touch,
+    takeOver: (how) => started().takeOver(how),
+    release,
+    cancelTakeOver,
+    ask,
+    give,
+  };
+  const initial = lockStateOf({ ...OFF, value: options.value }, LOADING, true, actions);
+  let shown = initial;
+
+  return {
+    initial,
+    get() {
+      const state = subscribers ? lockStateOf(handle.state, owner.get(), online.get(), actions) : initial;
+      if (!hasSameValues(state, shown)) shown = state;
+      return shown;
+    },
+    setOptions(latest, mark) {
+      options = withNextRender(latest);
+      if (mark === awaitedMark) endRender();
+      if (subscribers) handle.update(options);
+    },
+    subscribe(listener) {
+      wasSubscribed = true;
+      subscribers++;
+      handle.update(options);
+      const ends = [handle.subscribe(() => listener()), owner.subscribe(listener), online.subscribe(listener)];
+      return () => {
+        for (const end of ends) end();
+        if (--subscribers) return;
+        endRender();
+        handle.update(null);
+      };
+    },
+  };
+}
+
+/** @type {StoreKind<LockState, HandleOptions>} */
+export const LOCK = { key: (lock) => JSON.stringify([lockOf(lock), lock.mode === "shared"]), create: lockStore };

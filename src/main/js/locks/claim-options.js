@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The options of a claim, as the state machine sees them and as an acquire carries them. */
+import { TIMER_MS_MAX } from "../base/clock.js";
+/** @import { ClaimOptions, Fields } from "../base/internal.js" */
+/** @import { Claim } from "./lock-turns.js" */
+
+/** The terms of a page begin with this. */
+export const timesOf = (/** @type {ClaimOptions} */ { maxHoldSeconds, keepSeconds, minHoldSeconds }) =>
+  `${[maxHoldSeconds, keepSeconds, minHoldSeconds]} `;
+
+/** What the machine needs to know of the options that a page can change. @param {ClaimOptions} options */
+export const wishOf = (options) =>
+  ({ waits: !!options.retry, creates: options.create, terms: timesOf(options) + (options.note ?? "") });
+
+/** The fields of an acquire. @param {ClaimOptions} options @param {Claim} claim @returns {Fields} */
+export const fieldsOf = (options, { kind, refs, isShared, takeOver }) => {
+  const { signal, onWaiting, onWanted, message, timeoutMs = Infinity, lockName, lockNames, ...fields } = options;
+  return {
+    ...fields,
+    ...(refs.length > 1 ? { lockNames: refs.map((ref) => ref.lockName) } : { lockName: refs[0].lockName }),
+    // More than a timer can wait means no time-out.
+    ...(timeoutMs <= TIMER_MS_MAX && { timeoutMs }),
+    ...(onWaiting && { withPosition: true }),
+    ...(onWanted && { withWaiters: true }),
+    // Only the app itself restarts the times of a grant that the session has.
+    ...((kind === "page" || (kind === "task" && isShared)) && { renew: false }),
+    // The take-over of a page applies once, and waits for its notice.
+    ...((kind === "page" || takeOver) && { takeOver, retry: fields.retry || !!takeOver }),
+  };
+};
+
+/** A reader that listens to the queue needs an acquire of its own. @param {ClaimOptions} options */
+export const readerKeyOf = ({ signal, onWaiting, onWanted, ...fields }) => (onWaiting || onWanted ? undefined : JSON.stringify(fields));

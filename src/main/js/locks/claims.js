@@ -1,0 +1,397 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs the state machine of the locks (lock-machine.js): sends what it orders, and gives it the replies, the ends of grants and the
+ * time. No other module sends an acquire, and releases.js sends the releases for this one.
+ */
+import { now, startTimer } from "../base/clock.js";
+import { BUSY, FORBIDDEN, LockLostError, codeOf, refusal } from "../base/errors.js";
+import { lockRefOf, locksIn, modeOf, repliesIn } from "../base/lock-ref.js";
+import { abort, deferred, ignore } from "../base/promises.js";
+import { fieldsOf, readerKeyOf, timesOf, wishOf } from "./claim-options.js";
+import { askingSignal } from "./grants.js";
+import { claimOf, createLockMachine } from "./lock-machine.js";
+import { isHolding, isQueued } from "./lock-turns.js";
+import { mayChangeLater } from "./refusals.js";
+import { createReleases } from "./releases.js";
+/** @import { Acquired, AcquireReply, ClaimListener, ClaimOptions, Ref, StatedGrant, Timer } from "../base/internal.js" */
+/** @import { CommitOptions, Grant, LockRef, ReleaseOptions, Reply, RtmError, TakeOver } from "../rtm-locks.js" */
+/** @import { Request, Requests, Start } from "../transport/requests.js" */
+/** @import { Step } from "./lock-machine.js" */
+/** @import { Claim, Wish } from "./lock-turns.js" */
+
+/**
+ * What belongs to a claim outside of the machine.
+ * @typedef {object} Claimant
+ * @property {ClaimOptions} options
+ * @property {ClaimListener} listener
+ * @property {Request} [request] its acquire, until it has the outcome
+ * @property {(reply: AcquireReply) => void} [onLateGrant] after it was withdrawn
+ * @property {Timer} [pause]
+ * @property {number} [deadlineAt] the end of its latest grant, if it must not ask again after that
+ * @property {Timer} [deadline]
+ */
+
+const PAUSE_MS = 1000;
+
+/** One grant of several locks, which ends with the first of them. @param {AcquireReply} reply @param {Grant[]} locks */
+const jointGrant = (reply, locks) => {
+  const ending = new AbortController();
+  const isOver = () => locks.some(({ signal }) => signal.aborted);
+  for (const { signal } of locks) {
+    if (signal.reason) abort(ending, signal.reason);
+    signal.addEventListener("abort", () => abort(ending, signal.reason));
+  }
+  const validForMs = () => Math.min(...locks.map((lock) => lock.validForMs()));
+  const lockNames = locks.map(({ lockName }) => lockName);
+  return { ...reply, locks, lockNames, signal: askingSignal(ending, isOver), validForMs };
+};
+
+/**
+ * @param {object} parts
+ * @param {Requests} parts.requests
+ * @param {Start} parts.start
+ * @param {import("./grants.js").Grants} parts.grants
+ * @param {import("./inherited-locks.js").InheritedLocks} parts.inherited
+ * @param {import("./own-tokens.js").OwnTokens} parts.ownTokens
+ * @param {(lock: StatedGrant) => Promise<string>} parts.getTicket
+ */
+export function createClaims({ requests, start, grants, inherited, ownTokens, getTicket }) {
+  const machine = createLockMachine();
+  const releases = createReleases({ requests, grants, start, onReleased: inherited.forget });
+  /** @type {WeakMap<Claim, Claimant>} */
+  const claimants = new WeakMap();
+  const claimantOf = (/** @type {Claim} */ claim) => /** @type {Claimant} */ (claimants.get(claim));
+  /** Those that have begun and not ended. @type {Set<Claim>} */
+  const pages = new Set();
+  let isRunning = false;
+
+  /** Does all that the machine orders. A step may run code of the app, whose own calls are then left to this loop. */
+  function run() {
+    if (isRunning) return;
+    isRunning = true;
+    try {
+      for (let step = machine.next(); step; step = machine.next()) perform(step);
+    } finally {
+      isRunning = false;
+    }
+  }
+
+  /** A function that gives the machine an input. @template {unknown[]} A @template R @param {(...args: A) => R} change */
+  const input = (change) => (/** @type {A} */ ...args) => {
+    const result = change(...args);
+    run();
+    return result;
+  };
+
+  /**
+   * Makes a request that the next ones for its lock wait for, until it is answered or has timed out.
+   * @template T @param {LockRef} lock @param {() => Promise<T>} send
+   */
+  const inFlight = async (lock, send) => {
+    const { promise, resolve } = deferred();
+    machine.onSent(lock, promise);
+    try {
+      return await send();
+    } finally {
+      resolve(input(machine.onOutcome)(lock, promise));
+    }
+  };
+
+  /** @param {Step} step */
+  function perform(step) {
+    if (step.type === "RELEASE") return void releaseOne({ ...step.ref, fencingToken: step.token, keep: step.keep }).catch(ignore);
+    const { claim } = step;
+    const claimant = claimantOf(claim);
+    const { listener, request } = claimant;
+    switch (step.type) {
+      case "ACQUIRE":
+        return acquire(claim, claimant);
+      case "JOIN":
+        return listener.onGrant({ ...step.grant, changedHands: false });
+      case "CHANGE_WAIT":
+        return changeWait(claim, request?.id);
+      case "CHANGE_TERMS":
+        return changeTerms(claim, claimant);
+      case "CANCEL":
+        return request && requests.cancel(request.fields, request.id);
+      case "ABANDON":
+        return request && abandon(claim, request);
+      case "PAUSE":
+        return void (claim.phase === "PAUSED" && (claimant.pause = startTimer(input(machine.resume), PAUSE_MS, claim)));
+      case "YIELD":
+        return listener.onQueued?.();
+      case "REFUSE":
+        return listener.onRefusal?.(step.error);
+      case "END":
+        close(claim);
+        return listener.onEnd(step.error);
+    }
+  }
+
+  const close = (/** @type {Claim} */ claim) => {
+    const { pause, deadline } = claimantOf(claim);
+    clearTimeout(pause);
+    clearTimeout(deadline);
+    pages.delete(claim);
+  };
+
+  // Acquire
+
+  /** @param {Claim} claim @param {Claimant} claimant */
+  function acquire(claim, claimant) {
+    const { options, listener } = claimant;
+    const { onWaiting, onWanted, message, timeoutMs = Infinity } = options;
+    const fields = fieldsOf(options, claim);
+    const ifAsking = (/** @type {() => void} */ tell) => claim.phase === "ASKING" && input(tell)();
+    listener.onAsk?.();
+    try {
+      const onReply = (/** @type {AcquireReply} */ reply, /** @type {Request} */ request) => onAcquired(claim, reply, request);
+      const more = { ...inherited.claim(fields), waitMs: fields.retry ? timeoutMs : 0, onWaiting, onWanted, onReply };
+      claimant.request = start("acquireLock", fields, more);
+      claimant.request.promise.then(
+        (grant) => ifAsking(() => onGrant(claim, grant)),
+        (error) => ifAsking(() => machine.onRefusal(claim, error)),
+      );
+      if (message) start("askForLock", { ...lockRefOf(fields), message }).promise.catch(ignore);
+    } catch (error) {
+      ifAsking(() => machine.onRefusal(claim, /** @type {RtmError} */ (error)));
+    }
+  }
+
+  /** The acquire stays in flight until it is granted after all, or cancelled. @param {Claim} claim @param {Request} request */
+  const abandon = (claim, request) => {
+    requests.abandon(request, "withdrawn");
+    const cancel = requests.matching("cancelAcquire", request.fields).at(-1);
+    if (!cancel) return;
+    const outcome = new Promise((resolve) => cancel.promise.then((claimantOf(claim).onLateGrant = resolve), resolve));
+    for (const lock of claim.refs) inFlight(lock, () => outcome);
+  };
+
+  /** Whoever asked, the reply may have changed the end of a grant. @param {AcquireReply} reply @param {Request} request */
+  const learn = (reply, { sentAt = 0 }) => {
+    const replies = repliesIn(reply);
+    grants.onAcquired(replies, sentAt);
+    for (const lock of replies) {
+      inherited.forget(lock);
+      ownTokens.add(lock);
+    }
+    return replies;
+  };
+
+  /** @param {Claim} claim @param {AcquireReply} reply @param {Request} request */
+  const onAcquired = async (claim, reply, request) => {
+    const { options, onLateGrant } = claimantOf(claim);
+    onLateGrant?.(reply);
+    const keep = claim.kind === "page" && claim.staysReserved !== false;
+    const accepted = learn(reply, request).map(async (lock) => accept(lock, request, keep));
+    run();
+    const locks = await Promise.all(accepted);
+    return options.lockNames ? jointGrant(reply, locks) : locks[0];
+  };
+
+  /** Makes one lock of a reply a grant, or throws and leaves it to the machine. @param {Acquired} lock @param {Request} request */
+  const accept = (lock, request, keep = false) => {
+    const { isAbandoned, sentAt = 0, onWanted, fields } = request;
+    const isOtherMode = lock.mode && lock.mode !== modeOf(fields);
+    if (isAbandoned || isOtherMode || releases.crosses(lock, request)) {
+      machine.onStray(lock, keep);
+      if (!isOtherMode) throw new LockLostError({ cause: "LOST" });
+      throw refusal("acquireLock", BUSY, `the previous page was waiting in "${lock.mode}" mode: try again`, "OTHER_MODE");
+    }
+    const ticket = () => getTicket(lockRefOf(lock));
+    const handOver = async (to = "") => void (await release({ ...lock, to }));
+    return grants.add({ ...lock, changedHands: true, ticket, handOver }, sentAt, { onWanted, onAdded: () => machine.onAnswer(lock) });
+  };
+
+  /** @param {Claim} claim @param {Grant & { locks?: Grant[] }} grant */
+  function onGrant(claim, grant) {
+    const claimant = claimantOf(claim);
+    const { options, listener, deadlineAt = Infinity } = claimant;
+    const isLast = claim.kind === "page" && (grant.renewable === false || !!options.keepSeconds);
+    if (now() >= deadlineAt) return machine.expire(claim);
+    clearTimeout(claimant.deadline);
+    claimant.deadlineAt = undefined;
+    machine.onGrant(claim, grant, isLast);
+    if (claim.kind !== "call" && !isHolding(claim)) return;
+    const locks = grant.locks ?? [grant];
+    // The end of a grant may have come before its proof.
+    for (const lock of locks) if (lock.signal.reason) machine.onGrantEnd(lock, lock.signal.reason.detail.cause, claim);
+    if (claim.kind === "page" && !isHolding(claim)) return;
+    for (const lock of locks) lock.changedHands = ownTokens.show(lock);
+    listener.onGrant(grant);
+  }
+
+  // Changes of a page
+
+  /** @param {Claim} claim @param {Parameters<typeof machine.onChanged>[1]} sent @param {() => Request} send */
+  const change = async (claim, sent, send) => {
+    const tell = input(machine.onChanged);
+    try {
+      await inFlight(claim.refs[0], () => send().promise);
+      tell(claim, sent);
+    } catch (thrown) {
+      const error = /** @type {RtmError} */ (thrown);
+      if (mayChangeLater(error) && claim.phase !== "DONE") startTimer(tell, PAUSE_MS, claim, sent, error);
+      else tell(claim, sent, error);
+    }
+  };
+
+  /** @param {Claim} claim @param {number} [acquireId] */
+  const changeWait = (claim, acquireId) => {
+    const { refs, takeOver } = claim;
+    change(claim, { takeOver }, () => start("changeWait", { ...refs[0], acquireId, takeOver }));
+  };
+
+  /** The owner acquires again. If the lock was lost meanwhile, that may be a new grant. @param {Claim} claim @param {Claimant} claimant */
+  const changeTerms = (claim, { options }) => {
+    const renew = !claim.sentTerms?.startsWith(timesOf(options));
+    const fields = { ...fieldsOf(options, claim), note: options.note ?? "", retry: false, renew };
+    const onReply = input((/** @type {AcquireReply} */ reply, /** @type {Request} */ request) =>
+      machine.onStray(learn(reply, request)[0], claim.staysReserved !== false));
+    change(claim, { terms: claim.terms }, () => start("acquireLock", { ...fields, timeoutMs: undefined }, { onReply }));
+  };
+
+  // Release
+
+  /** @param {Ref & ReleaseOptions} fields @returns {Promise<Reply>} */
+  const releaseOne = async (fields) => {
+    const lock = lockRefOf(fields);
+    const heldToken = lock.fencingToken ?? machine.tokenOf(lock);
+    return inFlight(lock, async () => {
+      if (fields.to === undefined) machine.onGone(lock);
+      try {
+        const reply = await releases.release(fields);
+        if (fields.to && heldToken) machine.onGone({ ...lock, fencingToken: heldToken });
+        return reply;
+      } catch (error) {
+        if (!fields.to && heldToken && codeOf(error) === FORBIDDEN) machine.onReleaseRefused(lock, heldToken);
+        throw error;
+      }
+    });
+  };
+
+  /**
+   * The app's own release. Several locks go one by one: the service refuses the list when one of them has ended.
+   * @param {Ref & ReleaseOptions & { locks?: Ref[] }} fields
+   * @returns {Promise<Reply>}
+   */
+  const release = async (fields) => {
+    const { keep, lockNames, locks = lockNames && locksIn(fields) } = fields;
+    const releaseAll = (/** @type {Ref[]} */ all) => Promise.all(all.map((lock) => releaseOne({ keep, ...lock })));
+    return locks ? (await input(releaseAll)(locks))[0] : input(releaseOne)(fields);
+  };
+
+  /** The grants end whatever the outcome, so a failure is followed by a release. @param {Ref & CommitOptions & { locks?: Ref[] }} fields */
+  const commit = (fields) => {
+    const named = fields.locks?.map(({ lockName }) => lockRefOf({ ...fields, lockName })) ?? locksIn(fields);
+    const locks = named.map((lock) => ({ ...lock, fencingToken: lock.fencingToken ?? machine.tokenOf(lock) }));
+    const outcome = deferred();
+    for (const lock of locks) {
+      inFlight(lock, () => outcome.promise.catch(() => (lock.fencingToken ? releaseOne(lock) : undefined))).catch(ignore);
+      machine.onGone(lock);
+    }
+    outcome.resolve(releases.commit(fields, locks));
+    return outcome.promise;
+  };
+
+  /** Resolves after the requests in flight for these locks, and after a release that waits for them. @param {LockRef[]} locks */
+  const released = async (locks) => {
+    const outcomes = () => Promise.all(locks.flatMap(machine.inFlightOf));
+    await (locks.some(machine.owesRelease) ? outcomes().then(outcomes) : outcomes());
+  };
+
+  /** Tells the pages among some claims that have a grant. @param {Iterable<Claim>} claims @param {(claim: Claim) => void} tell */
+  const forHoldingPages = (claims, tell) => [...claims].filter((claim) => claim.kind === "page" && isHolding(claim)).forEach(tell);
+
+  return {
+    machine,
+    release,
+    commit: input(commit),
+    released,
+    isHandingOver: releases.isHandingOver,
+
+    /**
+     * A claim that has not begun.
+     * @param {ClaimOptions} options
+     * @param {Pick<Wish, "kind" | "mayJoin" | "steals">} how
+     * @param {ClaimListener} listener
+     */
+    create(options, how, listener) {
+      const isShared = options.mode === "shared" && !options.lockNames;
+      const takeOver = how.kind === "page" ? options.takeOver : undefined;
+      const readerKey = how.kind === "task" && isShared ? readerKeyOf(options) : undefined;
+      const refs = locksIn({ ...options, fencingToken: undefined });
+      const claim = claimOf({ ...wishOf(options), ...how, refs, isShared, takeOver, readerKey });
+      claimants.set(claim, { options, listener });
+      return claim;
+    },
+
+    /** A page asks a microtask later, with what the app has said by then. @param {Claim} claim */
+    begin(claim) {
+      if (claim.phase === "DONE") return;
+      if (claim.kind === "page") {
+        pages.add(claim);
+        queueMicrotask(() => input(machine.resume)(claim));
+      }
+      input(machine.add)(claim);
+      if (isQueued(claim)) claimantOf(claim).listener.onQueued?.();
+    },
+
+    /** @param {Claim} claim @param {boolean} [staysReserved] */
+    withdraw(claim, staysReserved) {
+      close(claim);
+      input(machine.withdraw)(claim, staysReserved);
+    },
+
+    /** @param {Claim} claim of a page @param {ClaimOptions} options for the same lock and mode */
+    update(claim, options) {
+      claimantOf(claim).options = options;
+      input(machine.update)(claim, wishOf(options));
+    },
+
+    /** @param {Claim} claim of a page @param {TakeOver} [takeOver] none: it waits in its own place again */
+    takeOver: (claim, takeOver) => input(machine.update)(claim, { takeOver }),
+
+    /** @param {Claim} claim of a task @param {Pick<Wish, "isPostponed" | "takeOver">} wish */
+    followStandIn: (claim, wish) => input(machine.update)(claim, wish),
+
+    cancel: input(machine.cancel),
+
+    /** Gives the claims that wait here a message for the owner. @param {Ref & { message: string }} ask @returns whether there are any */
+    leaveMessage(ask) {
+      const queued = machine.claimsOf(ask).filter(isQueued).map(claimantOf);
+      for (const claimant of queued) claimant.options = { ...claimant.options, message: ask.message };
+      return queued.length > 0;
+    },
+
+    // What the session hears
+
+    giveBack: input(machine.onStray),
+    onGone: input(machine.onGone),
+    onNewSession: input(machine.onNewSession),
+
+    /** @type {import("./grants.js").OnEnd} */
+    onGrantEnd(lock, error, endsAt, abortSignal) {
+      if (error.detail.cause !== "RELEASED") ownTokens.lose(lock);
+      forHoldingPages(machine.claimsOf(lock), (page) => {
+        const claimant = claimantOf(page);
+        claimant.listener.onLoss?.(error);
+        if (!page.isLast) return;
+        // The page may be offline when the end comes.
+        claimant.deadlineAt = endsAt;
+        claimant.deadline = startTimer(input(machine.expire), endsAt - now(), page);
+      });
+      machine.onGrantEnd(lock, error.detail.cause);
+      abortSignal();
+      run();
+    },
+
+    /** @param {string} cause */
+    onClientEnd(cause) {
+      forHoldingPages(pages, (page) => claimantOf(page).listener.onLoss?.(new LockLostError({ cause })));
+      input(machine.onClientEnd)();
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createClaims>} Claims */

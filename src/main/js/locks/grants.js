@@ -1,0 +1,398 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The locks that this client may trust, and for how long.
+ *
+ * A grant is valid from its base for its ttl: nobody else can have the lock before. The base is the moment when the client sent
+ * something that the service has proved to have received (protocol.md §2): an acquire or a login that was answered, an acknowledged
+ * heartbeat, a question to the shard. It is never valid beyond its latest end (grant-ends.js).
+ *
+ * | state | what happens | next state |
+ * | --- | --- | --- |
+ * | (none) | an acquire is answered, and its base leaves enough validity | VALID |
+ * | (none) | an acquire is answered, its base is nearly as old as the ttl, or its end is vague | UNPROVEN: the shard is asked first |
+ * | UNPROVEN | the shard has answered | VALID |
+ * | VALID | the session is resumed, and the lock's shard did not say that it has the lock | DOUBTED: heartbeats prove nothing |
+ * | DOUBTED | the shard says that it has it | VALID |
+ * | VALID | the wall clock jumps beyond the validity, or a dialog is open for longer | SUSPECT for `ANSWER_MS`: the shard is asked |
+ * | SUSPECT | somebody looks at the signal | SUSPECT: `aborted` is true, its listeners are not told yet |
+ * | SUSPECT | the shard says that it has it | VALID |
+ * | any | the app hands the lock over | LEAVING: the signal is aborted, its listeners are not told yet |
+ * | LEAVING | nobody of that name waits | as before |
+ * | VALID | the node stops, and promises to keep the locks for `returnMs` | VALID for as long, if that is longer |
+ * | any | the validity is over | ended: `UNCERTAIN` |
+ * | any | its latest end has come | ended: `MAX_HOLD` or `DEADLINE`, or `REVOKED` after the notice of a take-over |
+ * | any | lost, released, replaced, logged out, page hidden | ended: that cause |
+ *
+ * In a channel that was unsubscribed the ttl may be running, so heartbeats count only once the grant's shard has said that it is not.
+ *
+ * Reading `aborted` of a signal checks the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
+ */
+import { VALID_PART, latestJump, now, since, startTimer } from "../base/clock.js";
+import { LockLostError } from "../base/errors.js";
+import { channelKeyOf, keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
+import { abort, ignore } from "../base/promises.js";
+import { boundOf, createGrantEnds } from "./grant-ends.js";
+/** @import { Acquired, GrantRef, Ref, StatedGrant, Timer } from "../base/internal.js" */
+/** @import * as Api from "../rtm-locks.js" */
+
+const VALID_MS_PER_SECOND = 1000 * VALID_PART;
+/** A grant is handed out, and needs no question to the shard, when this much of its validity is left. */
+const ENOUGH_OF_TTL = 0.75;
+const ENOUGH_HEARTBEATS = 1.5;
+/** So often the clocks are compared while a lock is held: an app that passes the signal to `fetch` never reads it. */
+const CHECK_MS = 500;
+const ANSWER_MS = 2000;
+
+/** The signal of a grant: an ordinary one whose `aborted` checks the clocks. */
+export const askingSignal = (/** @type {AbortController} */ { signal }, /** @type {() => boolean} */ isOver) => {
+  Object.defineProperty(signal, "aborted", { get: isOver, configurable: true });
+  signal.throwIfAborted = () => {
+    if (signal.aborted) throw signal.reason ?? new LockLostError({ cause: "UNCERTAIN" });
+  };
+  return signal;
+};
+
+/**
+ * @typedef {object} Grant
+ * @property {GrantRef} lock
+ * @property {number} validMs
+ * @property {number} base
+ * @property {number} receivedAt
+ * @property {number} awayUntil the service sent this client away, and keeps the lock until then; 0: it did not
+ * @property {number} onlineAt the shard has said that the ttl does not run, asked at this moment
+ * @property {boolean} hasDeadline
+ * @property {boolean} isStated the service states its end; an earlier release does not
+ * @property {boolean} isUnproven
+ * @property {boolean} isDoubted
+ * @property {AbortController} controller
+ * @property {Set<(event: Api.LockWantedEvent) => void>} listeners told who waits for the lock
+ * @property {() => void} [onEndChange] the service has said something about its latest end
+ *
+ * @typedef {Api.LockLostError["detail"]} Ending
+ * @typedef {(lock: GrantRef, error: LockLostError, endsAt: number, abortSignal: () => void) => void} OnEnd `endsAt`: its latest end
+ *
+ * @param {object} options
+ * @param {() => number} options.heartbeatMs
+ * @param {() => number} options.roundTripMs
+ * @param {(lock: GrantRef, earliest?: number) => Promise<unknown>} options.askShard
+ * @param {(lock: GrantRef) => boolean} options.isLeaving
+ * @param {() => import("../transport/requests.js").Request[]} options.acquires those without a reply
+ * @param {OnEnd} options.onEnd
+ */
+export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, acquires, onEnd }) {
+  const ends = createGrantEnds(roundTripMs);
+  /** @type {Map<string, Grant>} */
+  const held = new Map();
+  /** The highest fencing token known to have ended, by lock: the loss may arrive before the grant. @type {Map<string, number>} */
+  const endedTokens = new Map();
+  /** Who waits, by lock. After a reload the event comes before the app asks for its grant. @type {Map<string, Api.LockWantedEvent>} */
+  const wanted = new Map();
+  /** Channels that were unsubscribed, or may have been, each with a moment by which that had happened. @type {Map<string, number>} */
+  const unsubscribed = new Map();
+  let latestProof = 0;
+  /** A shard was down at the latest login, so heartbeats say nothing about a lock that the login has not listed. */
+  let isPartial = false;
+  /** All logins of this page have been partial, so the next one may list more locks of the previous page. */
+  let mayInheritMore = false;
+  let checkedJumpAt = -Infinity;
+  /** No grant ends before this moment, for which the timer is set. */
+  let checkAt = Infinity;
+  /** @type {Timer} */
+  let timer;
+
+  const get = (/** @type {Ref} */ lock) => held.get(keyOf(lock));
+  const locksOf = (/** @type {(grant: Grant) => boolean} */ isMeant) => [...held.values()].filter(isMeant).map(({ lock }) => lock);
+
+  const end = (/** @type {Grant} */ { lock, controller }, /** @type {Ending} */ ending) => {
+    const error = new LockLostError(ending);
+    held.delete(keyOf(lock));
+    wanted.delete(keyOf(lock));
+    onEnd(lock, error, ends.endsAt(lock), () => abort(controller, error));
+  };
+
+  /** By lock: an acquire of the owner may shorten the hold, from the moment at which it is sent. */
+  const pendingCaps = () => {
+    /** @type {Map<string, number>} */
+    const caps = new Map();
+    for (const { sentAt = Infinity, fields } of acquires()) {
+      if (!fields.maxHoldSeconds || fields.maxHoldSeconds < 0) continue;
+      const cap = boundOf(sentAt, 1000 * fields.maxHoldSeconds);
+      for (const key of keysOf(fields)) caps.set(key, Math.min(cap, caps.get(key) ?? Infinity));
+    }
+    return caps;
+  };
+
+  const latestEndOf = (/** @type {Grant} */ { lock, isStated }, /** @type {Map<string, number>} */ caps) => {
+    if (!isStated) return Infinity;
+    return Math.min(ends.endsAt(lock), caps.get(keyOf(lock)) ?? Infinity);
+  };
+
+  const provenUntilOf = (/** @type {Grant} */ { base, validMs, awayUntil }) => Math.max(base + validMs, awayUntil);
+
+  /** Why the grant ends at its latest end. @param {Grant} grant */
+  const reasonOf = ({ lock, hasDeadline }) => {
+    const reason = ends.reasonOf(lock);
+    return hasDeadline && reason.cause === "MAX_HOLD" ? { cause: "DEADLINE" } : reason;
+  };
+
+  /** Ends the grant if its time is over. @returns {{ validMs: number, checkInMs: number }} */
+  const review = (/** @type {Grant} */ grant, caps = pendingCaps()) => {
+    const provenUntil = provenUntilOf(grant);
+    const endsAt = latestEndOf(grant, caps);
+    const ms = Math.min(provenUntil, endsAt) - now();
+    if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
+    if (ms > 0) return { validMs: ms, checkInMs: ms };
+    // When nothing but a jump of the clock or a dialog has ended the validity, the shard may still answer.
+    const { at, ms: jumpMs } = latestJump();
+    const suspectMs = Math.min(provenUntil + jumpMs, endsAt <= at ? endsAt + jumpMs : endsAt, at + ANSWER_MS) - now();
+    if (suspectMs > 0 && grant.receivedAt < at) return { validMs: 0, checkInMs: suspectMs };
+    end(grant, provenUntil < endsAt ? { cause: "UNCERTAIN" } : reasonOf(grant));
+    return { validMs: 0, checkInMs: Infinity };
+  };
+
+  const validForMs = (/** @type {Grant} */ grant) => {
+    if (get(grant.lock) !== grant) return 0;
+    const { validMs } = review(grant);
+    return isLeaving(grant.lock) ? 0 : validMs;
+  };
+
+  /** Ends those of the locks' grants that are not valid any more, and sets the timer for the first of the others that may end. */
+  const watch = (/** @type {Ref[]} */ locks) => {
+    const caps = pendingCaps();
+    let checkInMs = CHECK_MS;
+    for (const lock of locks) {
+      const grant = get(lock);
+      if (grant) checkInMs = Math.min(checkInMs, review(grant, caps).checkInMs);
+    }
+    if (!held.size) return;
+    if (now() + checkInMs < checkAt) {
+      checkAt = now() + checkInMs;
+      clearTimeout(timer);
+      timer = startTimer(checkAll, checkInMs);
+    }
+    if (latestJump().at <= checkedJumpAt) return;
+    checkedJumpAt = latestJump().at;
+    const awakeAt = now();
+    for (const lock of locksOf(() => true)) askShard(lock, awakeAt).catch(ignore);
+  };
+
+  const checkAll = () => {
+    clearTimeout(timer);
+    checkAt = Infinity;
+    if (held.size) watch(locksOf(() => true));
+  };
+
+  /** Ends the grants that are not valid any more. Runs before anything else that the SDK does, so it looks at them only when one is due. */
+  const check = () => {
+    if (now() >= checkAt || latestJump().at > checkedJumpAt || !held.size) checkAll();
+  };
+
+  /** The service has these locks for us at `base` or later. */
+  const extend = (/** @type {StatedGrant[]} */ locks, /** @type {number} */ base) => {
+    for (const lock of locks) {
+      const grant = get(lock);
+      if (grant?.lock.fencingToken !== lock.fencingToken) continue;
+      if (lock.ownerOnline) grant.onlineAt = Math.max(grant.onlineAt, base);
+      if (!(lock.ownerOnline ?? grant.onlineAt > (unsubscribed.get(channelKeyOf(lock)) ?? -Infinity))) continue;
+      grant.isDoubted = false;
+      grant.base = Math.max(grant.base, base);
+    }
+  };
+
+  /** The service has stated the ends of these locks. */
+  const watchAnew = (/** @type {Ref[]} */ locks) => {
+    watch(locks);
+    for (const lock of locks) get(lock)?.onEndChange?.();
+  };
+
+  /** The service says, asked at `base`, that these locks are ours, and when they end. */
+  const confirm = (/** @type {StatedGrant[]} */ locks, /** @type {number} */ base) => {
+    for (const lock of locks) if (get(lock)?.lock.fencingToken === lock.fencingToken) ends.learn(lock, base);
+    extend(locks, base);
+    watchAnew(locks);
+  };
+
+  /** A grant may outlive an upgrade of the service. */
+  const noteStated = (/** @type {StatedGrant[]} */ locks) => {
+    for (const lock of locks) {
+      const grant = get(lock);
+      if (grant && lock.mode) grant.isStated = true;
+    }
+  };
+
+  const askIfVague = (/** @type {StatedGrant} */ lock) => {
+    if (get(lock)?.isStated && ends.isVague(lock)) askShard(lockRefOf(lock), ends.learnedAt(lock)).catch(ignore);
+  };
+
+  /** The base of a grant whose acquire was sent at this moment. */
+  const baseOf = (/** @type {number} */ sentAt) => (isPartial ? sentAt : Math.max(sentAt, latestProof));
+
+  /** The grant in a reply, new or the one that the owner has already. @param {Acquired} reply @param {number} sentAt @returns {Grant} */
+  const grantOf = (reply, sentAt) => {
+    const lock = lockRefOf(reply);
+    const known = get(lock);
+    if (known && known.lock.fencingToken === lock.fencingToken) return known;
+    if (known) end(known, { cause: "REPLACED" });
+    const base = unsubscribed.has(channelKeyOf(lock)) ? -Infinity : baseOf(sentAt);
+    const validMs = reply.ttl * VALID_MS_PER_SECOND;
+    const enoughMs = Math.min(ENOUGH_HEARTBEATS * heartbeatMs(), ENOUGH_OF_TTL * validMs);
+    const isStated = !!reply.mode;
+    const isUnproven = validMs - since(base) < enoughMs || (isStated && ends.isVague(reply));
+    const controller = new AbortController();
+    const times = { validMs, base, receivedAt: now(), awayUntil: 0, onlineAt: 0 };
+    const hasDeadline = reply.renewable === false;
+    return { lock, ...times, hasDeadline, isStated, isUnproven, isDoubted: false, controller, listeners: new Set() };
+  };
+
+  /** This grant of the lock ended, or a later one. @param {GrantRef} lock @param {Ending} ending */
+  const lose = (lock, ending) => {
+    const grant = get(lock);
+    if (grant && grant.lock.fencingToken <= lock.fencingToken) end(grant, ending);
+  };
+
+  return {
+    get,
+    lose,
+    isHolding: () => held.size > 0,
+    isAnyStated: () => [...held.values()].some(({ isStated }) => isStated),
+    check,
+    confirm,
+
+    /** The latest end of a grant, if it has one. @param {GrantRef} lock @returns {{ at: number } & Ending | undefined} */
+    endOf(lock) {
+      const grant = get(lock);
+      return grant?.isStated && ends.endsAt(lock) < Infinity ? { at: ends.endsAt(lock), ...reasonOf(grant) } : undefined;
+    },
+
+    /** @param {GrantRef & Ending} event `LOCK_LOST` */
+    onLost(event) {
+      const { cause, revokedBy, reason, fencingToken } = event;
+      endedTokens.set(keyOf(event), fencingToken);
+      lose(event, { cause, ...(revokedBy && { revokedBy, reason }) });
+    },
+
+    onSubscribed: (/** @type {Api.ChannelRef} */ channel) => void unsubscribed.delete(channelKeyOf(channel)),
+    onUnsubscribing: (/** @type {Api.ChannelRef} */ channel) => void unsubscribed.set(channelKeyOf(channel), Infinity),
+
+    /** @param {Api.ChannelRef} channel @param {boolean} hadLocks whether the session may have had any there */
+    onUnsubscribed(channel, hadLocks) {
+      if (hadLocks) unsubscribed.set(channelKeyOf(channel), now());
+      else unsubscribed.delete(channelKeyOf(channel));
+    },
+
+    onLogin: (/** @type {boolean} */ partial) => void (isPartial = partial),
+    onSessionEnd: () => unsubscribed.clear(),
+
+    /**
+     * An acquire is answered, whether or not anybody still waits for it: it may have changed the end of a grant.
+     * @param {Acquired[]} locks each with the fields of the reply
+     * @param {number} sentAt 0 for the wait of an earlier page, of which only this is known: it ended after this page began
+     */
+    onAcquired(locks, sentAt) {
+      noteStated(locks);
+      for (const lock of locks) ends.learn(lock, sentAt && sentAt + VALID_PART * lock.waitedMs, sentAt);
+      locks.forEach(askIfVague);
+      watchAnew(locks);
+    },
+
+    /** `LOCK_ENDING` or `LOCK_KEPT`. Only the shard's answer to a question can move an end later. */
+    onEndEvent(/** @type {StatedGrant} */ event) {
+      ends.onEvent(event);
+      askIfVague(event);
+      watchAnew([event]);
+    },
+
+    /**
+     * Makes the reply to an acquire a grant, as the app sees it; later, when the shard must be asked first. Throws when its token is
+     * known to have ended.
+     * @param {Acquired & Pick<Api.Grant, "changedHands" | "ticket" | "handOver">} reply
+     * @param {number} sentAt
+     * @param {{ onWanted?: Api.AcquireOptions["onWanted"], onAdded?: () => void }} [listeners]
+     * @returns {Api.Grant | Promise<Api.Grant>}
+     */
+    add(reply, sentAt, { onWanted, onAdded } = {}) {
+      const lock = lockRefOf(reply);
+      if (lock.fencingToken <= (endedTokens.get(keyOf(lock)) ?? 0)) throw new LockLostError({ cause: "LOST" });
+      const grant = grantOf(reply, sentAt);
+      held.set(keyOf(lock), grant);
+      onAdded?.();
+      if (onWanted) {
+        grant.listeners.add(onWanted);
+        const event = wanted.get(keyOf(lock));
+        if (event?.fencingToken === lock.fencingToken) onWanted(event);
+      }
+      extend([lock], baseOf(sentAt));
+      watch([lock]);
+      const forApp = { ...reply, signal: askingSignal(grant.controller, () => !validForMs(grant)), validForMs: () => validForMs(grant) };
+      if (!grant.isUnproven) return forApp;
+      const onProof = () => {
+        grant.isUnproven = false;
+        watch([lock]);
+        return forApp;
+      };
+      return askShard(lock, Math.max(sentAt, ends.learnedAt(lock))).then(onProof, onProof);
+    },
+
+    onWanted(/** @type {Api.LockWantedEvent} */ event) {
+      wanted.set(keyOf(event), event);
+      get(event)?.listeners.forEach((onWanted) => onWanted(event));
+    },
+
+    /** The service has received something that was sent at this moment, and counts the session as online. */
+    onProof(/** @type {number} */ sentAt) {
+      latestProof = sentAt;
+      extend(locksOf((grant) => !grant.isDoubted), sentAt);
+      const asked = new Set(acquires().flatMap(({ fields }) => keysOf(fields)));
+      ends.retain((lock) => !!get(lock) || asked.has(keyOf(lock)));
+    },
+
+    /** The node stops. The service keeps the locks that the latest proof covers until then. */
+    onSentAway(/** @type {number} */ until) {
+      for (const grant of held.values()) if (grant.base >= latestProof) grant.awayUntil = until;
+    },
+
+    /**
+     * The session is resumed, and has these locks. Shards that did not answer in time are missing, as are those that no longer know the
+     * session. A page before this one may have unsubscribed from any channel.
+     * @param {StatedGrant[]} locks
+     * @param {number} sentAt
+     * @param {boolean} isNewPage
+     */
+    onResume(locks, sentAt, isNewPage) {
+      if (isNewPage || mayInheritMore) {
+        for (const key of locks.map(channelKeyOf)) unsubscribed.set(key, Math.max(now(), unsubscribed.get(key) ?? 0));
+        mayInheritMore = isPartial;
+      }
+      latestProof = sentAt;
+      for (const grant of held.values()) grant.isDoubted = true;
+      noteStated(locks);
+      confirm(locks, sentAt);
+    },
+
+    /** Doubted locks of a channel that are not among those its shard has. */
+    missingIn: (/** @type {Api.ChannelRef} */ channel, /** @type {StatedGrant[]} */ locks) =>
+      locksOf(({ lock, isDoubted }) => isDoubted && channelKeyOf(lock) === channelKeyOf(channel)
+        && !locks.some(({ fencingToken }) => fencingToken === lock.fencingToken)),
+
+    /** Locks that are not among all those of the session. */
+    missingAmong(/** @type {StatedGrant[]} */ locks) {
+      const tokens = new Map(locks.map((lock) => [keyOf(lock), lock.fencingToken]));
+      return locksOf(({ lock }) => tokens.get(keyOf(lock)) !== lock.fencingToken);
+    },
+
+    /** Locks of which the next heartbeat proves nothing, or proves it too late. */
+    needingProof() {
+      const neededUntil = now() + ENOUGH_HEARTBEATS * heartbeatMs();
+      return locksOf((grant) => grant.isDoubted || provenUntilOf(grant) < Math.min(neededUntil, ends.endsAt(grant.lock)));
+    },
+
+    /** @returns {GrantRef[]} the locks that ended */
+    loseAll(/** @type {string} */ cause) {
+      const grants = [...held.values()];
+      for (const grant of grants) if (get(grant.lock) === grant) end(grant, { cause });
+      return grants.map(({ lock }) => lock);
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createGrants>} Grants */

@@ -1,0 +1,389 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The state machine of each lock of a client: what the app wants of it (a list of claims), what the service has, and what to send so
+ * that the two agree. It sends one changing request for a lock at a time; lock-turns.js names the calls that cannot wait for that one.
+ *
+ * It is pure. Inputs change its state, `next` says what to do, and claims.js does it. lock-turns.js says whose turn it is.
+ *
+ * | a claim that is | what happens | next state |
+ * | --- | --- | --- |
+ * | QUEUED | its turn has come | ASKING; a guest is HOLDING at once |
+ * | QUEUED | it is a reader, and the acquire of an equal one is answered | as that one |
+ * | QUEUED | it does not wait and another claim is in its way, or `cancelAcquire` | DONE |
+ * | ASKING | granted | HOLDING |
+ * | ASKING | a reader would prolong the client's share while other clients wait | QUEUED, at the end |
+ * | ASKING | a lock that it may create is removed, its take-over is refused, or the session owns a part of its list | QUEUED |
+ * | ASKING | a page is refused for the moment | PAUSED |
+ * | ASKING | any other refusal | DONE |
+ * | ASKING | a page's take-over differs from what the service has | ASKING: the wait is changed |
+ * | HOLDING | a page's terms differ from what the service has | HOLDING: they are sent |
+ * | HOLDING | a page can no longer trust a grant that the service may still have | QUEUED, in its place |
+ * | HOLDING | a page's grant reaches its deadline | DONE |
+ * | HOLDING | a page's grant ends in another way | PAUSED |
+ * | HOLDING | the grant of a call, of a task or of a page that does not wait ends | DONE |
+ * | PAUSED | the pause is over | QUEUED |
+ * | any | the grant that a page has lost turns out to have ended at its deadline | DONE |
+ * | any | withdrawn | DONE; its wait is cancelled |
+ *
+ * A grant that no claim has or asks for is released, whether it comes from a claim that has left, a late reply or a login.
+ */
+import { LockLostError, NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
+import { channelKeyOf, lockRefOf } from "../base/lock-ref.js";
+import { admitGuests, blockerOf, isHolding, isQueued, isQuiet, isUnwanted, nextInTurn, ridersOf } from "./lock-turns.js";
+import { isEarlierRelease, isTakeOverRefused, isTemporary, mayChangeLater } from "./refusals.js";
+/** @import { Ref, StatedGrant } from "../base/internal.js" */
+/** @import { ChannelRef, Grant, LockRef, RtmError } from "../rtm-locks.js" */
+/** @import { Claim, Lock, Wish } from "./lock-turns.js" */
+
+/**
+ * @typedef {{ type: "RELEASE", ref: LockRef, token?: number, keep?: boolean }
+ *   | { type: "JOIN", claim: Claim, grant: Grant }
+ *   | { type: "ACQUIRE" | "CHANGE_WAIT" | "CHANGE_TERMS" | "CANCEL" | "ABANDON" | "PAUSE" | "YIELD", claim: Claim }
+ *   | { type: "REFUSE", claim: Claim, error: RtmError }
+ *   | { type: "END", claim: Claim, error?: RtmError }} Step
+ */
+
+/** After these the service may still have the lock for this client. */
+const KEPT_AFTER = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
+
+/** @param {Wish} wish @returns {Claim} */
+export const claimOf = (wish) => ({ ...wish, phase: wish.kind === "page" ? "PAUSED" : "QUEUED", locks: [] });
+
+export function createLockMachine() {
+  /** The locks of which there is anything to know, by channel and name. @type {Map<string, Map<string, Lock>>} */
+  const channels = new Map();
+  /** Those for which there may be something to do. @type {Set<Lock>} */
+  const changed = new Set();
+  /** What a transition has ordered. @type {Step[]} */
+  const orders = [];
+
+  const find = (/** @type {Ref} */ ref) => channels.get(channelKeyOf(ref))?.get(lockRefOf(ref).lockName);
+
+  const all = () => [...channels.values()].flatMap((locks) => [...locks.values()]);
+
+  /** The state of a lock, for an input that changes it. @param {LockRef} ref */
+  const open = ({ channel, channelType, lockName }) => {
+    const ref = { channel, channelType, lockName };
+    const locks = channels.get(channelKeyOf(ref)) ?? new Map();
+    /** @type {Lock} */
+    const lock = locks.get(lockName) ?? { ref, claims: [], inFlight: new Set() };
+    channels.set(channelKeyOf(ref), locks.set(lockName, lock));
+    changed.add(lock);
+    return lock;
+  };
+
+  const forgetIfIdle = (/** @type {Lock} */ { ref, claims, token, inFlight }) => {
+    if (claims.length || token || inFlight.size) return;
+    const locks = channels.get(channelKeyOf(ref));
+    locks?.delete(ref.lockName);
+    if (!locks?.size) channels.delete(channelKeyOf(ref));
+  };
+
+  /** @param {Lock} lock @param {Partial<StatedGrant>} [grant] */
+  const setGrant = (lock, { fencingToken: token, keptMs = 0 } = {}) => {
+    if (token !== lock.token) lock.grant = lock.isUsed = lock.isLeftToApp = lock.staysReserved = undefined;
+    lock.token = token;
+    lock.isReserved = keptMs > 0;
+  };
+
+  // Transitions of a claim
+
+  /** @param {Claim} claim @param {Claim["phase"]} phase */
+  const move = (claim, phase) => {
+    claim.phase = phase;
+    for (const lock of claim.locks) changed.add(lock);
+    if (phase === "PAUSED") orders.push({ type: "PAUSE", claim });
+  };
+
+  /** @param {Claim} claim @param {Lock} lock */
+  const leave = (claim, lock) => {
+    lock.claims = lock.claims.filter((other) => other !== claim);
+    claim.locks = claim.locks.filter((other) => other !== lock);
+    if (!claim.locks.length) claim.phase = "DONE";
+    changed.add(lock);
+  };
+
+  /** @param {Claim} claim @param {boolean} [staysReserved] */
+  const remove = (claim, staysReserved = claim.staysReserved ?? true) => {
+    claim.staysReserved = staysReserved;
+    for (const lock of claim.locks) {
+      lock.isUsed ||= claim.hasGrant;
+      if (claim.kind === "page" && (claim.hasGrant || claim.phase === "ASKING")) lock.staysReserved = staysReserved;
+      leave(claim, lock);
+    }
+    claim.phase = "DONE";
+  };
+
+  /** @param {Claim} claim @param {RtmError} [error] */
+  const end = (claim, error) => {
+    remove(claim);
+    orders.push({ type: "END", claim, error });
+  };
+
+  /** @param {Claim} claim @param {boolean} [staysReserved] whether a grant that outlives its page is left to the user */
+  const withdraw = (claim, staysReserved) => {
+    if (claim.phase === "ASKING") orders.push({ type: "ABANDON", claim });
+    remove(claim, staysReserved);
+  };
+
+  /** The deadline of a page has come. @param {Claim} claim */
+  const expire = (claim) => {
+    withdraw(claim, false);
+    end(claim, new LockLostError({ cause: "DEADLINE" }));
+  };
+
+  /** @param {Claim} claim @param {Lock} lock @param {string} cause */
+  const lose = (claim, lock, cause) => {
+    if (claim.kind === "call") {
+      leave(claim, lock);
+      // The next login lists what a hidden page still has.
+      if (cause === "PAGE_HIDDEN") setGrant(lock);
+      // The app knows nothing of a later grant that an abandoned acquire has got.
+      else lock.isLeftToApp = (claim.token ?? Infinity) >= (lock.token ?? 0);
+    } else if (claim.kind === "task") remove(claim);
+    else if (!claim.waits || cause === "DEADLINE" || (cause === "MAX_HOLD" && claim.isLast)) end(claim);
+    else move(claim, KEPT_AFTER.includes(cause) ? "QUEUED" : "PAUSED");
+  };
+
+  /** @param {Claim} claim */
+  const yieldToOthers = (claim) => {
+    const [lock] = claim.locks;
+    lock.isLeftToApp = false;
+    if (!claim.waits) return end(claim, inUse());
+    lock.claims = [...lock.claims.filter((other) => other !== claim), claim];
+    claim.isYielding = true;
+    move(claim, "QUEUED");
+    orders.push({ type: "YIELD", claim });
+  };
+
+  // What to send
+
+  /** @param {Claim} claim @returns {Step} */
+  const start = (claim) => {
+    const { grant, claims } = claim.locks[0];
+    if (claim.isGuest && grant) {
+      move(claim, "HOLDING");
+      return { type: "JOIN", claim, grant };
+    }
+    move(claim, "ASKING");
+    // The readers that have let other clients go first come back together.
+    if (claim.isYielding) for (const other of claims) other.isYielding = false;
+    claim.riders = claims.filter((other) => claim.readerKey && other.readerKey === claim.readerKey && isQueued(other));
+    claim.isReplacing = false;
+    claim.askedTakeOver = claim.sentTakeOver = claim.takeOver;
+    claim.sentTerms = claim.terms;
+    return { type: "ACQUIRE", claim };
+  };
+
+  /** @param {Claim} claim */
+  const needsChange = ({ kind, phase, isChanging, isReplacing, takeOver, sentTakeOver, terms, sentTerms }) => {
+    if (kind !== "page" || isChanging) return false;
+    return phase === "ASKING" ? !isReplacing && takeOver !== sentTakeOver : phase === "HOLDING" && terms !== sentTerms;
+  };
+
+  /** @param {Claim} claim @returns {Step | undefined} */
+  const change = (claim) => {
+    if (claim.phase === "ASKING" && claim.isUnchangeable) {
+      claim.isReplacing = !claim.takeOver !== !claim.askedTakeOver;
+      claim.sentTakeOver = claim.takeOver;
+      return claim.isReplacing ? { type: "CANCEL", claim } : undefined;
+    }
+    claim.isChanging = true;
+    return { type: claim.phase === "ASKING" ? "CHANGE_WAIT" : "CHANGE_TERMS", claim };
+  };
+
+  /** @param {Lock} lock @returns {Step | undefined} */
+  const stepOf = (lock) => {
+    const { ref, token, isReserved, staysReserved } = lock;
+    if (!lock.inFlight.size && isUnwanted(lock)) {
+      setGrant(lock);
+      return { type: "RELEASE", ref, token: token === Infinity ? undefined : token, keep: (isReserved && staysReserved) || undefined };
+    }
+    const starting = nextInTurn(lock);
+    if (starting) return start(starting);
+    const changing = lock.claims.find(needsChange);
+    return changing && (isHolding(changing) ? isQuiet(lock) : !lock.inFlight.size) ? change(changing) : undefined;
+  };
+
+  return {
+    /** The next thing to do. It counts as done, so call this until it returns nothing, after each input. */
+    next() {
+      for (const lock of changed) {
+        const step = orders.shift() ?? stepOf(lock);
+        if (step) return step;
+        changed.delete(lock);
+        forgetIfIdle(lock);
+      }
+      return orders.shift();
+    },
+
+    isEmpty: () => !channels.size,
+    /** For how many locks of a channel this client has or wants something. */
+    countIn: (/** @type {ChannelRef} */ channel) => channels.get(channelKeyOf(channel))?.size ?? 0,
+    tokenOf: (/** @type {Ref} */ ref) => find(ref)?.token,
+    inFlightOf: (/** @type {Ref} */ ref) => [...(find(ref)?.inFlight ?? [])],
+    owesRelease: (/** @type {Ref} */ ref) => [find(ref)].some((lock) => lock && isUnwanted(lock)),
+    claimsOf: (/** @type {Ref} */ ref) => find(ref)?.claims ?? [],
+    claimsIn: (/** @type {ChannelRef} */ channel) =>
+      [...new Set([...(channels.get(channelKeyOf(channel))?.values() ?? [])].flatMap(({ claims }) => claims))],
+
+    // What the app wants
+
+    /** @param {Claim} claim */
+    add(claim) {
+      claim.locks = claim.refs.map(open);
+      for (const lock of claim.locks) {
+        if (claim.steals) lock.claims.unshift(claim);
+        else lock.claims.push(claim);
+        if (claim.mayJoin) admitGuests(lock);
+      }
+      if (!claim.waits && blockerOf(claim)) end(claim, inUse());
+    },
+
+    withdraw,
+    expire,
+
+    /** @param {Claim} claim @param {Partial<Pick<Wish, "waits" | "creates" | "takeOver" | "terms" | "isPostponed">>} wish */
+    update(claim, wish) {
+      for (const lock of Object.assign(claim, wish).locks) changed.add(lock);
+    },
+
+    /** Ends the claims that wait here, not at the service. @param {Ref} ref @param {RtmError} error */
+    cancel(ref, error) {
+      const queued = find(ref)?.claims.filter(isQueued) ?? [];
+      for (const claim of queued) end(claim, error);
+      return queued.length > 0;
+    },
+
+    resume: (/** @type {Claim} */ claim) => void (claim.phase === "PAUSED" && move(claim, "QUEUED")),
+
+    // What the service says
+
+    /** A reply has a grant for a claim, which gets it as soon as it is proven. @param {StatedGrant} grant */
+    onAnswer: (grant) => setGrant(open(grant), grant),
+
+    /** The session has a grant that no claim has asked for, or waits for any more. @param {StatedGrant} grant @param {boolean} [keep] */
+    onStray(grant, keep) {
+      const lock = open(grant);
+      if (grant.fencingToken < (lock.token ?? 0)) return;
+      setGrant(lock, grant);
+      lock.isLeftToApp = false;
+      if (!lock.claims.some(isHolding)) lock.staysReserved = keep;
+    },
+
+    /** @param {Claim} claim one that is asking @param {Grant & { wanted?: boolean }} grant @param {boolean} [isLast] */
+    onGrant(claim, grant, isLast) {
+      const isProlonging = (/** @type {Lock} */ { isUsed, claims }) => isUsed || claims.some(isHolding);
+      const isReader = claim.isShared && claim.kind !== "call" && !claim.hasGrant;
+      const riders = ridersOf(claim);
+      if (isReader && grant.wanted && claim.locks.some(isProlonging)) return [claim, ...riders].forEach(yieldToOthers);
+      // The service does not count acquires: a basic call adds nothing to a grant that the client has.
+      for (const lock of claim.locks) if (claim.kind === "call" && lock.claims.some(isHolding)) leave(claim, lock);
+      if (!claim.locks.length) return;
+      for (const each of [claim, ...riders]) {
+        Object.assign(each, { hasGrant: true, token: grant.fencingToken, isLast, takeOver: undefined, isUnchangeable: false });
+        move(each, "HOLDING");
+        if (each !== claim) orders.push({ type: "JOIN", claim: each, grant });
+      }
+      for (const lock of claim.locks) {
+        lock.isUsed = lock.isLeftToApp = lock.staysReserved = false;
+        if (claim.kind === "page") lock.grant = grant;
+        admitGuests(lock);
+      }
+    },
+
+    /** @param {Claim} claim one that is asking @param {RtmError} error */
+    onRefusal(claim, error) {
+      const { kind, waits, creates, isReplacing, askedTakeOver } = claim;
+      if (isReplacing && causeOf(error) === "CANCELLED") return move(claim, "QUEUED");
+      // A take-over that has reached the service ends with its wait.
+      if (claim.takeOver === claim.sentTakeOver && claim.takeOver !== askedTakeOver) claim.takeOver = undefined;
+      if (kind !== "call" && waits && creates && error.errorCode === NO_SUCH_LOCK) return move(claim, "QUEUED");
+      if (isTakeOverRefused(claim, error)) {
+        claim.takeOver = undefined;
+        orders.push({ type: "REFUSE", claim, error });
+        return move(claim, "QUEUED");
+      }
+      if (kind === "task" && causeOf(error) === "PARTLY_OWNED" && !claim.hasCleared) {
+        for (const lock of claim.locks) if (!lock.claims.some(isHolding)) setGrant(lock, { fencingToken: Infinity });
+        claim.hasCleared = true;
+        return move(claim, "QUEUED");
+      }
+      if (isTemporary(claim, error)) return move(claim, "PAUSED");
+      const reason = kind !== "call" && !waits && error.errorCode === WAITS_ALREADY ? inUse() : error;
+      for (const each of [claim, ...ridersOf(claim)]) end(each, reason);
+    },
+
+    /**
+     * The outcome of `CHANGE_WAIT` or `CHANGE_TERMS`. One that may succeed later is sent again, so report it after a pause.
+     * @param {Claim} claim
+     * @param {Pick<Wish, "takeOver"> | Pick<Wish, "terms">} sent
+     * @param {RtmError} [error]
+     */
+    onChanged(claim, sent, error) {
+      claim.isChanging = false;
+      for (const lock of claim.locks) changed.add(lock);
+      if (error && mayChangeLater(error)) return;
+      if (!("takeOver" in sent)) {
+        claim.sentTerms = /** @type {Wish} */ (sent).terms;
+        if (error) orders.push({ type: "REFUSE", claim, error });
+      } else if (!error) claim.sentTakeOver = sent.takeOver;
+      else if (isEarlierRelease(error) && !sent.takeOver?.own) claim.isUnchangeable = true;
+      else if (claim.phase === "ASKING" && claim.takeOver === sent.takeOver) {
+        claim.takeOver = claim.sentTakeOver;
+        orders.push({ type: "REFUSE", claim, error });
+      }
+    },
+
+    /**
+     * The client no longer trusts its grant of a lock.
+     * @param {LockRef} ref
+     * @param {string} cause
+     * @param {Claim} [only] the grant had ended before this claim got it
+     */
+    onGrantEnd(ref, cause, only) {
+      const lock = open(ref);
+      for (const claim of lock.claims.filter((each) => !only || each === only)) {
+        if (isHolding(claim)) lose(claim, lock, cause);
+        else if (claim.isGuest) claim.isGuest = claim.hasGrant = false;
+      }
+    },
+
+    /** The service no longer has this grant, or an earlier one. @param {LockRef & { fencingToken?: number, cause?: string }} grant */
+    onGone(grant) {
+      const { fencingToken = Infinity, cause } = grant;
+      const lock = open(grant);
+      if ((lock.token ?? 0) <= fencingToken) setGrant(lock);
+      // A lock can get its deadline after the grant, which then does not know that it is the last.
+      if (cause === "DEADLINE") lock.claims.filter(({ kind, token }) => kind === "page" && token === fencingToken).forEach(expire);
+    },
+
+    /** A release, a cancellation or a change is sent. @param {LockRef} ref @param {unknown} request stands for it until `onOutcome` */
+    onSent: (ref, request) => void open(ref).inFlight.add(request),
+
+    /** @param {LockRef} ref @param {unknown} request */
+    onOutcome: (ref, request) => void open(ref).inFlight.delete(request),
+
+    /** The session still has this grant. @param {LockRef} ref @param {number} token */
+    onReleaseRefused(ref, token) {
+      const lock = open(ref);
+      if (!lock.token) Object.assign(lock, { token, isLeftToApp: true });
+    },
+
+    /** The session has nothing any more. Its waits are sent again as they were first made. */
+    onNewSession() {
+      for (const lock of all()) {
+        setGrant(open(lock.ref));
+        for (const claim of lock.claims) claim.sentTakeOver = claim.askedTakeOver;
+      }
+    },
+
+    /** The client has logged out, or another page has its session. */
+    onClientEnd() {
+      for (const lock of all()) {
+        for (const claim of lock.claims) if (claim.kind === "page") end(claim);
+        setGrant(open(lock.ref));
+      }
+    },
+  };
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Whose turn it is among the claims of one client. To the service a client is one owner, so its claims have to exclude each other here.
+ *
+ * | a claim | starts |
+ * | --- | --- |
+ * | a basic call, or a steal | at once; but a reader that waits does so after the answer to the wait of another reader |
+ * | a guest: a task that joins the hold of a page | when the guests before it have left, or share the lock with it |
+ * | a reader that does not wait, while the acquire in flight may be waiting | as any other, but beside that acquire |
+ * | a reader that would send the same acquire as the one that is sent | with the outcome of that one |
+ * | a writer whose place at the service a stand-in keeps (stand-in.js) | as any other, but not before the stand-in has the lock |
+ * | any other | when the claims before it and those under way have left or share the lock with it, and no request is in flight |
+ *
+ * A claim for several locks joins all their queues in one step, so no two claims wait for each other.
+ */
+/** @import { Grant, LockRef, TakeOver } from "../rtm-locks.js" */
+
+/**
+ * What this client knows and wants of one lock.
+ * @typedef {object} Lock
+ * @property {LockRef} ref
+ * @property {Claim[]} claims in the order of their turns
+ * @property {number} [token] the fencing token of the grant that the service has, or may have, for this session; `Infinity`: of any
+ * @property {Grant} [grant] what guests get
+ * @property {Set<unknown>} inFlight the releases, cancellations and changes that have no outcome yet; an acquire is a claim that is ASKING
+ * @property {boolean} [isReserved] the grant outlives its session
+ * @property {boolean} [staysReserved] its release leaves it to the user
+ * @property {boolean} [isUsed] a claim has had the grant, and has left
+ * @property {boolean} [isLeftToApp] no claim has the grant, and it is up to the app to release it
+ *
+ * What some code of the app wants.
+ * @typedef {object} Wish
+ * @property {"call" | "task" | "page"} kind a `call` ends with its grant, a `task` releases at its end, a `page` asks again after a loss
+ * @property {LockRef[]} refs
+ * @property {boolean} isShared
+ * @property {boolean} waits
+ * @property {boolean} [creates]
+ * @property {boolean} [mayJoin] may become a guest
+ * @property {boolean} [steals]
+ * @property {TakeOver} [takeOver] of a page, or of a task that has a stand-in, until it has the lock
+ * @property {boolean} [isPostponed] its stand-in waits
+ * @property {string} [terms] of a page: those options that can change while it has the lock
+ * @property {string} [readerKey] equal for the reading tasks that one acquire can serve
+ *
+ * How far it has got.
+ * @typedef {object} Progress
+ * @property {"QUEUED" | "ASKING" | "HOLDING" | "PAUSED" | "DONE"} phase
+ * @property {Lock[]} locks
+ * @property {boolean} [hasGrant] it has the lock's grant, is about to join it, or is a page that wants it back
+ * @property {number} [token] the fencing token of its latest grant
+ * @property {boolean} [staysReserved] it was withdrawn, and leaves a grant that outlives its page to the user
+ * @property {Claim[]} [riders] the readers with its key that were queued when it asked
+ * @property {boolean} [isGuest]
+ * @property {boolean} [isYielding] a reader that lets other clients go first
+ * @property {boolean} [hasCleared] it has released the part of its list that the session owned
+ * @property {boolean} [isLast] a page does not ask again when this grant reaches its latest end
+ * @property {TakeOver} [askedTakeOver] in its acquire
+ * @property {TakeOver} [sentTakeOver] what the service has
+ * @property {string} [sentTerms]
+ * @property {boolean} [isChanging] a change of its wait or of its terms is in flight
+ * @property {boolean} [isUnchangeable] the service does not know `changeWait`, and counts each one as a malformed frame
+ * @property {boolean} [isReplacing] its wait is being cancelled, so that the next acquire has other terms
+ *
+ * @typedef {Wish & Progress} Claim
+ */
+
+export const isHolding = (/** @type {Claim} */ { phase }) => phase === "HOLDING";
+
+export const isQueued = (/** @type {Claim} */ { phase }) => phase === "QUEUED";
+
+export const isAsking = (/** @type {Claim} */ { phase }) => phase === "ASKING";
+
+const isReader = (/** @type {Claim} */ { isShared, isYielding }) => isShared && !isYielding;
+
+const takesTurns = (/** @type {Claim} */ { kind, steals }) => kind !== "call" && !steals;
+
+/** @param {Claim} other @param {Claim} claim @param {boolean} isEarlier whether the other one comes first */
+const blocks = (other, claim, isEarlier) => {
+  const isSharing = isReader(other) && isReader(claim);
+  if (claim.isGuest) return other.isGuest && !isSharing && (isEarlier || isHolding(other));
+  return other.isGuest || (!isSharing && (isEarlier || isAsking(other) || isHolding(other)));
+};
+
+/** A claim of this client that has to leave before this one starts. @param {Claim} claim */
+export function blockerOf(claim) {
+  if (!takesTurns(claim)) return undefined;
+  for (const { claims } of claim.locks) {
+    const place = claims.indexOf(claim);
+    const blocker = claims.find((other, i) => other !== claim && blocks(other, claim, i < place));
+    if (blocker) return blocker;
+  }
+  return undefined;
+}
+
+/** @param {Lock} lock */
+export const isQuiet = ({ inFlight, claims }) => !inFlight.size && !claims.some(isAsking);
+
+/** The claim whose acquire may be waiting. The service does not acknowledge a wait, so its reply may never come. @param {Lock} lock */
+const waiterOf = ({ claims }) => (claims.some(isHolding) ? undefined : claims.find((claim) => isAsking(claim) && claim.waits));
+
+/** The claim of a lock that starts now. @param {Lock} lock */
+export function nextInTurn(lock) {
+  const waiter = waiterOf(lock);
+  const queued = lock.claims.filter(isQueued);
+  // The service refuses a second wait of a session.
+  const calls = queued.filter((claim) => !takesTurns(claim) && !(waiter?.isShared && claim.isShared && claim.waits));
+  const guest = queued.find(({ isGuest }) => isGuest);
+  const tries = waiter && !lock.inFlight.size ? queued.filter(({ isShared, waits }) => isShared && !waits) : [];
+  const first = queued.find(({ isGuest }) => !isGuest);
+  const isReady = first?.locks.every(isQuiet) && !first.isPostponed;
+  return [...calls, guest, ...tries, isReady ? first : undefined].find((claim) => claim && !blockerOf(claim));
+}
+
+/** The readers that share the outcome of a claim's acquire. @param {Claim} claim */
+export const ridersOf = ({ riders = [] }) => riders.filter((rider) => isQueued(rider) && !rider.isGuest && !blockerOf(rider));
+
+/** While a page has the lock, the tasks that wait for it become its guests. @param {Lock} lock */
+export function admitGuests({ claims }) {
+  const host = claims.find((claim) => claim.kind === "page" && isHolding(claim));
+  if (!host) return;
+  for (const claim of claims)
+    if (claim.mayJoin && isQueued(claim) && (claim.isShared || !host.isShared)) claim.isGuest = claim.hasGrant = true;
+}
+
+/**
+ * Whether the service keeps the lock for nobody. A claim that is asking may get this very grant. But when a task ends, a basic call that
+ * its function has made does not keep the lock.
+ * @param {Lock} lock
+ */
+export const isUnwanted = ({ token, isLeftToApp, isUsed, claims }) =>
+  !!token && !isLeftToApp && !claims.some((claim) => claim.hasGrant || (isAsking(claim) && (takesTurns(claim) || !isUsed)));

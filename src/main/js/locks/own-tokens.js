@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The fencing token of this tab's latest grant of each lock, and whether anybody else has had the lock since the app last got it. */
+import { keyOf } from "../base/lock-ref.js";
+/** @import { GrantRef, Ref, StatedGrant } from "../base/internal.js" */
+
+/** @typedef {[key: string, { token: number, isUnbroken: boolean, isLost?: boolean }][]} StoredTokens */
+
+/** A lock that is forgotten counts as having changed hands. */
+const LOCKS_MAX = 200;
+
+/** @param {(grant: GrantRef) => void} onChange */
+export function createOwnTokens(onChange) {
+  /** The most recent last. @type {Map<string, StoredTokens[number][1]>} */
+  let latest = new Map();
+
+  return {
+    has: (/** @type {GrantRef} */ grant) => latest.get(keyOf(grant))?.token === grant.fencingToken,
+
+    /** The session has this grant, whether or not the app gets to see it. @param {StatedGrant} grant */
+    add(grant) {
+      const { fencingToken: token, previousToken } = grant;
+      const before = latest.get(keyOf(grant));
+      if (before && before.token >= token) return;
+      latest.delete(keyOf(grant));
+      latest.set(keyOf(grant), { token, isUnbroken: !!before?.isUnbroken && previousToken === before.token });
+      if (latest.size > LOCKS_MAX) latest.delete(latest.keys().next().value ?? "");
+      onChange(grant);
+    },
+
+    /** The app gets this grant. @param {GrantRef} grant @returns whether the lock has changed hands */
+    show(grant) {
+      const known = latest.get(keyOf(grant));
+      if (known?.token !== grant.fencingToken) return true;
+      const { isUnbroken } = known;
+      known.isUnbroken = true;
+      if (known.isLost) onChange(grant);
+      known.isLost = false;
+      return !isUnbroken;
+    },
+
+    /** The client no longer trusts this grant, although it has not released it. @param {GrantRef} grant */
+    lose(grant) {
+      const known = latest.get(keyOf(grant));
+      if (known?.token === grant.fencingToken) known.isLost = true;
+      onChange(grant);
+    },
+
+    isLost: (/** @type {Ref} */ lock) => !!latest.get(keyOf(lock))?.isLost,
+
+    /** For the next page of the tab. @returns {StoredTokens} */
+    save: () => [...latest],
+    restore: (/** @type {StoredTokens} */ stored) => void (latest = new Map(stored)),
+  };
+}
+
+/** @typedef {ReturnType<typeof createOwnTokens>} OwnTokens */

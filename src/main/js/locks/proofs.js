@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * How the client learns that its grants are still valid (protocol.md §2). Heartbeats do that while all is well. When they prove too
+ * little or come too late, it asks the lock's shard.
+ */
+import { VALID_PART, isVisible, now } from "../base/clock.js";
+import { channelRefOf } from "../base/lock-ref.js";
+import { ignore } from "../base/promises.js";
+/** @import { GrantRef, StatedGrant } from "../base/internal.js" */
+/** @import { ChannelRef, LockListReply } from "../rtm-locks.js" */
+/** @import { Request } from "../transport/requests.js" */
+
+/** @typedef {{ n?: number, acked?: number, quorum?: boolean, returnMs?: number, held?: GrantRef[] }} Heartbeat */
+
+/** Answered heartbeats to remember; the service acknowledges the latest ones. */
+const HEARTBEATS_MAX = 64;
+const WITHOUT_QUORUM_MAX = 2;
+/** A client with more locks in a channel asks for all of the channel at once. */
+const NAMED_LOCKS_MAX = 8;
+
+/**
+ * @param {object} parts
+ * @param {import("../transport/connection.js").Connection} parts.connection
+ * @param {import("../transport/requests.js").Requests} parts.requests
+ * @param {import("../transport/requests.js").Start} parts.start
+ * @param {import("./grants.js").Grants} parts.grants
+ * @param {(channel: ChannelRef) => number} parts.countIn how many locks the client has or wants there
+ * @param {(locks: GrantRef[]) => void} parts.reportLost
+ */
+export function createProofs({ connection, requests, start, grants, countIn, reportLost }) {
+  /** When each heartbeat of this connection was answered. @type {Map<number, number>} */
+  const heartbeats = new Map();
+  /** Heartbeats in a row without a majority of the nodes. */
+  let withoutQuorum = 0;
+
+  /** Proves that the lock is ours, also to this client. @param {GrantRef} lock @returns {Promise<string>} */
+  const getTicket = async (lock) => {
+    /** @param {{ ticket: string, endsInMs?: number }} reply @param {Request} request */
+    const onReply = ({ ticket, endsInMs }, { sentAt = 0 }) => {
+      grants.confirm([{ ...lock, endsInMs, ownerOnline: true }], sentAt);
+      return ticket;
+    };
+    return start("getTicket", lock, { onReply }).promise;
+  };
+
+  /** Asks whether a lock is ours, unless the shard was asked since `earliest` and has not answered. @param {GrantRef} lock */
+  const askShard = (lock, earliest = -Infinity) => {
+    const channel = channelRefOf(lock);
+    const only = countIn(channel) > NAMED_LOCKS_MAX ? undefined : lock.lockName;
+    const asked = requests.matching("getLock", channel).find(({ isPatient, fields, sentAt = Infinity }) =>
+      isPatient && sentAt >= earliest && (fields.only ?? lock.lockName) === lock.lockName);
+    /** @param {LockListReply} reply @param {Request} request */
+    const onReply = ({ locks }, { sentAt = 0 }) => {
+      // Each owner of a shared lock has a token of its own.
+      /** @type {StatedGrant[]} */
+      const owned = locks.flatMap(({ lockName, holders = [], ...first }) => [{ ...first, online: first.ownerOnline }, ...holders]
+        .map(({ fencingToken, endsInMs, online }) => ({ ...channel, lockName, fencingToken, endsInMs, ownerOnline: online })));
+      grants.confirm(owned, sentAt);
+      reportLost(grants.missingIn(channel, owned).filter(({ lockName }) => lockName === (only ?? lockName)));
+    };
+    const { promise } = asked ?? requests.start("getLock", { ...channel, only }, { onReply, isPatient: true });
+    // A login token may give the right to acquire locks, but not to list them.
+    return promise.catch(() => getTicket(lock));
+  };
+
+  return {
+    getTicket,
+    askShard,
+
+    /** @param {number} sentAt */
+    onLogin(sentAt) {
+      heartbeats.clear();
+      heartbeats.set(0, sentAt);
+      withoutQuorum = 0;
+    },
+
+    /** Answers at once: the acknowledgement in a later heartbeat extends the validity of the grants. @param {Heartbeat} heartbeat */
+    onHeartbeat({ n = 0, acked = 0, quorum = false, returnMs = 0, held }) {
+      const answeredAt = now();
+      const visible = isVisible() || undefined;
+      if (connection.send(JSON.stringify({ op: "heartbeat", n, visible }))) heartbeats.set(n, answeredAt);
+      const acknowledgedAt = heartbeats.get(acked);
+      if (held) reportLost(grants.missingAmong(held));
+      if (quorum && acknowledgedAt !== undefined) grants.onProof(acknowledgedAt);
+      if (returnMs && acknowledgedAt !== undefined) grants.onSentAway(acknowledgedAt + VALID_PART * returnMs);
+      heartbeats.delete(n - HEARTBEATS_MAX);
+      withoutQuorum = quorum ? 0 : withoutQuorum + 1;
+      // The node may be cut off from the others, while another one serves.
+      if (withoutQuorum >= WITHOUT_QUORUM_MAX) return connection.drop("the node has no quorum");
+      for (const lock of grants.needingProof()) askShard(lock).catch(ignore);
+    },
+  };
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Who else in this tab may have written the data that a lock protects. A fencing token cannot tell, because the handles and tasks of a
+ * page share one grant, and the pages of a tab share one session.
+ *
+ * Under a shared grant, loads, saves and tasks take turns. Each save and each task gives its lock a new stamp, so a handle knows that its
+ * data is current for as long as the stamp is the one that it has seen.
+ */
+import { keyOf } from "../base/lock-ref.js";
+import { deferred } from "../base/promises.js";
+/** @import { LockRef } from "../rtm-locks.js" */
+
+/**
+ * A handle that has or wants the lock.
+ * @typedef {object} Watcher
+ * @property {() => void} onWrite the stamp has changed
+ * @property {() => void} onTask a task is about to take its turn; a turn that is asked for now comes first
+ *
+ * @typedef {{ stamp: number, watchers: Set<Watcher>, lastTurn?: Promise<void> }} Entry
+ */
+
+/** Beyond so many, a lock that no handle uses is forgotten. It then counts as written. */
+const LOCKS_MAX = 1000;
+
+export function createWriters() {
+  /** Only locks that a handle has asked about. @type {Map<string, Entry>} */
+  const entries = new Map();
+  let latestStamp = 0;
+  let otherPages = 0;
+  let isInCallback = false;
+
+  const forgetOne = () => {
+    for (const [key, { watchers, lastTurn }] of entries) if (!watchers.size && !lastTurn) return void entries.delete(key);
+  };
+
+  const open = (/** @type {LockRef} */ lock) => {
+    const known = entries.get(keyOf(lock));
+    if (known) return known;
+    if (entries.size >= LOCKS_MAX) forgetOne();
+    /** @type {Entry} */
+    const entry = { stamp: ++latestStamp, watchers: new Set() };
+    entries.set(keyOf(lock), entry);
+    return entry;
+  };
+
+  /** Starts the work at once if it is nobody's turn. @param {LockRef} lock @param {() => Promise<unknown>} work */
+  const inTurn = async (lock, work) => {
+    const entry = open(lock);
+    const before = entry.lastTurn;
+    /** @type {import("../base/promises.js").Deferred<void>} */
+    const turn = deferred();
+    entry.lastTurn = turn.promise;
+    try {
+      if (before) await before;
+      await work();
+    } finally {
+      if (entry.lastTurn === turn.promise) entry.lastTurn = undefined;
+      turn.resolve();
+    }
+  };
+
+  return {
+    inTurn,
+    stampOf: (/** @type {LockRef} */ lock) => open(lock).stamp,
+    watchersOf: (/** @type {LockRef} */ lock) => open(lock).watchers,
+
+    noteWrite(/** @type {LockRef} */ lock) {
+      const entry = entries.get(keyOf(lock));
+      if (!entry) return;
+      entry.stamp = ++latestStamp;
+      for (const { onWrite } of entry.watchers) queueMicrotask(onWrite);
+    },
+
+    /**
+     * Lets the handles save, and then gives a task its turn.
+     * @param {LockRef} lock @param {Promise<unknown>} ended ends the turn
+     * @returns {Promise<unknown> | undefined} resolves when the turn begins; nothing if no handle uses the lock
+     */
+    turnOfTask(lock, ended) {
+      const entry = entries.get(keyOf(lock));
+      if (!entry) return undefined;
+      for (const watcher of [...entry.watchers]) watcher.onTask();
+      return new Promise((begin) => inTurn(lock, () => (begin(undefined), ended)));
+    },
+
+    /** How often another page of the tab has had the session. */
+    otherPages: () => otherPages,
+    noteOtherPage: () => void otherPages++,
+
+    /** A task that a handle's callback starts belongs to that callback's turn. */
+    isInCallback: () => isInCallback,
+
+    /** @template T @param {() => T} callback */
+    call(callback) {
+      const wasInCallback = isInCallback;
+      isInCallback = true;
+      try {
+        return callback();
+      } finally {
+        isInCallback = wasInCallback;
+      }
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createWriters>} Writers */

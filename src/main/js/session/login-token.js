@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The login token of a client. With `getToken`, it is replaced when it is refused, when it expires, and when it lacks a right. */
+import { now } from "../base/clock.js";
+import { ignore } from "../base/promises.js";
+/** @import { Reply, RTMOptions } from "../rtm-locks.js" */
+
+/**
+ * @param {Pick<RTMOptions, "token" | "getToken">} options
+ * @param {(token: string) => Promise<Reply>} send renews the token of the connection
+ * @param {() => void} onRenewed not after a refusal, which would make those that it is for ask in a circle
+ */
+export function createLoginToken({ token, getToken }, send, onRenewed) {
+  let needsToken = !token;
+  /** `getToken` gave the token of the login that is under way. */
+  let isFresh = false;
+  /** The latest renewal for a missing right. @type {{ startedAt: number, done: Promise<unknown> } | undefined} */
+  let renewal;
+
+  const replace = async (/** @type {string | Promise<string>} */ renewed) => {
+    const next = await renewed;
+    const reply = await send(next);
+    token = next;
+    return reply;
+  };
+
+  const renew = async (/** @type {string | Promise<string>} */ renewed) => {
+    const reply = await replace(renewed);
+    onRenewed();
+    return reply;
+  };
+
+  return {
+    renew,
+    current: () => token,
+    isFresh: () => isFresh,
+    onLogin: () => void (isFresh = false),
+
+    /** @param {string} [given] to `login` */
+    set(given) {
+      needsToken &&= !given;
+      token = given ?? token;
+    },
+
+    async prepare() {
+      isFresh = needsToken && !!getToken;
+      if (isFresh) token = await getToken?.();
+      needsToken = false;
+    },
+
+    /** The token was refused. @returns whether the next login has another one */
+    discard: () => (needsToken = !!getToken),
+
+    onWillExpire: () => void (getToken && renew(Promise.resolve().then(getToken)).catch(console.error)),
+
+    /**
+     * A request lacks a right, which the user may have got since the token was made. Requests that are refused together share a renewal.
+     * @param {number} madeAt when the app made the request
+     */
+    onForbidden(madeAt) {
+      if (getToken && !(renewal && renewal.startedAt > madeAt))
+        renewal = { startedAt: now(), done: replace(Promise.resolve().then(getToken)).catch(ignore) };
+      return renewal?.done;
+    },
+  };
+}

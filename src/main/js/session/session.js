@@ -1,0 +1,412 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * One session with the service, over as many connections as it takes: joins connection, requests, grants, claims and subscriptions.
+ *
+ * After each login, in this order: expired grants end, what the service has is compared with what the client knows, subscriptions are
+ * renewed, and requests without a reply are sent again. When the service could not resume the session, its locks are reported as lost,
+ * and requests that may have had an effect get -14002.
+ * connection.js has the states of the connection, lifecycle.js those of the client in its page.
+ */
+import { activation, startTimer } from "../base/clock.js";
+import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
+import { channelKeyOf } from "../base/lock-ref.js";
+import { deferred, ignore } from "../base/promises.js";
+import { createSubscriptions } from "../channels/subscriptions.js";
+import { createClaims } from "../locks/claims.js";
+import { createGrants } from "../locks/grants.js";
+import { createInheritedLocks } from "../locks/inherited-locks.js";
+import { createOwnTokens } from "../locks/own-tokens.js";
+import { createProofs } from "../locks/proofs.js";
+import { createWriters } from "../locks/writers.js";
+import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "../transport/close-codes.js";
+import { createConnection } from "../transport/connection.js";
+import { createRequests } from "../transport/requests.js";
+import { createLifecycle, reloadMs } from "./lifecycle.js";
+import { createLoginToken } from "./login-token.js";
+import { createStoredSession } from "./stored-session.js";
+/** @import { GrantRef, Json, Settings, Timer, WireLoginReply } from "../base/internal.js" */
+/** @import { ChannelRef, LinkState, Reply } from "../rtm-locks.js" */
+/** @import { Request, Start } from "../transport/requests.js" */
+
+const LOGOUT_MS = 2000;
+/** The name of the event for a type on the wire: `lockLost` for `LOCK_LOST`. */
+const eventNameOf = (type = "") => type.toLowerCase().replace(/_./g, ([, letter]) => letter.toUpperCase());
+
+/** @param {Settings} options @param {import("../base/events.js").Emit} emit */
+export function createSession(options, emit) {
+  const { userId, urls, requestTimeoutMs, connectTimeoutMs } = options;
+  /** The reply to the latest login; none before the first and after a logout. @type {WireLoginReply | undefined} */
+  let loginReply;
+  /** @type {import("../base/promises.js").Deferred<WireLoginReply> & { timer?: Timer } | undefined} */
+  let loginWait;
+  /** @type {Promise<Reply> | undefined} */
+  let logoutWait;
+  /** How often the app has logged out, or the client has ended in another way. */
+  let endings = 0;
+  /** After a logout, a hot reload that made the client again, or when another page has its session: only `login` connects. */
+  let isEnded = false;
+  /** False from the loss or failure of a connection until the next login, or a logout. */
+  let isOnline = true;
+  /** Why there is no connection: a text, or the refusal of a login. @type {string | RtmError} */
+  let lastFailure = "no answer";
+  /** Locks that ended when the page was hidden: the app gets their `lockLost` when the page is back. @type {GrantRef[]} */
+  const lostWhileHidden = [];
+  /** The page has been in the browser's cache, or prerendered, since the latest login: another page may have had the session. */
+  let isBack = false;
+  /** Resolves when it is known whether that page has left the session to this one. @type {Promise<void> | undefined} */
+  let takingUp;
+  /** After the URLs of the page, the connection tries those of the nodes that the service names. */
+  const ownUrls = urls.length;
+
+  const listeners = {
+    /** The client has logged in, or has a new token. @type {Set<() => void>} */
+    authorized: new Set(),
+    /** The user no longer sees the page, which may never run again. @type {Set<() => void>} */
+    hidden: new Set(),
+    /** `isOnline` has changed. @type {Set<() => void>} */
+    online: new Set(),
+    /** A logout waits for what these return. @type {Set<() => Promise<unknown> | undefined>} */
+    logout: new Set(),
+  };
+  const tellAll = (/** @type {Set<() => void>} */ all) => [...all].forEach((listener) => listener());
+
+  // Parts
+
+  const token = createLoginToken(options, (next) => start("renewToken", { token: next }).promise, () => {
+    subscriptions.onNewToken();
+    tellAll(listeners.authorized);
+  });
+  const prepareLogin = async () => void (await takingUp, await token.prepare());
+  const connection = createConnection(options, { prepareLogin, loginFrame, onLogin, token, isUrgent, onMessage, onState });
+  const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
+  const writers = createWriters();
+  const name = options.isStandIn ? undefined : `rtm-locks:${[...urls].sort()}:${userId}`;
+  const storedSession = createStoredSession({ name, ownTokens, hasLocks, onReplaced, onOtherPage: writers.noteOtherPage });
+  const requests = createRequests({
+    timeoutMs: requestTimeoutMs,
+    nextId: storedSession.nextId,
+    send: connection.send,
+    onForbidden: token.onForbidden,
+  });
+  /** @type {import("../locks/grants.js").Grants} */
+  const grants = createGrants({
+    heartbeatMs: () => loginReply?.heartbeatMs ?? 0,
+    roundTripMs: requests.roundTripMs,
+    askShard: (lock, earliest) => proofs.askShard(lock, earliest),
+    isLeaving: (lock) => claims.isHandingOver(lock),
+    acquires: () => requests.all().filter(({ op }) => op === "acquireLock"),
+    onEnd: (...end) => claims.onGrantEnd(...end),
+  });
+  const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });
+  const inherited = createInheritedLocks({ requests, giveBack: (lock, keep) => claims.giveBack(lock, keep) });
+  /** @type {import("../locks/claims.js").Claims} */
+  const claims = createClaims({ requests, start, grants, inherited, ownTokens, getTicket: proofs.getTicket });
+  const subscriptions = createSubscriptions({
+    start,
+    grants,
+    self: {
+      userId,
+      owns: (grant) => ownTokens.has(grant) || claims.machine.tokenOf(grant) === grant.fencingToken,
+      asksFor: (lock) => claims.machine.claimsOf(lock).some(({ phase }) => phase === "ASKING"),
+    },
+    hasLocksIn,
+    isLoggedIn: connection.isLoggedIn,
+    isEnded: () => isEnded,
+    revive,
+  });
+  const lifecycle = createLifecycle({
+    storedSession,
+    connection,
+    checkGrants: grants.check,
+    onHiding: () => tellAll(listeners.hidden),
+    onHidden() {
+      // First the connection: the next page may want the locks that this one would release.
+      if (!connection.isOff()) connection.leave(grants.isAnyStated());
+      lostWhileHidden.push(...grants.loseAll("PAGE_HIDDEN"));
+    },
+    onBack() {
+      isBack = true;
+      takingUp = storedSession.takeUpAgain();
+    },
+  });
+
+  /** @returns {boolean} whether the client has or wants a lock */
+  function hasLocks() {
+    return !claims.machine.isEmpty() || !inherited.isEmpty();
+  }
+
+  /** A shard that was down at the login may have locks of which the client has not heard. @param {ChannelRef} channel */
+  function hasLocksIn(channel) {
+    const isAsked = (/** @type {Request} */ { op, fields }) => op.endsWith("Lock") && channelKeyOf(fields) === channelKeyOf(channel);
+    return !!loginReply?.partial || claims.machine.countIn(channel) > 0 || inherited.hasIn(channel) || requests.all().some(isAsked);
+  }
+
+  // Login
+
+  function loginFrame() {
+    const id = storedSession.nextId();
+    const resumeToken = storedSession.resumeToken();
+    const urgent = (!!resumeToken && (hasLocks() || storedSession.hadLocks())) || undefined;
+    const resume = { resumeToken, attempt: storedSession.nextAttempt(), urgent };
+    const page = { reloadMs: reloadMs(!loginReply), announcesLeave: true, withHeld: true };
+    return { id, op: "login", userId, token: token.current(), ...resume, ...page };
+  }
+
+  /** @returns {boolean} whether the service keeps something for this client only for so long, or a caller waits */
+  function isUrgent() {
+    const isReturning = !loginReply && storedSession.resumeToken();
+    return !!(loginWait || isReturning || grants.isHolding() || requests.all().length);
+  }
+
+  /** @param {WireLoginReply} reply @param {number} sentAt */
+  function onLogin(reply, sentAt) {
+    const unanswered = requests.all();
+    token.onLogin();
+    proofs.onLogin(sentAt);
+    storedSession.keep(reply.resumeToken);
+    lifecycle.listenLast();
+    grants.check();
+    grants.onLogin(!!reply.partial);
+    if (reply.resumed) onResumed(reply, sentAt);
+    else if (loginReply) onNewSession();
+    isBack = false;
+    loginReply = reply;
+    subscriptions.onLogin();
+    unanswered.forEach(requests.transmit);
+    endLoginWait()?.resolve(reply);
+    queueMicrotask(() => isEnded || tellAll(listeners.authorized));
+  }
+
+  /** @param {WireLoginReply} reply @param {number} sentAt */
+  const onResumed = (reply, sentAt) => {
+    const isNewPage = !loginReply || isBack;
+    const { held = [] } = reply;
+    held.forEach(ownTokens.add);
+    grants.onResume(held, sentAt, isNewPage);
+    if (isNewPage) inherited.inherit(reply, storedSession.isSamePage());
+    else inherited.onResume(reply, (lock) => claims.machine.tokenOf(lock) === lock.fencingToken);
+    if (isBack) requests.onNewSession(storedSession.nextId);
+    requests.all().forEach(takePlace);
+    // The app may acquire them again: the service has kept them.
+    for (const lock of lostWhileHidden.splice(0)) tell({ event: "session", type: "LOCK_LOST", cause: "PAGE_HIDDEN", ...lock });
+  };
+
+  /** An acquire that began before the reply to the login keeps the queue position of the previous page. */
+  const takePlace = (/** @type {Request} */ request) => {
+    const wait = request.op === "acquireLock" && !request.isAbandoned && inherited.claim(request.fields);
+    if (wait) Object.assign(requests.renumber(request, wait.id), wait);
+  };
+
+  const onNewSession = () => {
+    inherited.clear();
+    requests.onNewSession();
+    claims.onNewSession();
+    reportLost([...lostWhileHidden.splice(0), ...grants.loseAll("SESSION_LOST")]);
+  };
+
+  /** @param {GrantRef[]} locks */
+  function reportLost(locks) {
+    for (const lock of locks) onMessage({ event: "session", type: "LOCK_LOST", cause: "SESSION_LOST", ...lock });
+  }
+
+  /** @returns what the callers of `login` wait for, to be settled */
+  const endLoginWait = () => {
+    const wait = loginWait;
+    clearTimeout(wait?.timer);
+    loginWait = undefined;
+    return wait;
+  };
+
+  const onLoginTimeout = (/** @type {boolean} */ isFirst) => {
+    const failure = lastFailure;
+    const reason = `could not log in at ${urls} within ${connectTimeoutMs} ms: ${failure instanceof RtmError ? failure.reason : failure}`;
+    const error = failure instanceof RtmError ? failure : refusal("login", UNAVAILABLE, reason);
+    if (isFirst) connection.close({ state: "FAILED", reason, cause: error });
+    else endLoginWait()?.reject(error);
+  };
+
+  // Connection
+
+  /** @param {LinkState} currentState @param {LinkState} previousState @param {string} reason @param {number | RtmError} [cause] */
+  function onState(currentState, previousState, reason, cause) {
+    const isTakenOver = cause === TAKEN_OVER;
+    const error = cause instanceof RtmError ? cause : undefined;
+    if (currentState === "DISCONNECTED") lastFailure = error ?? reason;
+    if (isTakenOver) {
+      endings++;
+      writers.noteOtherPage();
+      end("TAKEN_OVER");
+      forget();
+    }
+    if (cause === TOO_LARGE) refuseLongest(reason);
+    if (connection.isOff() || currentState === "SUSPENDED") {
+      const isSessionOver = currentState === "IDLE" || isTakenOver;
+      for (const request of requests.all()) requests.abandon(request, error && !request.sends ? error : reason, isSessionOver);
+    }
+    if (connection.isOff()) {
+      if (!storedSession.resumeToken()) forget();
+      endLoginWait()?.reject(error ?? refusal("login", currentState === "FAILED" ? FAILED : UNAVAILABLE, reason));
+    }
+    if (previousState === "CONNECTED" && !isEnded) subscriptions.onDisconnect();
+    if (currentState !== "CONNECTING" && isOnline !== (currentState === "CONNECTED" || currentState === "IDLE")) {
+      isOnline = !isOnline;
+      queueMicrotask(() => tellAll(listeners.online));
+    }
+    emit("linkState", { currentState, previousState, reason, timestamp: Date.now() });
+  }
+
+  /** Sent again, the longest request would end each connection. */
+  const refuseLongest = (/** @type {string} */ reason) => {
+    const [longest] = requests.all().sort((a, b) => b.text.length - a.text.length);
+    if (longest) requests.abandon(longest, refusal(longest.op, FAILED, reason), true);
+  };
+
+  /** The session is over, or another page has it. */
+  function forget() {
+    storedSession.remove();
+    storedSession.forget();
+    lifecycle.leave();
+    inherited.clear();
+    grants.onSessionEnd();
+    loginReply = undefined;
+    subscriptions.onSessionEnd();
+  }
+
+  const end = (/** @type {string} */ cause) => {
+    isEnded = true;
+    claims.onClientEnd(cause);
+    grants.loseAll(cause);
+  };
+
+  function onReplaced() {
+    storedSession.passOn();
+    storedSession.leavePlace();
+    endings++;
+    end("TAKEN_OVER");
+    connection.close({ state: "FAILED", reason: "hot reload", cause: TAKEN_OVER, code: PAGE_LEFT });
+  }
+
+  // Messages
+
+  /** @param {Json} message */
+  function onMessage(message) {
+    grants.check();
+    if (message.event === "heartbeat") {
+      inherited.onHeld(message.held);
+      proofs.onHeartbeat(message);
+      lifecycle.listenLast();
+    } else if (message.event === "lock") {
+      if (subscriptions.onLockEvent(message)) emit("lock", message);
+    } else if (message.event) onEvent(message);
+    else {
+      inherited.onReply(message);
+      requests.onReply(message);
+    }
+    if (message.event !== "lock") subscriptions.tidy();
+  }
+
+  /** @param {{ event: string, type?: string, cause?: string }} message */
+  const tell = (message) => {
+    emit(message.event, message);
+    emit(eventNameOf(message.type), message);
+  };
+
+  /** @param {Json} message */
+  const onEvent = (message) => {
+    const { type, requestId, nodes } = message;
+    if (type === "LOCK_LOST") {
+      grants.onLost(message);
+      claims.onGone(message);
+    }
+    if (type === "LOCK_ENDING" || type === "LOCK_KEPT") grants.onEndEvent(message);
+    tell(message);
+    nodes?.forEach((/** @type {{ url: string }} */ { url }, /** @type {number} */ i) => (urls[ownUrls + i] = url));
+    if (type === "WAITING") requests.get(requestId)?.onWaiting?.(message);
+    if (type === "LOCK_WANTED") grants.onWanted(message);
+    if (type === "SUBSCRIPTION_ENDED") subscriptions.onEnded(message);
+    if (type === "TOKEN_WILL_EXPIRE") token.onWillExpire();
+  };
+
+  // Calls
+
+  /**
+   * Connects if need be. Throws after a logout: the request would go to the session that ends, or log the user in again.
+   * @type {Start}
+   */
+  function start(op, fields, more) {
+    const isReleaseForLater = connection.state() === "FAILED" && loginReply && op === "releaseLock";
+    if (isEnded) throw refusal(op, NOT_LOGGED_IN, "logged out: call login()");
+    // A login can fail before the request exists, as it does in a runtime without WebSocket.
+    if (connection.isOff() && !isReleaseForLater) login().catch((error) => connection.isOff() && requests.abandon(request, error));
+    const request = requests.start(op, fields, more);
+    if (isReleaseForLater || connection.state() === "SUSPENDED") requests.abandon(request, "no connection");
+    connection.hurry();
+    return request;
+  }
+
+  /** @param {{ token?: string }} [given] @returns {Promise<WireLoginReply>} */
+  async function login(given) {
+    token.set(given?.token);
+    const endingsBefore = endings;
+    const shown = activation();
+    if (logoutWait) await logoutWait;
+    if (endings === endingsBefore) isEnded = false;
+    if (shown) await shown;
+    if (endings > endingsBefore) throw refusal("login", UNAVAILABLE, "logged out");
+    if (loginReply && connection.state() === "CONNECTED") return loginReply;
+    const { promise } = (loginWait ??= deferred());
+    loginWait.timer ??= startTimer(onLoginTimeout, connectTimeoutMs, connection.isOff());
+    lifecycle.enter(!!shown);
+    connection.open();
+    return promise;
+  }
+
+  /**
+   * For callers that log in by themselves: lets the next request connect, as soon as a logout that is under way has ended.
+   * @param {() => void} run
+   */
+  function revive(run) {
+    const endingsBefore = endings;
+    const goOn = () => {
+      if (endings === endingsBefore) isEnded = false;
+      run();
+    };
+    if (logoutWait) logoutWait.then(goOn);
+    else goOn();
+  }
+
+  /** @returns {Promise<Reply>} */
+  const leave = async () => {
+    const lastSaves = [...listeners.logout].map((listener) => listener()).filter(Boolean);
+    if (lastSaves.length) await Promise.all(lastSaves);
+    end("LOGOUT");
+    for (const request of requests.all()) if (request.op === "acquireLock") requests.abandon(request, "logged out", true);
+    const isKnown = loginReply && !connection.isOff();
+    const isPassedOn = !loginReply && storedSession.resumeToken();
+    // Now: the next client of this page may log in before the service has answered.
+    if (isPassedOn) {
+      storedSession.passOn();
+      storedSession.leavePlace();
+    } else storedSession.remove();
+    const reply = isKnown && (await sendLogout());
+    forget();
+    connection.close({ state: "IDLE", reason: "logged out", code: isPassedOn || (isKnown && !reply) ? PAGE_LEFT : undefined });
+    return reply || { errorCode: 0, timestamp: Date.now() };
+  };
+
+  const sendLogout = () => {
+    connection.open();
+    return requests.start("logout", {}, { deadlineMs: LOGOUT_MS }).promise.catch(ignore);
+  };
+
+  function logout() {
+    endings++;
+    return (logoutWait ??= leave().finally(() => (logoutWait = undefined)));
+  }
+
+  const parts = { connection, grants, requests, claims, subscriptions, ownTokens, writers, listeners };
+  const state = { isEnded: () => isEnded, isOnline: () => isOnline, token: token.current };
+  return { ...parts, ...state, start, login, revive, logout, renewToken: token.renew };
+}
+
+/** @typedef {ReturnType<typeof createSession>} Session */

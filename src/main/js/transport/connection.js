@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * One WebSocket at a time, kept up.
+ *
+ * | state                   | what happens                                             | next state                        |
+ * |-------------------------|----------------------------------------------------------|-----------------------------------|
+ * | IDLE, FAILED            | `open`                                                   | CONNECTING                        |
+ * | CONNECTING              | the service answers the login                            | CONNECTED                         |
+ * | CONNECTING, CONNECTED   | the socket closes, or is silent for `offlineAfterMs`     | DISCONNECTED                      |
+ * | CONNECTING              | no WebSocket gets through, but HTTP                      | DISCONNECTED, then over HTTP      |
+ * | CONNECTING, CONNECTED   | `pause`                                                  | DISCONNECTED, until `open`        |
+ * | DISCONNECTED, SUSPENDED | the delay is over, or `open`                             | CONNECTING, at another URL        |
+ * | CONNECTED               | close 1013 after a partial login: a shard is back        | CONNECTING, at the same URL       |
+ * | any                     | `suspendAfterMs` without a connection                    | SUSPENDED at the next failure     |
+ * | any                     | a refusal that another try does not change: close 4400, 4403, 4409, or 4401 without `getToken` | FAILED |
+ * | any                     | `close`                                                  | IDLE or FAILED                    |
+ *
+ * When a node dies, its clients spread over the other URLs. Those with locks or callers come back at once, and the others after them.
+ *
+ * A proxy can close with 1000 or 1001, so only `PAGE_LEFT` tells the service that the client has left. A connection that is to come back
+ * closes with `COMES_BACK`.
+ */
+import { latestJump, now, since, startTimer } from "../base/clock.js";
+import {
+  BAD_FRAMES, BROKEN, COMES_BACK, GOING_AWAY, NORMAL, ORIGIN_REFUSED, OVERLOADED, PAGE_LEFT, RATE_IGNORED, TAKEN_OVER, TOKEN_EXPIRED,
+} from "./close-codes.js";
+import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "../base/errors.js";
+import { ignore } from "../base/promises.js";
+import { toHttp } from "../base/urls.js";
+import { toForm } from "./http-form.js";
+import { unpack } from "./packed.js";
+/** @import { Json, Settings, Socket, SocketClass, Timer, WireLoginReply } from "../base/internal.js" */
+
+/** The `readyState` of a socket. */
+const OPEN = 1;
+
+const FINAL = [BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER];
+
+/** The longest pause before the next attempt, doubled after each: at most this. */
+const RETRY_MS = 500;
+const RETRY_MS_MAX = 10_000;
+/** The same while locks or callers wait for this client: the service keeps its locks no longer than their ttl. */
+const URGENT_RETRY_MS_MAX = 2000;
+/** A connection that breaks after so long may have lost its node. */
+const STEADY_MS = 1000;
+/** A client in no hurry then waits between half of this and all of it, or of the longer time that a crowded node has named. */
+const YIELD_MS = 1000;
+/** After so long without a connection, no pause is shorter than `OUTAGE_RETRY_MS_MIN`. */
+const OUTAGE_MS = 5000;
+const OUTAGE_RETRY_MS_MIN = 1000;
+/** After so long without a reply to the first login, the client checks whether a WebSocket gets through at all. */
+const SILENT_MS = 1500;
+/** The next page may try a WebSocket for so long before it falls back to HTTP: Firefox delays a retry of one that failed. */
+const SEARCH_MS_MAX = 3000;
+/** One in so many failed attempts looks for the cause. */
+const ATTEMPTS_PER_CAUSE = 4;
+/** Time to read the frames that arrived while the page stood still. */
+const BACKLOG_MS = 1000;
+/** An overloaded node gets the delay of as many failures. */
+const FAILURES_OF_OVERLOAD = 4;
+
+/** The fallback where no WebSocket gets through, for all clients of the page. @type {SocketClass | undefined} */
+let SubstituteSocket;
+
+/**
+ * @typedef {import("../rtm-locks.js").LinkState} State
+ *
+ * @typedef {object} Hooks
+ * @property {() => Promise<void>} prepareLogin
+ * @property {() => { reloadMs?: number }} loginFrame the first frame of each socket
+ * @property {(reply: WireLoginReply, sentAt: number) => void} onLogin
+ * @property {{ discard: () => boolean, isFresh: () => boolean }} token after a fresh one, another one would hardly be better at once
+ * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
+ * @property {(message: Json) => void} onMessage every later frame
+ * @property {(current: State, previous: State, reason: string, cause?: Cause) => void} onState
+ *
+ * @typedef {number | RtmError} Cause the close code, or the error that ended a login
+ *
+ * @param {Settings} options
+ * @param {Hooks} hooks
+ */
+export function createConnection(options, hooks) {
+  const { urls, onFrame, connectTimeoutMs, suspendAfterMs } = options;
+  /** The app has passed its own `WebSocket`. */
+  const isChosen = "WebSocket" in options;
+  /** @type {State} */
+  let state = "IDLE";
+  let yieldMs = YIELD_MS;
+  /** @type {Socket | undefined} */
+  let socket;
+  /** @type {Timer} */
+  let timer;
+  let isLoggedIn = false;
+  let loggedInAt = 0;
+  let isLoginPartial = false;
+  /** It lets the clients that are in a hurry go first. */
+  let isYielding = false;
+  let offlineAfterMs = Infinity;
+  let disconnectedAt = now();
+  /** The first login is given up after `connectTimeoutMs`: until then each URL has its turn. */
+  let attemptMs = connectTimeoutMs / urls.length;
+  let attempts = 0;
+  let urlIndex = 0;
+  let failures = 0;
+  /** The first failure since the latest login. `open` does not change it, because `keepLock` logs in again and again. */
+  let failingSince = Infinity;
+  /** Where the latest login was answered. */
+  let latestUrl = "";
+  /** Why no WebSocket gets through, as far as it is known. */
+  let knownCause = "";
+  let lastRefusal = "";
+  /** The first refusal of a fresh token since the latest login. @type {RtmError | undefined} */
+  let tokenRefusal;
+  /** They get that refusal whenever another fresh token is refused. @type {Set<(error: RtmError) => void>} */
+  const tokenListeners = new Set();
+
+  const setTimer = (/** @type {number} */ delayMs, /** @type {() => void} */ run) => {
+    clearTimeout(timer);
+    timer = startTimer(run, delayMs);
+  };
+
+  const transmit = (/** @type {string} */ text) => {
+    try {
+      socket?.send(text);
+    } catch (error) {
+      if (!/different request/.test(`${error}`)) throw error;
+      throw refusal("send", FAILED, "Cloudflare Workers cannot share a connection between requests: create a client for each request");
+    }
+    onFrame?.("out", text);
+    return true;
+  };
+
+  /** @param {State} next @param {string} reason @param {Cause} [cause] */
+  const become = (next, reason, cause) => {
+    const previous = state;
+    state = next;
+    if (next !== previous) hooks.onState(next, previous, reason, cause);
+  };
+
+  /** @param {State} next @param {string} reason @param {Cause} [cause] */
+  const stop = (next, reason, cause, code = COMES_BACK) => {
+    const previousSocket = socket;
+    clearTimeout(timer);
+    socket = undefined;
+    timer = undefined;
+    isLoggedIn = isYielding = false;
+    previousSocket?.close(code);
+    become(next, reason, cause);
+  };
+
+  /** @param {number} code @param {string} reason @param {Cause} [cause] */
+  const lose = (code, reason, cause = code) => {
+    if (isLoggedIn) disconnectedAt = now();
+    failingSince = Math.min(failingSince, now());
+    const hasLostNode = isLoggedIn && code === BROKEN && since(loggedInAt) > STEADY_MS;
+    const yields = hasLostNode && !hooks.isUrgent();
+    const isShardBack = isLoggedIn && code === OVERLOADED && isLoginPartial;
+    const delayMs = yields ? yieldMs * (1 + Math.random()) / 2 : hasLostNode || isShardBack ? 0 : retryMs(code);
+    attempts++;
+    if (!isShardBack) urlIndex = isLoggedIn ? otherUrlIndex() : (urlIndex + 1) % urls.length;
+    const away = since(disconnectedAt) < suspendAfterMs ? "DISCONNECTED" : "SUSPENDED";
+    stop(delayMs === Infinity ? "FAILED" : away, reason || `closed: ${code}`, cause);
+    // A listener may have called login meanwhile.
+    if (socket) return;
+    setTimer(delayMs, connect);
+    isYielding = yields;
+  };
+
+  /** That of another node, by chance. The service may name a node that the app has named too. */
+  const otherUrlIndex = () => {
+    const inTurn = urls.map((_, i) => urls[(urlIndex + i) % urls.length]);
+    const others = [...new Set(inTurn)].filter((url) => url !== latestUrl);
+    return Math.max(0, urls.indexOf(others[Math.max(0, Math.ceil(Math.random() * others.length) - 1)]));
+  };
+
+  /** How long to wait before the next attempt; `Infinity` when another try changes nothing. */
+  const retryMs = (/** @type {number} */ code) => {
+    if (FINAL.includes(code) || (code === TOKEN_EXPIRED && !hooks.token.discard())) return Infinity;
+    if (code === TOKEN_EXPIRED ? !hooks.token.isFresh() : code === GOING_AWAY && isLoggedIn) return 0;
+    if (code === OVERLOADED || code === RATE_IGNORED) failures += FAILURES_OF_OVERLOAD;
+    const isUrgent = code !== RATE_IGNORED && hooks.isUrgent();
+    // Full jitter: the clients of a lost node do not come back together.
+    const ms = Math.random() * Math.min(isUrgent ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX, RETRY_MS * 2 ** failures++);
+    return since(failingSince) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;
+  };
+
+  const connect = () => {
+    const url = urls[urlIndex];
+    const WebSocket = /** @type {SocketClass} */ (isChosen ? options.WebSocket : (SubstituteSocket ?? globalThis.WebSocket));
+    isYielding = false;
+    const silentMs = offlineAfterMs === Infinity ? Math.min(SILENT_MS, attemptMs) : attemptMs;
+    setTimer(silentMs, () => {
+      explore(url);
+      setTimer(attemptMs - silentMs, () => lose(COMES_BACK, "no answer"));
+    });
+    try {
+      socket = new WebSocket(url, "rtm-locks.v1");
+    } catch (error) {
+      const reason = WebSocket ? `cannot connect to ${url}: ${error}` : "this runtime has no WebSocket: pass one in the WebSocket option";
+      return lose(BAD_FRAMES, reason, refusal("login", FAILED, reason));
+    }
+    listen(socket, now(), url);
+  };
+
+  /** Finds out why no WebSocket gets through, and whether HTTP does. */
+  const explore = async (/** @type {string} */ url) => {
+    if (SubstituteSocket) return;
+    const module = await import("./no-websocket.js").catch(ignore);
+    const cause = await module?.explore(url, isChosen);
+    if (!module || !cause) return;
+    knownCause = `: ${cause}`;
+    if (isChosen || SubstituteSocket || cause !== module.ONLY_HTTP) return;
+    SubstituteSocket = /** @type {SocketClass} */ (/** @type {unknown} */ (module.SubstituteSocket));
+    // Also an attempt that began since.
+    if (socket && !isLoggedIn) lose(COMES_BACK, cause);
+    // The next one is due: it need not wait.
+    if (!socket && timer) connect();
+  };
+
+  const loginText = () => {
+    const frame = hooks.loginFrame();
+    if (SubstituteSocket && frame.reloadMs) frame.reloadMs += SEARCH_MS_MAX;
+    return JSON.stringify(frame);
+  };
+
+  const listen = (/** @type {Socket} */ mine, /** @type {number} */ sentAt, /** @type {string} */ url) => {
+    let isOpen = false;
+    mine.canWait = () => !hooks.isUrgent();
+    /** @template Event @param {(event: Event) => void} run */
+    const ifCurrent = (run) => (/** @type {Event} */ event) => {
+      if (mine === socket) run(event);
+    };
+    const sendLogin = ifCurrent(() => transmit(loginText()));
+    const onTokenError = ifCurrent((error) => lose(COMES_BACK, `could not get a login token: ${error}`));
+    mine.onopen = () => {
+      isOpen = true;
+      hooks.prepareLogin().then(sendLogin, onTokenError);
+    };
+    const onClose = ifCurrent((/** @type {{ code?: number, reason?: string }} */ { code = BROKEN, reason = "" }) => {
+      if (!isOpen) {
+        reason = `cannot connect to ${url}${knownCause}`;
+        if (attempts % ATTEMPTS_PER_CAUSE === 0) explore(url);
+      }
+      if (code === COMES_BACK) SubstituteSocket = undefined;
+      lose(code, reason);
+    });
+    mine.onclose = onClose;
+    // No close follows in Node's own WebSocket when it could not connect.
+    mine.onerror = () => isOpen || onClose({});
+    mine.onmessage = ifCurrent(({ data }) => {
+      onFrame?.("in", data);
+      const frame = JSON.parse(data);
+      if (!isLoggedIn) return onLoginReply(frame, sentAt, url);
+      listenForSilence();
+      if (frame.event === "heartbeat") yieldMs = Math.max(YIELD_MS, frame.spreadMs ?? 0);
+      for (const message of unpack(frame)) if (mine === socket) hooks.onMessage(message);
+    });
+    become("CONNECTING", "connecting");
+  };
+
+  const loseSilent = () => lose(COMES_BACK, "silent");
+
+  /** After the code of a page stood still, the browser runs due timers before it delivers the frames that arrived. */
+  const onSilence = () => (now() - latestJump().at < BACKLOG_MS ? setTimer(BACKLOG_MS, loseSilent) : loseSilent());
+
+  const listenForSilence = () => setTimer(offlineAfterMs, onSilence);
+
+  const onLoginReply = (/** @type {Json} */ reply, /** @type {number} */ sentAt, /** @type {string} */ url) => {
+    if (reply.errorCode) return onLoginRefused(new RtmError(reply));
+    offlineAfterMs = reply.offlineAfterMs;
+    isLoginPartial = !!reply.partial;
+    latestUrl = url;
+    loggedInAt = now();
+    listenForSilence();
+    isLoggedIn = true;
+    failures = 0;
+    failingSince = Infinity;
+    tokenRefusal = undefined;
+    attemptMs = connectTimeoutMs;
+    hooks.onLogin(reply, sentAt);
+    become("CONNECTED", "logged in");
+  };
+
+  const onLoginRefused = (/** @type {RtmError} */ error) => {
+    const code = TOKEN_REFUSED.includes(error.code) ? TOKEN_EXPIRED : error.retryable ? COMES_BACK : BAD_FRAMES;
+    // Another token may be better.
+    if (code === TOKEN_EXPIRED && hooks.token.discard()) error.retryable = true;
+    // `watchOwners` and the hooks go on trying, so no caller may ever see the error.
+    if (hooks.token.isFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
+    lose(code, error.reason, error);
+    if (code !== TOKEN_EXPIRED || !hooks.token.isFresh()) return;
+    if (tokenRefusal) for (const listener of tokenListeners) listener(tokenRefusal);
+    tokenRefusal ??= error;
+  };
+
+  return {
+    tokenListeners,
+    state: () => state,
+    isLoggedIn: () => isLoggedIn,
+    isOff: () => state === "IDLE" || state === "FAILED",
+
+    /** Connects now, unless connected or about to be. */
+    open() {
+      if (socket) return;
+      failures = 0;
+      disconnectedAt = now();
+      connect();
+    },
+
+    /** A caller waits now. */
+    hurry: () => void (isYielding && connect()),
+
+    /** Whether the frame left. Nothing leaves before the login is answered. */
+    send: (/** @type {string} */ text) => isLoggedIn && transmit(text),
+
+    /** Breaks the connection as a network would, and comes back. */
+    drop: (reason = "dropped") => socket && lose(COMES_BACK, reason),
+
+    /** Closes the connection, and opens none before `open`. */
+    pause: (/** @type {string} */ reason) => stop("DISCONNECTED", reason, undefined),
+
+    /**
+     * The page goes. Firefox has closed its WebSocket with 1001 by then, and nothing but a beacon outlives a page: so without a
+     * connection, one request over HTTP resumes the session and closes with `PAGE_LEFT`.
+     * @param {boolean} mayResume whether the service refuses that login if the next page is quicker
+     */
+    leave(mayResume) {
+      // A page that has paused its connection may have passed its session on.
+      const isUnheard = isLoggedIn ? socket?.readyState !== OPEN : !!timer;
+      // First of all: Firefox may abort this script when it ends the page's process, and closing a socket that still connects is slow.
+      if (isUnheard && mayResume)
+        globalThis.navigator?.sendBeacon?.(toHttp(latestUrl), toForm(`{"received":0,"close":${PAGE_LEFT}}\n${loginText()}`));
+      stop("DISCONNECTED", "the page is hidden", undefined, PAGE_LEFT);
+    },
+
+    /** Ends in a state that only `open` leaves. @param {{ state: State, reason: string, cause?: Cause, code?: number }} end */
+    close: ({ state: next, reason, cause, code = next === "IDLE" ? NORMAL : COMES_BACK }) => stop(next, reason, cause, code),
+  };
+}
+
+/** @typedef {ReturnType<typeof createConnection>} Connection */

@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Frames over HTTP where no WebSocket gets through (protocol.md §1), for the client as a WebSocket.
+ *
+ * | what happens | what the socket does |
+ * | --- | --- |
+ * | the first `send` | opens the connection by a request with the frame |
+ * | a response ends or breaks | asks for the frames behind those that it has got |
+ * | a streamed response does not begin | a proxy holds it back: asks for one that ends behind its first frames |
+ * | `send` | one request with the frames; the next one has those that come meanwhile |
+ * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
+ * | a node refuses a form | it has an earlier release: sends this request and all later ones as plain text |
+ * | the first request fails, and none to this URL has succeeded | a proxy may want cookies: the next socket sends them, or stops doing so |
+ * | a request fails twice, or the service does not have the connection | closes with 1006 |
+ * | a dialog stops the code of the page | a worker posts pongs, as a browser answers pings; the service decides for how long they count |
+ * | `close` | tells the service the code, with the frames that wait |
+ */
+import { now, since, startTimer } from "../base/clock.js";
+import { ignore } from "../base/promises.js";
+import { toHttp } from "../base/urls.js";
+import { BROKEN, PAGE_LEFT, TOO_LARGE } from "./close-codes.js";
+import { toForm } from "./http-form.js";
+/** @import { Socket, Timer } from "../base/internal.js" */
+
+const CLOSED = 3;
+const BAD_REQUEST = 400;
+const REQUEST_TOO_LARGE = 413;
+const NO_NODE = "the response is not from a node";
+
+/** Characters of the frames in one request; a longer frame travels alone. */
+const REQUEST_LENGTH = 16_384;
+/** A response begins within this time; on a slow line within up to twice as long. */
+const BEGINS_WITHIN_MS = 1500;
+/** A socket that polls waits so long for frames, and then leaves the connection to other tabs. */
+const POLL_TIMEOUT_MS = 100;
+const POLL_PAUSE_MS = 500;
+const POLLING_MS = 300_000;
+/** From the click on a link until the page goes. */
+const LEAVING_MS_MAX = 30_000;
+/** Heartbeats of silence before each pong. */
+const PONG_HEARTBEATS = 1.25;
+
+/** Each message postpones the pongs: the page itself has sent something. */
+const WORKER = `let timer;
+onmessage = ({ data: [url, text, isForm, options, ms] }) => {
+  const body = isForm ? new URLSearchParams(text) : text;
+  clearInterval(timer);
+  timer = setInterval(() => fetch(url, { ...options, body }).catch(() => {}), ms);
+};`;
+
+/** @type {string | undefined} */
+let workerUrl;
+/** A proxy has held a response back: remembered for the life of the page. */
+let isBuffered = false;
+
+/**
+ * By URL: whether requests to another origin carry its cookies, as a WebSocket does. They cannot always, because a browser then refuses
+ * a response that allows every origin: that of an earlier release, or the one that tells a page that it may not connect.
+ * @type {Map<string, { withCookies: boolean, isCertain: boolean }>}
+ */
+export const cookieUse = new Map();
+
+/** @param {boolean} [withCookies] @returns {RequestInit} */
+export const postOptions = (withCookies) => ({ method: "POST", ...(withCookies && { credentials: "include" }) });
+
+/**
+ * @param {{ url: string, body: () => string | URLSearchParams, options: RequestInit, heartbeatMs: number }} pong
+ * @returns {{ postpone: () => void, stop: () => void } | undefined} nothing outside of a page, and where its policy allows no worker
+ */
+const startPongs = ({ url, body, options, heartbeatMs }) => {
+  const { document, Worker } = globalThis;
+  if (!document) return undefined;
+  try {
+    const worker = new Worker((workerUrl ??= URL.createObjectURL(new Blob([WORKER], { type: "text/javascript" }))));
+    const postpone = () => worker.postMessage([url, `${body()}`, typeof body() !== "string", options, PONG_HEARTBEATS * heartbeatMs]);
+    postpone();
+    return { postpone, stop: () => worker.terminate() };
+  } catch {
+    return undefined;
+  }
+};
+
+/** @param {Response} response @param {(line: string) => void} onLine gets each complete line */
+const readLines = async ({ body }, onLine) => {
+  if (!body) return;
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
+  let text = "";
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    const lines = (text + decoder.decode(part.value, { stream: true })).split("\n");
+    text = lines.pop() ?? "";
+    lines.forEach(onLine);
+  }
+};
+
+/** How many of the frames go into the next request. @param {string[]} frames */
+const countOfNext = (frames) => {
+  let length = 0;
+  const end = frames.findIndex((frame) => (length += frame.length) > REQUEST_LENGTH);
+  return end < 0 ? frames.length : Math.max(1, end);
+};
+
+/** @param {string} url as for a `WebSocket` @returns {Socket} */
+export const createHttpSocket = (url) => {
+  const { addEventListener } = globalThis;
+  const { withCookies = false } = cookieUse.get(url) ?? {};
+  /** The secret name that the service gives this connection. @type {string | undefined} */
+  let connectionId;
+  /** Frames that the service may lack, and how many it has. @type {string[]} */
+  const outgoing = [];
+  let sent = 0;
+  let received = 0;
+  let isSending = false;
+  let closeCode = 0;
+  /** Ends the wait for frames, or the pause behind it. */
+  let receiving = new AbortController();
+  let isPausing = false;
+  let sendsForms = true;
+  let lateMs = BEGINS_WITHIN_MS;
+  let pollsUntil = 0;
+  /** @type {Timer} */
+  let lateTimer;
+  /** @type {ReturnType<typeof startPongs>} */
+  let pongs;
+
+  const bodyOf = (/** @type {object} */ fields, frames = /** @type {string[]} */ ([])) =>
+    [JSON.stringify({ connectionId, ...fields }), ...frames].join("\n");
+
+  const encode = (/** @type {string} */ lines) => (sendsForms ? toForm(lines) : lines);
+
+  /** @returns {Promise<Response>} */
+  const post = async (/** @type {string} */ lines, options = {}) => {
+    const body = encode(lines);
+    const response = await fetch(toHttp(url), { ...postOptions(withCookies), body, ...options });
+    if (response.status === BAD_REQUEST && body !== lines) {
+      sendsForms = false;
+      return post(lines, options);
+    }
+    if (!response.ok) end(response.status === REQUEST_TOO_LARGE ? TOO_LARGE : BROKEN, `HTTP status ${response.status}`);
+    return response;
+  };
+
+  /** WebKit fails the requests of a page as soon as the next one begins to load. The service still has the connection then. */
+  const onLeftAfterAll = () => {
+    closeCode = PAGE_LEFT;
+    tellCloseCode();
+  };
+
+  const end = (/** @type {number} */ code, /** @type {string} */ reason) => {
+    if (socket.readyState === CLOSED) return;
+    socket.readyState = CLOSED;
+    if (code === BROKEN && connectionId) addEventListener?.("pagehide", onLeftAfterAll, { signal: AbortSignal.timeout?.(LEAVING_MS_MAX) });
+    receiving.abort();
+    clearTimeout(lateTimer);
+    pongs?.stop();
+    queueMicrotask(() => socket.onclose?.({ code, reason }));
+  };
+
+  /** In both ways that outlive a page: Firefox loses a beacon now and then when a window closes. */
+  const tellCloseCode = () => {
+    const body = bodyOf({ sent, close: closeCode }, outgoing);
+    const { navigator } = globalThis;
+    navigator?.sendBeacon?.(toHttp(url), encode(body));
+    post(body, { keepalive: true }).catch(ignore);
+  };
+
+  const onLine = (/** @type {string} */ data) => {
+    const line = JSON.parse(data);
+    if (line.connectionId) onNamed(line.connectionId);
+    else if (line.close) end(line.close, line.reason);
+    else if (socket.readyState < CLOSED) {
+      received++;
+      const { heartbeatMs } = line;
+      const body = () => encode(bodyOf({ pong: true }));
+      if (heartbeatMs) pongs ??= startPongs({ url: toHttp(url), body, options: postOptions(withCookies), heartbeatMs });
+      // Also when the service's close follows in the same response: its last frames say why, and how long the locks wait.
+      queueMicrotask(() => closeCode || socket.onmessage?.({ data }));
+    }
+  };
+
+  const onNamed = (/** @type {string} */ name) => {
+    const isNew = !connectionId;
+    connectionId = name;
+    if (isNew && closeCode) tellCloseCode();
+  };
+
+  const open = async () => {
+    isSending = true;
+    try {
+      const count = outgoing.length;
+      const sentAt = now();
+      const response = await post(bodyOf({ received }, outgoing));
+      outgoing.splice(0, count);
+      sent = count;
+      lateMs += Math.min(BEGINS_WITHIN_MS, since(sentAt));
+      await readLines(response, onLine);
+    } catch (error) {
+      end(BROKEN, `${error}`);
+    }
+    if (connectionId) cookieUse.set(url, { withCookies, isCertain: true });
+    else {
+      if (globalThis.location && !cookieUse.get(url)?.isCertain) cookieUse.set(url, { withCookies: !withCookies, isCertain: false });
+      end(BROKEN, NO_NODE);
+    }
+    isSending = false;
+    sendAll();
+    receiveAll();
+  };
+
+  /** Reads one response. @param {boolean} isPoll @returns {Promise<boolean>} whether it began, or this socket gave it up */
+  const receive = async (isPoll) => {
+    const stream = !isBuffered && !isPoll;
+    const { signal } = (receiving = new AbortController());
+    const onHeldBack = () => {
+      isBuffered = true;
+      receiving.abort();
+    };
+    const timer = stream ? startTimer(onHeldBack, lateMs) : undefined;
+    let hasBegun = false;
+    const onOwnLine = (/** @type {string} */ line) => {
+      clearTimeout(timer);
+      if (!hasBegun && !/^{"(connectionId|close)"/.test(line)) end(BROKEN, NO_NODE);
+      hasBegun = true;
+      onLine(line);
+    };
+    await post(bodyOf({ received, stream, timeoutMs: isPoll ? POLL_TIMEOUT_MS : undefined }), { signal })
+      .then((response) => readLines(response, onOwnLine))
+      .catch(ignore);
+    clearTimeout(timer);
+    return hasBegun || signal.aborted;
+  };
+
+  const pause = async () => {
+    const { signal } = (receiving = new AbortController());
+    const timer = startTimer(() => receiving.abort(), POLL_PAUSE_MS);
+    isPausing = true;
+    await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    isPausing = false;
+    clearTimeout(timer);
+  };
+
+  const receiveAll = async () => {
+    for (let failures = 0; socket.readyState < CLOSED; ) {
+      const isPoll = now() < pollsUntil;
+      const framesBefore = received + sent;
+      failures = (await receive(isPoll)) ? 0 : failures + 1;
+      if (failures > 1) end(BROKEN, `no response from ${toHttp(url)}`);
+      if (isPoll && received + sent === framesBefore && socket.readyState < CLOSED) await pause();
+    }
+  };
+
+  /** The first response to a request, which is sent once more when it fails or is late. @returns {Promise<Response>} */
+  const postFrames = (/** @type {string} */ body) =>
+    new Promise((resolve, reject) => {
+      /** @type {Promise<void> | undefined} */
+      let repeated;
+      const repeat = () => (repeated ??= post(body).then(resolve, reject));
+      lateTimer = startTimer(() => {
+        pollsUntil = now() + POLLING_MS;
+        receiving.abort();
+        repeat();
+      }, lateMs);
+      post(body).then(resolve, repeat);
+    }).finally(() => clearTimeout(lateTimer));
+
+  const sendAll = async () => {
+    if (isSending) return;
+    isSending = true;
+    while (outgoing.length && socket.readyState < CLOSED) {
+      const count = countOfNext(outgoing);
+      try {
+        const response = await postFrames(bodyOf({ sent }, outgoing.slice(0, count)));
+        await readLines(response, onLine);
+        outgoing.splice(0, count);
+        sent += count;
+        if (isPausing) receiving.abort();
+      } catch (error) {
+        end(BROKEN, `${error}`);
+      }
+    }
+    isSending = false;
+  };
+
+  /** @type {Socket} */
+  const socket = {
+    readyState: 0,
+    onopen: null,
+    onmessage: null,
+    onclose: null,
+    onerror: null,
+
+    send(text) {
+      if (socket.readyState === CLOSED) return;
+      outgoing.push(text);
+      pongs?.postpone();
+      if (connectionId) sendAll();
+      else if (!isSending) open();
+    },
+
+    close(code = 1000) {
+      if (socket.readyState === CLOSED) return;
+      closeCode = code;
+      // The response to the first request names the connection: until then the service cannot be told.
+      if (connectionId) tellCloseCode();
+      end(code, "");
+    },
+  };
+
+  queueMicrotask(() => {
+    if (socket.readyState) return;
+    socket.readyState = 1;
+    socket.onopen?.({});
+  });
+  return socket;
+};

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Requests that have no reply yet, in the order made. Each promise settles, and each request takes effect at most once: it is sent
+ * again with its `id`, by which the service deduplicates it (protocol.md §4, rule 6).
+ *
+ * | state | what happens | next state |
+ * | --- | --- | --- |
+ * | PENDING | a connection | SENT |
+ * | SENT | the connection is lost, and the session resumed | SENT again |
+ * | SENT | no shard has decided yet | BACKOFF, or settled if it may not repeat |
+ * | SENT | the login token lacks a right, and the app can give another one | BACKOFF, once |
+ * | BACKOFF | the delay is over, or the token is renewed | SENT again |
+ * | SENT | any other reply | settled, forgotten |
+ * | any | deadline, abort, long outage | settled; ABANDONED if the service must still get it, else forgotten |
+ * | ABANDONED | the reply | forgotten; a grant is given back by `onReply` |
+ * | any | a new session | PENDING if it only reads, waits or was never sent, else settled |
+ */
+import { activation, now, since, startTimer } from "../base/clock.js";
+import { FORBIDDEN, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, STORAGE_FORBIDDEN, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
+import { lockRefOf, overlap } from "../base/lock-ref.js";
+import { deferred, ignore } from "../base/promises.js";
+/** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
+/** @import { AcquireOptions } from "../rtm-locks.js" */
+
+const IS_HARMLESS = /^(ask|get|sub|unsub|ping|renew)/;
+/** Retried until the service has it, also after its promise has rejected: otherwise a lock that nobody wants stays held. */
+const MUST_ARRIVE = /^(release|cancel)/;
+/** Waits for its turn when the service throttles. A subscribe or a write to the storage does not: a later one could overtake it. */
+const IS_THROTTLED = /Lock$|^get/;
+const THROTTLE_MS = 100;
+/** A reply that takes longer has met a stall, and says nothing about the next frame. */
+const ROUND_TRIP_MS_MAX = 1000;
+/** So long a request waits for a new login token. */
+const RENEWAL_MS_MAX = 10_000;
+
+/** A second or so, with jitter. */
+export const backoffMs = () => 500 + 1000 * Math.random();
+
+/**
+ * @typedef {object} Request
+ * @property {number} id
+ * @property {string} op
+ * @property {Fields} fields
+ * @property {string} text the frame
+ * @property {number} startedAt
+ * @property {number} waitMs for how long it may wait at the service; `Infinity`: there is no deadline
+ * @property {number} sends the attempts that may have had an effect
+ * @property {number} [sentAt] of the first attempt: the reply that a frozen page finds may belong to that one
+ * @property {boolean} [isAbandoned] its promise has rejected; the service's reply is still to come
+ * @property {boolean} mustArrive
+ * @property {boolean} [isPatient] is retried whenever no shard has decided
+ * @property {boolean} [wasPostponed] it was sent again after a backoff, so later requests may have overtaken it
+ * @property {boolean} [wasForbidden]
+ * @property {Map<string, number>} [releasedTokens] of an acquire, by lock: a release that crossed it meant every grant up to this one
+ * @property {Timer} [deadline]
+ * @property {Timer} [backoff]
+ * @property {Promise<Json>} promise
+ * @property {(value: Json) => void} resolve
+ * @property {(error: unknown) => void} reject
+ * @property {AcquireOptions["onWaiting"]} [onWaiting]
+ * @property {AcquireOptions["onWanted"]} [onWanted]
+ * @property {(reply: Json, request: Request) => unknown} [onReply] runs before any later frame; the promise resolves to its value
+ * @property {(request: Request) => void} [onRefusal] runs before any later frame
+ *
+ * @typedef {(op: string, fields: Fields & object, more?: Partial<Request> & { deadlineMs?: number }) => Request} Start
+ *
+ * @param {object} options
+ * @param {number} options.timeoutMs
+ * @param {() => number} options.nextId
+ * @param {(text: string) => boolean} options.send
+ * @param {(madeAt: number) => Promise<unknown> | undefined} [options.onForbidden] resolves when the connection has a new token
+ */
+export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
+  /** @type {Map<number, Request>} */
+  const pending = new Map();
+  let isWarned = false;
+  let roundTripMs = 0;
+
+  const all = () => [...pending.values()];
+  /** Those of one kind for one channel, or for a lock, alone or in a list. */
+  const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
+    all().filter((request) => request.op === op && overlap(request.fields, ref));
+
+  const forget = (/** @type {Request} */ { id, deadline, backoff }) => {
+    pending.delete(id);
+    clearTimeout(deadline);
+    clearTimeout(backoff);
+  };
+
+  /** `id` and `op` come first, and no field of the app replaces them. */
+  const textOf = (/** @type {number} */ id, /** @type {string} */ op, /** @type {Fields} */ fields) =>
+    JSON.stringify({ ...{ id, op }, ...fields, ...{ id, op } });
+
+  /** @type {Start} */
+  const start = (op, fields, { id = nextId(), waitMs = 0, deadlineMs = waitMs + timeoutMs, ...more } = {}) => {
+    const mustArrive = MUST_ARRIVE.test(op);
+    // However late it arrives, it concerns only what was asked for until now.
+    if (mustArrive) fields = { acquireId: id, ...fields };
+    const text = textOf(id, op, fields);
+    /** @type {Request} */
+    const request = { id, op, fields, text, waitMs, startedAt: now(), sends: 0, mustArrive, ...deferred(), ...more };
+    pending.set(id, request);
+    const setDeadline = () => (request.deadline = startTimer(() => abandon(request, "no answer"), deadlineMs));
+    if (!activation()?.then(() => pending.get(request.id) === request && setDeadline())) setDeadline();
+    try {
+      transmit(request);
+    } catch (error) {
+      forget(request);
+      throw error;
+    }
+    return request;
+  };
+
+  const transmit = (/** @type {Request} */ request) => {
+    const sentAt = now();
+    request.backoff = undefined;
+    if (!pending.has(request.id) || !send(request.text)) return;
+    request.sentAt ??= sentAt;
+    request.sends++;
+  };
+
+  /** Whether a request that no shard has decided is sent again, instead of telling its caller. */
+  const repeats = (/** @type {Request} */ request, /** @type {number} */ errorCode) => {
+    const { op, mustArrive, isPatient, waitMs, startedAt, sends, isAbandoned } = request;
+    // An unsubscribe that comes late would end a later subscribe.
+    if (!UNDECIDED.includes(errorCode) || op === "unsubscribe") return false;
+    if (mustArrive || OUTCOME_UNKNOWN.includes(errorCode)) return true;
+    const isThrottled = errorCode === RATE_LIMITED && IS_THROTTLED.test(op);
+    const isInTime = isThrottled ? since(startedAt) < (waitMs || timeoutMs) : sends > 1;
+    return (isPatient || isInTime) && (sends > 1 || !isAbandoned);
+  };
+
+  /** @param {Request} request @param {number} errorCode @param {number} delayMs */
+  const backOff = (request, errorCode, delayMs = request.sends * backoffMs()) => {
+    // The request had no effect, so this attempt does not count.
+    if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
+    const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * all().filter(({ backoff }) => backoff).length : 0;
+    request.wasPostponed = true;
+    request.backoff = startTimer(transmit, delayMs + queueMs, request);
+  };
+
+  /** @param {Request} request @param {number} errorCode @returns whether it is sent again with a new login token */
+  const awaitsNewToken = (request, errorCode) => {
+    const { wasForbidden, isPatient, isAbandoned, startedAt } = request;
+    const lacksRight = errorCode === FORBIDDEN || errorCode === STORAGE_FORBIDDEN;
+    const renewal = lacksRight && !wasForbidden && !isPatient && !isAbandoned && onForbidden?.(startedAt);
+    if (!renewal) return false;
+    request.wasForbidden = true;
+    backOff(request, errorCode, RENEWAL_MS_MAX);
+    renewal.then(() => request.backoff && (clearTimeout(request.backoff), transmit(request)));
+    return true;
+  };
+
+  const warnOnce = (/** @type {RtmError} */ { message }) => {
+    if (!isWarned) console.warn(`rtm-locks: the service is throttling this client: ${message}`);
+    isWarned = true;
+  };
+
+  const onReply = (/** @type {Json} */ reply) => {
+    const request = pending.get(reply.id);
+    if (!request) return;
+    const error = reply.errorCode && new RtmError(reply);
+    if (reply.errorCode === RATE_LIMITED) warnOnce(error);
+    if (repeats(request, reply.errorCode))
+      return backOff(request, reply.errorCode, Math.max(request.sends * backoffMs(), reply.retryAfterMs ?? 0));
+    if (awaitsNewToken(request, reply.errorCode)) return;
+    forget(request);
+    if (!error && request.sends === 1 && request.sentAt)
+      roundTripMs = Math.max(0, Math.min(ROUND_TRIP_MS_MAX, since(request.sentAt) - (reply.waitedMs ?? 0)));
+    if (error) request.onRefusal?.(request);
+    try {
+      if (error) throw error;
+      const value = request.onReply ? request.onReply(reply, request) : reply;
+      // A promise handed to `resolve` would shut out a later abort.
+      if (value?.then) value.then(request.resolve, request.reject);
+      else request.resolve(value);
+    } catch (error) {
+      request.reject(error);
+    }
+  };
+
+  /**
+   * Rejects the promise before the service replies. Cancels an `acquireLock` that was sent; its `onReply` releases a late grant.
+   * @param {Request} request
+   * @param {unknown} reason an error, or a text for one
+   * @param {boolean} [isSessionOver]
+   */
+  const abandon = (request, reason, isSessionOver) => {
+    const { op, fields, sends, isAbandoned, mustArrive } = request;
+    if (!pending.has(request.id)) return;
+    const mayBeGranted = !isSessionOver && sends && op === "acquireLock";
+    if (!mayBeGranted && (isSessionOver || !mustArrive)) forget(request);
+    if (isAbandoned) return;
+    const waitsBefore = matching(op, fields).some((each) => each.id < request.id && each.sends && !each.isAbandoned && each.fields.retry);
+    if (mayBeGranted && !waitsBefore) cancel(fields, request.id);
+    request.isAbandoned = true;
+    const errorCode = mustArrive || sends ? OUTCOME_UNKNOWN[0] : UNAVAILABLE;
+    request.reject(typeof reason === "string" ? refusal(op, errorCode, reason) : reason);
+  };
+
+  /** Ends the wait of this acquire, and no later one. */
+  const cancel = (/** @type {Partial<Ref>} */ lock, /** @type {number} */ acquireId) =>
+    void start("cancelAcquire", { ...lockRefOf(lock), acquireId }).promise.catch(ignore);
+
+  /** With the new id, a reply can only belong to the next attempt. */
+  const renumber = (/** @type {Request} */ request, /** @type {number} */ id) => {
+    pending.delete(request.id);
+    Object.assign(request, { id, text: textOf(id, request.op, request.fields), sentAt: undefined });
+    pending.set(id, request);
+    return request;
+  };
+
+  return {
+    renumber,
+    get: (/** @type {number} */ id) => pending.get(id),
+    all,
+    matching,
+    start,
+    transmit,
+    onReply,
+    abandon,
+    cancel,
+    /** Of a recent request. */
+    roundTripMs: () => roundTripMs,
+
+    /**
+     * A request that may have had its effect in the former session is not repeated in the next one.
+     * @param {(request: Request) => number} [idOf] the ids for a session that has seen the present ones
+     */
+    onNewSession(idOf = ({ id }) => id) {
+      for (const request of all()) {
+        const { op, sends, isAbandoned, mustArrive, fields } = request;
+        const mayRepeat = !sends || IS_HARMLESS.test(op) || fields.retry;
+        if (isAbandoned || mustArrive || !mayRepeat) abandon(request, "the session ended", true);
+        else renumber(request, idOf(request));
+      }
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof createRequests>} Requests */
