@@ -810,7 +810,7 @@ export class RtmError extends Error {
   name: "RtmError" | "AbortError";
   /** Always true. */
   error: true;
-  /** The error code. The codes are listed in `src/docs/reference/protocol.md#errors`. */
+  /** The error code. The codes are listed in `src/docs/reference/protocol/errors.md#error-codes`. */
   errorCode: number;
   /** An alias for `errorCode`. */
   code: number;

@@ -3,7 +3,7 @@ package io.rtmlocks.client;
 
 /**
  * Thrown when the service refuses a request or does not reply in time. The error codes are listed in
- * {@code src/docs/reference/protocol.md#errors}.
+ * {@code src/docs/reference/protocol/errors.md#error-codes}.
  */
 public final class LocksException extends RuntimeException {
     static final int STORAGE_OUTCOME_UNKNOWN = -12018;

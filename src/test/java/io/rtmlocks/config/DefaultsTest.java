@@ -39,7 +39,7 @@ class DefaultsTest {
     @Test
     void protocol_hasEveryLimitOfClientsWithItsDefault() throws IOException {
         assertThat(defaultsIn(
-                        "src/docs/reference/protocol.md",
+                        "src/docs/reference/protocol/limits.md",
                         "\\| (?<value>[0-9]*)(derived)? \\| `(?<path>(limits|session|lock|http)\\.\\w+)` \\|"))
                 .isEqualTo(defaults(CLIENT_SETTING.asMatchPredicate()));
     }

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A page of the documentation, with the tables in its sections. */
 record MarkdownPage(String text) {
@@ -14,6 +16,18 @@ record MarkdownPage(String text) {
     static MarkdownPage read(String path) {
         try {
             return new MarkdownPage(Files.readString(Path.of(path)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A page followed by the pages in a folder, as one text. */
+    static MarkdownPage readAll(String page, String folder) {
+        try (Stream<Path> files = Files.list(Path.of(folder))) {
+            return new MarkdownPage(
+                    Stream.concat(Stream.of(page), files.sorted().map(Path::toString))
+                            .map(path -> read(path).text())
+                            .collect(Collectors.joining("\n")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -13,11 +13,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * protocol.md lists every operation, code, cause, event and field. The vocabulary comes from asyncapi.yaml, which
+ * The pages of the protocol list every operation, code, cause, event and field. The vocabulary comes from asyncapi.yaml, which
  * {@link AsyncApiTest} compares with the code.
  */
 class ProtocolTest {
-    private static final MarkdownPage PROTOCOL = MarkdownPage.read("src/docs/reference/protocol.md");
+    private static final MarkdownPage PROTOCOL =
+            MarkdownPage.readAll("src/docs/reference/protocol.md", "src/docs/reference/protocol");
     private static final AsyncApi API = AsyncApi.read();
 
     /** Close codes of RFC 6455 that the WebSocket library sends. */
@@ -47,7 +48,7 @@ class ProtocolTest {
                 .map(failure -> failure.getInteger("errorCode") + (failure.getBoolean("retryable") ? " yes" : " no"))
                 .collect(Collectors.toSet());
 
-        assertThat(PROTOCOL.tableRows("Errors").stream().map(row -> row.get(0) + " " + row.get(2)))
+        assertThat(PROTOCOL.tableRows("Error codes").stream().map(row -> row.get(0) + " " + row.get(2)))
                 .containsExactlyInAnyOrderElementsOf(codes);
     }
 
@@ -71,11 +72,11 @@ class ProtocolTest {
     void events_areListed_withTheirTypes() {
         Set<String> events = valuesOf("event");
         events.addAll(AsyncApi.listed((JsonObject) API.resolve("#/components/schemas/" + BATCH + "/properties/event")));
-        assertThat(PROTOCOL.firstColumn("Event")).containsExactlyInAnyOrderElementsOf(quoted(events));
+        assertThat(PROTOCOL.firstColumn("Events")).containsExactlyInAnyOrderElementsOf(quoted(events));
 
         Set<String> types = valuesOf("eventType");
         types.addAll(valuesOf("type"));
-        assertThat(PROTOCOL.tableRows("Event").stream()
+        assertThat(PROTOCOL.tableRows("Events").stream()
                         .flatMap(row -> EVENT_TYPE.matcher(row.get(1)).results())
                         .map(type -> type.group(1))
                         .collect(Collectors.toSet()))
@@ -93,7 +94,7 @@ class ProtocolTest {
         fields.removeIf(field -> Pattern.compile("[`{, ]" + field + "[`:?,]|\"" + field + "\":")
                 .matcher(PROTOCOL.text())
                 .find());
-        assertThat(fields).as("fields that the page does not name").isEmpty();
+        assertThat(fields).as("fields that no page names").isEmpty();
     }
 
     @Test
