@@ -49,15 +49,6 @@ final class Admission {
     /** @param cause for {@code detail.cause}, or null */
     record Refusal(Limit limit, String reason, @Nullable String cause, long retryAfterMillis) {}
 
-    /**
-     * A request on its way to a shard.
-     *
-     * @param userId who pays for it
-     * @param onDone to be run when it has its reply
-     * @param outputBytesMax see {@link io.rtmlocks.lock.Command.ClientRequest}
-     */
-    record Admitted(String userId, Runnable onDone, long outputBytesMax) {}
-
     private final GatewaySettings settings;
     private final GatewayLimits limits;
     private final Accounts accounts;

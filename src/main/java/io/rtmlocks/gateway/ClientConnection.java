@@ -321,7 +321,7 @@ final class ClientConnection implements ClientSocket.Listener {
         if (session == null || session.isEnding()) {
             return;
         }
-        Login resuming = session.pendingLogin();
+        PendingLogin resuming = session.pendingLogin();
         if (resuming == null) {
             gateway.presence().onIdle(session);
         } else {

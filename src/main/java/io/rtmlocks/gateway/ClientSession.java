@@ -38,7 +38,7 @@ final class ClientSession {
     private LoginOptions options = LoginOptions.NONE;
     private Closure lastClosure = Closure.OTHER;
     private Timer logoutTimer = Timer.NONE;
-    private @Nullable Login pendingLogin;
+    private @Nullable PendingLogin pendingLogin;
 
     ClientSession(String id, String userId, Access access) {
         this.id = id;
@@ -147,11 +147,11 @@ final class ClientSession {
 
     /** The login that is resuming the session, or null. */
     @Nullable
-    Login pendingLogin() {
+    PendingLogin pendingLogin() {
         return pendingLogin;
     }
 
-    void setPendingLogin(@Nullable Login login) {
+    void setPendingLogin(@Nullable PendingLogin login) {
         pendingLogin = login;
     }
 

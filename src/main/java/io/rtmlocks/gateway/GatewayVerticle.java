@@ -197,7 +197,7 @@ public final class GatewayVerticle extends VerticleBase {
                 timers);
         Presence presence = new Presence(sessions, subscriptions, shardSender, timers, shared.settings);
         SignOuts signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
-        RequestTimeouts timeouts = new RequestTimeouts(shardSender, shared.settings);
+        RequestTimeouts timeouts = new RequestTimeouts(shardSender, shared.settings.deliveryTimeoutMs(), shared.settings.replyTimeoutMs());
         return new Gateway(
                 shared.settings,
                 (userId, token) ->

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A session is resumed when all shards that know it have reported what it holds and waits for. Shards that are down are left
  * out, so that they do not cost the session its locks in the others.
  */
-final class Login {
+final class Login implements PendingLogin {
 
     private final Gateway gateway;
     private final ClientConnection connection;
@@ -210,8 +210,8 @@ final class Login {
         }
     }
 
-    /** The shards have not reported in time, or before the connection counts as idle. They report only sessions that are online. */
-    void onTimeout(ClientSession session) {
+    @Override
+    public void onTimeout(ClientSession session) {
         gateway.logins().onFinished(this);
         if (session.pendingLogin() != this) {
             return;
@@ -249,8 +249,8 @@ final class Login {
         connection.socket().close(CloseCode.OVERLOADED);
     }
 
-    /** A shard reports what the session holds and waits for. */
-    void onShardResumed(ClientSession session, int shard, Effect.Resumed resumed) {
+    @Override
+    public void onShardResumed(ClientSession session, int shard, Effect.Resumed resumed) {
         if (!session.shards().isAwaited(shard) || resumed.epoch() != session.epoch()) {
             return;
         }
@@ -294,8 +294,8 @@ final class Login {
         session.requests().addWaitFromElsewhere(first.requestId(), acquire, nowNanos);
     }
 
-    /** The gateway that had the session has let go of it, if it knew it. */
-    void onTakeoverConfirmed(ClientSession session, SessionTakeover.Confirmed confirmed) {
+    @Override
+    public void onTakeoverConfirmed(ClientSession session, SessionTakeover.Confirmed confirmed) {
         isKnown |= confirmed.wasKnown();
         session.delivery().continueAfter(confirmed);
         if (!confirmed.laterGateway().isEmpty()) {
@@ -303,17 +303,13 @@ final class Login {
         }
     }
 
-    /** Whether the session comes from another gateway. */
-    boolean isTakeover() {
+    @Override
+    public boolean isTakeover() {
         return isTakeover;
     }
 
-    /**
-     * The session goes on at another gateway, by a later attempt with the same token.
-     *
-     * @param laterGateway empty if it is not known
-     */
-    void onOutdated(ClientSession session, String laterGateway) {
+    @Override
+    public void onOutdated(ClientSession session, String laterGateway) {
         gateway.logins().onFinished(this);
         session.setPendingLogin(null);
         if (session.isConnectedBy(connection.socket())) {
@@ -322,8 +318,8 @@ final class Login {
         gateway.presence().onTakenOverElsewhere(session, laterGateway);
     }
 
-    /** The session goes on at another node, with a later token than this login has: a new session begins. */
-    void onSuperseded(ClientSession session) {
+    @Override
+    public void onSuperseded(ClientSession session) {
         isSuperseded = true;
         session.shards().stopAwaiting();
     }

@@ -192,7 +192,7 @@ final class PendingRequests {
             return receivedNanos;
         }
 
-        void onAdmitted(Admission.Admitted admitted) {
+        void onAdmitted(Admitted admitted) {
             outputBytesMax = admitted.outputBytesMax();
             afterReply(admitted.onDone());
         }

@@ -63,7 +63,7 @@ record PresenceReports(Gateway gateway) {
         if (session == null) {
             return;
         }
-        Login login = session.pendingLogin();
+        PendingLogin login = session.pendingLogin();
         boolean isAtOtherGateway = !knownGateway.equals(gateway.bus().address());
         String otherGateway = isAtOtherGateway ? knownGateway : "";
         if (session.epoch() != caller.epoch()) {

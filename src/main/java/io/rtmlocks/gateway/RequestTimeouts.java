@@ -36,7 +36,8 @@ final class RequestTimeouts {
     static final long UNLIMITED_WAIT = -1;
 
     private final ShardSender shardSender;
-    private final GatewaySettings settings;
+    private final long deliveryTimeoutMs;
+    private final long replyTimeoutMs;
 
     /** In the order in which they came. */
     private final Queue<Tracked> recent = new ArrayDeque<>();
@@ -46,9 +47,10 @@ final class RequestTimeouts {
 
     private record Tracked(PendingRequest pending, long receivedMillis, long waitMillis, Sender sender) {}
 
-    RequestTimeouts(ShardSender shardSender, GatewaySettings settings) {
+    RequestTimeouts(ShardSender shardSender, long deliveryTimeoutMs, long replyTimeoutMs) {
         this.shardSender = shardSender;
-        this.settings = settings;
+        this.deliveryTimeoutMs = deliveryTimeoutMs;
+        this.replyTimeoutMs = replyTimeoutMs;
     }
 
     /**
@@ -68,7 +70,7 @@ final class RequestTimeouts {
     }
 
     boolean isOverdue(long ageMillis, long waitMillis) {
-        return waitMillis != UNLIMITED_WAIT && ageMillis >= waitMillis + settings.replyTimeoutMs();
+        return waitMillis != UNLIMITED_WAIT && ageMillis >= waitMillis + replyTimeoutMs;
     }
 
     /** Called periodically. */
@@ -86,7 +88,7 @@ final class RequestTimeouts {
         boolean isAnyLeaderLost = shardSender.isAnyLeaderLost(nowMillis);
         for (Iterator<Tracked> each = recent.iterator(); each.hasNext(); ) {
             Tracked next = each.next();
-            boolean isLate = nowMillis - next.receivedMillis >= settings.deliveryTimeoutMs();
+            boolean isLate = nowMillis - next.receivedMillis >= deliveryTimeoutMs;
             if (!isLate && !isAnyLeaderLost) {
                 return;
             }

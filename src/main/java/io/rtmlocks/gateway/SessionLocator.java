@@ -144,7 +144,7 @@ final class SessionLocator {
         if (isBeforeSearch && confirmed.location() != null) {
             session.shards().onMoveConfirmed();
         }
-        Login login = session.pendingLogin();
+        PendingLogin login = session.pendingLogin();
         if (login != null) {
             login.onTakeoverConfirmed(session, confirmed);
         }

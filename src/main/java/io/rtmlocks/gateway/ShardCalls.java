@@ -124,7 +124,7 @@ final class ShardCalls {
     }
 
     /** See {@link io.rtmlocks.api.Backend#call}. */
-    Future<Reply> call(CallId id, String userId, Request request, Admission.Admitted admitted) {
+    Future<Reply> call(CallId id, String userId, Request request, Admitted admitted) {
         if (isDraining) {
             return Future.failedFuture(
                     new Problem(ErrorCode.UNAVAILABLE, "this node is stopping: send the request to another one"));

@@ -181,7 +181,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
             return;
         }
         PendingRequest pending = session.requests().complete(effect.requestId());
-        Login login = session.pendingLogin();
+        PendingLogin login = session.pendingLogin();
         if (pending != null) {
             onReply(session, pending, effect.stampedReply());
         } else if (login != null && login.isTakeover() && effect.isDeferred()) {

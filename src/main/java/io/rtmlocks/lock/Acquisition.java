@@ -98,12 +98,12 @@ final class Acquisition {
                     .count();
         }
         if (added > 0 && session.usage.locks + added > context.limits.locksPerUserMax()) {
-            return Rejection.tooManyHeld(session, context.limits);
+            return Rejections.tooManyHeld(session, context.limits);
         }
         Lock crowded =
                 request.terms().isShared() ? find(lock -> Places.crowdsHolders(lock, session, context.limits)) : null;
         if (crowded != null) {
-            return Rejection.tooManyPlaces(crowded, context.limits);
+            return Rejections.tooManyPlaces(crowded, context.limits);
         }
         if (request.locksMax() == 0) {
             return null;
@@ -144,13 +144,13 @@ final class Acquisition {
                 .toList();
         for (Owner owner : owners) {
             if (owner.terms.isShared() != request.terms().isShared()) {
-                reject(owner.lock, Rejection.otherMode(owner));
+                reject(owner.lock, Rejections.otherMode(owner));
                 return;
             }
         }
         Lock notOwned = find(lock -> lock.grantOf(session) == null);
         if (notOwned != null) {
-            reject(notOwned, Rejection.partlyOwned(notOwned));
+            reject(notOwned, Rejections.partlyOwned(notOwned));
         } else {
             owners.forEach(owner -> owner.renew(request.terms(), context.requestId(), context));
             Reply reply = request.hasList()
@@ -190,19 +190,19 @@ final class Acquisition {
         Lock full = find(lock -> lock.queue.size() >= context.limits.waitersPerLockMax());
         Lock crowded = find(lock -> Places.crowdsQueue(lock, session, context.limits));
         if (Handover.isAskedBy(request, context)) {
-            reject(busy, Rejection.busy(busy));
+            reject(busy, Rejections.busy(busy));
         } else if (!TakeOver.isAllowed(busy, session, request.takeOver())) {
-            reject(busy, Rejection.notMovable(busy));
+            reject(busy, Rejections.notMovable(busy));
         } else if (request.takesOverAtOnce() && !context.holdsGrants) {
             return true;
         } else if (!request.waiting().retry()) {
-            reject(busy, Rejection.busy(busy));
+            reject(busy, Rejections.busy(busy));
         } else if (full != null) {
-            reject(full, Rejection.queueFull(full));
+            reject(full, Rejections.queueFull(full));
         } else if (session.usage.waiters + locks.size() > context.limits.waitersPerUserMax()) {
-            reject(busy, Rejection.tooManyWaits(busy, session));
+            reject(busy, Rejections.tooManyWaits(busy, session));
         } else if (crowded != null) {
-            reject(crowded, Rejection.tooManyPlacesInQueue(crowded, context.limits));
+            reject(crowded, Rejections.tooManyPlacesInQueue(crowded, context.limits));
         } else {
             return true;
         }

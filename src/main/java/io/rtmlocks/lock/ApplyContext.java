@@ -210,7 +210,7 @@ final class ApplyContext {
         if (callEnds != null) {
             callEnds.finish();
         }
-        journal.dropExcess(this);
+        journal.dropExcess(moment.utcMillis(), ledger.quota());
         callRecords.dropExcess(moment.monotonicMillis());
     }
 

@@ -20,7 +20,7 @@ final class Channel {
 
     final ChannelKey key;
     final Map<String, Lock> locks = new LinkedHashMap<>();
-    final Metadata metadata;
+    final ChannelStorage metadata;
     final Channels.Totals totals;
     /** How many waits each session has in the channel. Its order differs between replicas. */
     final Map<Session, Integer> waitCounts = new HashMap<>();
@@ -35,7 +35,7 @@ final class Channel {
     private @Nullable String countedUser;
     private Map<String, Metadata.Item> countedItems = Map.of();
 
-    Channel(ChannelKey key, long seq, long lastToken, Metadata metadata, Channels.Totals totals) {
+    Channel(ChannelKey key, long seq, long lastToken, ChannelStorage metadata, Channels.Totals totals) {
         this.key = key;
         this.seq = seq;
         this.lastToken = lastToken;
@@ -65,8 +65,8 @@ final class Channel {
     void recount() {
         StateLedger ledger = totals.ledger;
         if (countedItems != metadata.items()) {
-            metadata.items().forEach((name, item) -> ledger.add(item.revision().author(), item.bytes(name)));
-            countedItems.forEach((name, item) -> ledger.add(item.revision().author(), -item.bytes(name)));
+            metadata.items().forEach((name, item) -> ledger.add(item.revision().author(), StateBytes.item(name, item)));
+            countedItems.forEach((name, item) -> ledger.add(item.revision().author(), -StateBytes.item(name, item)));
             countedItems = metadata.items();
         }
         if (countedUser != null) {
@@ -175,7 +175,7 @@ final class Channel {
         for (Lock lock : shown) {
             List<LockView.WaiterView> queue =
                     withQueue ? lock.queue.views(LockView.QUEUE_SHOWN_MAX, isDeadlocked) : null;
-            views.add(LockView.of(lock, viewer, queue, nowMillis));
+            views.add(Views.lock(lock, viewer, queue, nowMillis));
         }
         return views;
     }
@@ -187,7 +187,7 @@ final class Channel {
     List<QueueView> queueViews(boolean withEmpty, long nowMillis) {
         return locks.values().stream()
                 .filter(lock -> withEmpty || lock.queue.size() > 0)
-                .map(lock -> QueueView.of(lock, QueueView.WAITERS_MAX, nowMillis))
+                .map(lock -> Views.queue(lock, QueueView.WAITERS_MAX, nowMillis))
                 .toList();
     }
 

@@ -82,7 +82,7 @@ final class Channels {
         }
         return channel == null
                 ? new Channel(
-                        key, highestEvictedSeq, highestEvictedToken, new Metadata(highestEvictedSeq, Map.of()), totals)
+                        key, highestEvictedSeq, highestEvictedToken, new ChannelStorage(highestEvictedSeq, Map.of()), totals)
                 : channel;
     }
 
@@ -144,7 +144,7 @@ final class Channels {
         }
         int excess = channel.locks.size() + newLocks.size() - context.limits.locksPerChannelMax();
         if (excess > 0 && !channel.removeUnused(excess, request, context)) {
-            return Rejection.tooManyLocks(channel, context.limits);
+            return Rejections.tooManyLocks(channel, context.limits);
         }
         for (Lock lock : newLocks) {
             lock.creator = context.knows(FormatVersion.STATE_BUDGET) ? creator.userId : StateLedger.NOBODY;

@@ -198,7 +198,7 @@ final class CommandHandler implements Command.Visitor {
 
     private void setLimits(TableLimits newLimits) {
         table.limits = newLimits.forVersion(table.version());
-        table.journal().configure(table.limits.journal(), context);
+        table.journal().configure(table.limits.journal(), context.index, context.moment.utcMillis());
         table.channels.evictExcessEmpty(newLimits);
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import static io.rtmlocks.lock.StateBytes.text;
-
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -42,23 +40,6 @@ public record Hold(
             boolean isCommitted,
             @Nullable Revocation revocation) {}
 
-    static Hold of(Owner owner, @Nullable End end) {
-        return new Hold(
-                owner.lock.channelKey(),
-                owner.lock.name(),
-                owner.session.userId,
-                startOf(owner),
-                owner.fencingToken,
-                owner.terms.isShared(),
-                owner.note(),
-                owner.terms.lease(),
-                end);
-    }
-
-    static Start startOf(Owner owner) {
-        return owner.holdStart == null ? new Start(owner.fencingToken, owner.sinceUtcMillis) : owner.holdStart;
-    }
-
     /** @return when the hold ended, or began if it lasts */
     public long changedUtcMillis() {
         return end == null ? start.utcMillis : end.utcMillis;
@@ -74,14 +55,14 @@ public record Hold(
         return start.utcMillis <= period.toUtcMillis() && (end == null || end.utcMillis >= period.fromUtcMillis());
     }
 
-    /** What all its texts take, see {@link StateBytes#text}. */
+    /** What all its texts take, see {@link TextBytes}. */
     public long textBytes() {
-        long bytes = text(channel.name()) + text(lockName) + text(userId) + text(note);
+        long bytes = TextBytes.of(channel.name()) + TextBytes.of(lockName) + TextBytes.of(userId) + TextBytes.of(note);
         if (lease != null) {
-            bytes += text(lease.id()) + text(lease.takenBy()) + text(lease.ref());
+            bytes += TextBytes.of(lease.id()) + TextBytes.of(lease.takenBy()) + TextBytes.of(lease.ref());
         }
         Revocation revocation = end == null ? null : end.revocation;
-        return revocation == null ? bytes : bytes + text(revocation.by()) + text(revocation.reason());
+        return revocation == null ? bytes : bytes + TextBytes.of(revocation.by()) + TextBytes.of(revocation.reason());
     }
 
     /** The start or the end of the hold, as the journal and webhooks report it. */

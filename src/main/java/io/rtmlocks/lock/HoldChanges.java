@@ -24,10 +24,10 @@ final class HoldChanges {
     void onGranted(Owner owner, @Nullable Owner former) {
         if (former == null) {
             if (context.journal.covers(owner.lock.channelKey())) {
-                changes.add(Hold.of(owner, null));
+                changes.add(Views.hold(owner, null));
             }
         } else if (context.knows(FormatVersion.JOURNAL)) {
-            owner.holdStart = Hold.startOf(former);
+            owner.holdStart = Views.holdStart(former);
             changes.removeIf(hold -> hold.end() != null
                     && hold.fencingToken() == former.fencingToken
                     && hold.channel().equals(former.lock.channelKey()));
@@ -39,7 +39,7 @@ final class HoldChanges {
 
     /** The lock does not stay with the owner. */
     void onEnded(Owner owner, LockEvent.Cause cause) {
-        changes.add(Hold.of(owner, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
+        changes.add(Views.hold(owner, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
     }
 
     /** The holds that these steps end are committed. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.function.LongConsumer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Journal {
     /** Beyond what the command has added. Lower bounds thus take effect over several commands, and none of them takes long. */
     private static final int DROPS_PER_COMMAND_MAX = 1_000;
 
-    private final StateLedger ledger;
+    private final LongConsumer onBytesChanged;
     private final Map<String, WebhookBacklog> backlogs = new TreeMap<>();
     private JournalEntries entries = new JournalEntries();
     private @Nullable JournalSettings settings;
@@ -75,8 +76,9 @@ public final class Journal {
         public static final Counts NONE = new Counts(0, 0, 0);
     }
 
-    Journal(StateLedger ledger) {
-        this.ledger = ledger;
+    /** @param onBytesChanged gets each change of {@link #bytes} */
+    Journal(LongConsumer onBytesChanged) {
+        this.onBytesChanged = onBytesChanged;
     }
 
     /** @return null while the table keeps no journal */
@@ -127,10 +129,10 @@ public final class Journal {
         return dropped;
     }
 
-    void configure(@Nullable JournalSettings next, ApplyContext context) {
+    void configure(@Nullable JournalSettings next, long index, long utcMillis) {
         settings = next;
         if (next == null) {
-            ledger.add(StateLedger.NOBODY, -bytes());
+            onBytesChanged.accept(-bytes());
             entries = new JournalEntries();
             coverages = List.of();
             dropped = last = Position.NONE;
@@ -141,9 +143,8 @@ public final class Journal {
         Map<Glob, Coverage> byPattern = new LinkedHashMap<>();
         coverages.forEach(coverage -> byPattern.put(coverage.pattern, coverage));
         byPattern.keySet().retainAll(next.channels());
-        long utcMillis = context.moment.utcMillis();
         next.channels()
-                .forEach(pattern -> byPattern.putIfAbsent(pattern, new Coverage(pattern, context.index, utcMillis)));
+                .forEach(pattern -> byPattern.putIfAbsent(pattern, new Coverage(pattern, index, utcMillis)));
         coverages = List.copyOf(byPattern.values());
         backlogs.keySet()
                 .retainAll(next.webhooks().stream()
@@ -185,7 +186,7 @@ public final class Journal {
 
     private void keep(JournalEntry entry) {
         entries.add(entry);
-        ledger.add(StateLedger.NOBODY, entry.bytes());
+        onBytesChanged.accept(entry.bytes());
     }
 
     void onDelivered(Command.WebhookDelivered command) {
@@ -212,26 +213,25 @@ public final class Journal {
         return null;
     }
 
-    boolean isOverBudget() {
-        StateQuota quota = ledger.quota();
+    boolean isOverBudget(@Nullable StateQuota quota) {
         return settings != null
                 && (bytes() > settings.bytesMax() || (quota != null && bytes() > quota.roomOfJournal()));
     }
 
     /** The last step of each command. */
-    void dropExcess(ApplyContext context) {
+    void dropExcess(long nowUtcMillis, @Nullable StateQuota quota) {
         if (settings == null) {
             return;
         }
 
-        long keptFromMillis = context.moment.utcMillis() - settings.keepMillis();
+        long keptFromMillis = nowUtcMillis - settings.keepMillis();
         for (int left = addedInCommand + DROPS_PER_COMMAND_MAX; left > 0; left--) {
             JournalEntry oldest = entries.oldest();
-            if (oldest == null || (!isOverBudget() && oldest.utcMillis() >= keptFromMillis)) {
+            if (oldest == null || (!isOverBudget(quota) && oldest.utcMillis() >= keptFromMillis)) {
                 break;
             }
             entries.removeOldest();
-            ledger.add(StateLedger.NOBODY, -oldest.bytes());
+            onBytesChanged.accept(-oldest.bytes());
             dropped = new Position(oldest.seq(), oldest.utcMillis());
             backlogs.values().forEach(backlog -> backlog.onDropped(oldest));
         }
@@ -251,16 +251,12 @@ public final class Journal {
                 backlogs.values().stream().map(each -> each.state(last.seq)).toList());
     }
 
-    void restore(Snapshot snapshot) {
-        State state = snapshot.header().journal();
-        if (state == null) {
-            return;
-        }
-        settings = Objects.requireNonNull(snapshot.header().limits().journal());
+    void restore(State state, JournalSettings storedSettings, List<JournalEntry> storedEntries) {
+        settings = storedSettings;
         coverages = state.coverages;
         last = state.last;
         dropped = state.dropped;
-        snapshot.journal().forEach(this::keep);
+        storedEntries.forEach(this::keep);
         Iterator<WebhookBacklog.State> states = state.backlogs.iterator();
         for (JournalSettings.Webhook webhook : settings.webhooks()) {
             backlogs.put(webhook.name(), new WebhookBacklog(webhook, states.next(), entries));

@@ -21,11 +21,13 @@ final class JournalEntries implements Iterable<JournalEntry> {
     /** The name under which a whole channel is in the index. No lock has it. */
     private static final String ALL_LOCKS = "";
 
-    private final Map<Snapshot.LockRef, EntryQueue> index = new HashMap<>();
+    private final Map<Key, EntryQueue> index = new HashMap<>();
     private @Nullable Link first;
     private @Nullable Link last;
     private int size;
     private long bytes;
+
+    private record Key(ChannelKey channel, String lockName) {}
 
     private static final class Link {
         private final JournalEntry entry;
@@ -51,7 +53,7 @@ final class JournalEntries implements Iterable<JournalEntry> {
 
     /** @param lockName empty for all locks of the channel */
     EntryQueue of(ChannelKey channel, String lockName) {
-        EntryQueue found = index.get(new Snapshot.LockRef(channel, lockName));
+        EntryQueue found = index.get(new Key(channel, lockName));
         return found == null ? new EntryQueue() : found;
     }
 
@@ -76,7 +78,7 @@ final class JournalEntries implements Iterable<JournalEntry> {
         last = first == null ? null : last;
         size--;
         bytes -= link.entry.bytes();
-        for (Snapshot.LockRef key : keysOf(link.entry)) {
+        for (Key key : keysOf(link.entry)) {
             EntryQueue queue = Objects.requireNonNull(index.get(key));
             if (queue.removeThrough(link.entry.seq()) && queue.size() == 0) {
                 index.remove(key);
@@ -84,10 +86,10 @@ final class JournalEntries implements Iterable<JournalEntry> {
         }
     }
 
-    private static List<Snapshot.LockRef> keysOf(JournalEntry entry) {
+    private static List<Key> keysOf(JournalEntry entry) {
         Hold hold = entry.hold();
         return List.of(
-                new Snapshot.LockRef(hold.channel(), ALL_LOCKS), new Snapshot.LockRef(hold.channel(), hold.lockName()));
+                new Key(hold.channel(), ALL_LOCKS), new Key(hold.channel(), hold.lockName()));
     }
 
     @Override

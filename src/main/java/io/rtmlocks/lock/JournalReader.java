@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.function.Supplier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -22,7 +23,7 @@ final class JournalReader {
     private static final long ORIGIN_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final Journal journal;
-    private final Channels channels;
+    private final Supplier<Stream<Hold>> lastingHolds;
     private final JournalQuery query;
     private final EntryQueue entries;
     private final List<Hold> found = new ArrayList<>();
@@ -30,9 +31,10 @@ final class JournalReader {
     private long seq;
     private long holdId;
 
-    JournalReader(Journal journal, Channels channels, JournalQuery query) {
+    /** @param lastingHolds gives the holds of the channel or lock in question that have not ended */
+    JournalReader(Journal journal, JournalQuery query, Supplier<Stream<Hold>> lastingHolds) {
         this.journal = journal;
-        this.channels = channels;
+        this.lastingHolds = lastingHolds;
         this.query = query;
         this.entries = journal.entries().of(query.channel(), query.lockName());
     }
@@ -111,7 +113,7 @@ final class JournalReader {
 
     /** @return whether holds are left */
     private boolean readLasting(JournalQuery.Period period) {
-        Iterator<Hold> lasting = lastingHolds()
+        Iterator<Hold> lasting = lastingHolds.get()
                 .filter(hold -> hold.start().id() > holdId && hold.overlaps(period))
                 .sorted(Comparator.comparingLong(hold -> hold.start().id()))
                 .iterator();
@@ -121,13 +123,5 @@ final class JournalReader {
             holdId = hold.start().id();
         }
         return lasting.hasNext();
-    }
-
-    private Stream<Hold> lastingHolds() {
-        Map<String, Lock> locks = channels.getOrNew(query.channel()).locks;
-        String lockName = query.lockName();
-        return (lockName.isEmpty() ? locks.values().stream() : Stream.ofNullable(locks.get(lockName)))
-                .flatMap(lock -> lock.owners.toList().stream())
-                .map(owner -> Hold.of(owner, null));
     }
 }

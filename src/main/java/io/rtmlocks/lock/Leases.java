@@ -51,7 +51,7 @@ final class Leases {
 
     private void commit(List<Owner> grants, Commit commit, Session caller) {
         Session holder = grants.get(0).session;
-        commit.apply(grants, caller, context);
+        Commits.apply(commit, grants, caller, context);
         // It had lost nothing before, and a lock that it has removed itself is not lost.
         holder.takePendingLosses();
         if (holder.ownedLocks.isEmpty() && context.keepsRecordOf(holder)) {
@@ -74,7 +74,7 @@ final class Leases {
             if (!LeaseTimes.canExtend(own, context)) {
                 String reason = "the lock '" + own.lock.name() + "' has a maximum hold time, and "
                         + (own.lock.limits.isFixed() ? "is not renewable" : "others are waiting for it");
-                context.reject(caller, Rejection.notAcquired(own.lock, Rejection.Cause.DEADLINE, reason));
+                context.reject(caller, Rejections.notAcquired(own.lock, Rejection.Cause.DEADLINE, reason));
                 return;
             }
         }

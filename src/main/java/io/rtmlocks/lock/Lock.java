@@ -394,7 +394,7 @@ final class Lock implements Deadline.Subject {
             LockEvent.Type type, @Nullable Owner changed, String publisher, FormerOwner former, ApplyContext context) {
         channel.seq = context.rules.nextSeq(channel.seq);
         context.effects.add(
-                new Effect.LockEventPublished(LockEvent.of(type, this, changed, publisher, former, context)));
+                new Effect.LockEventPublished(Views.event(type, this, changed, publisher, former, context)));
     }
 
     /** An owner went offline, came back or changed its note: subscribers of the queue see it. */

@@ -69,44 +69,6 @@ public record LockEvent(
         }
     }
 
-    /**
-     * The event for a lock that is in its new state already, under the present event number of its channel.
-     *
-     * @param changed the owner that came or left, null for none
-     */
-    static LockEvent of(
-            Type type,
-            Lock lock,
-            @Nullable Owner changed,
-            String publisher,
-            Lock.FormerOwner former,
-            ApplyContext context) {
-        Owner owner = lock.owner();
-        Owner described = changed == null ? owner : changed;
-        boolean changesList = changed != null && changed.terms.isShared() && changed.isShown;
-        long nowMillis = context.moment.monotonicMillis();
-        return new LockEvent(
-                type,
-                lock.channelKey(),
-                lock.name(),
-                owner == null ? "" : owner.session.userId,
-                lock.ttlSeconds,
-                changed == null ? 0 : changed.fencingToken,
-                publisher,
-                former.userId(),
-                former.cause(),
-                lock.channel().seq,
-                context.moment.utcMillis(),
-                described != null && described.terms.isShared(),
-                lock.owners.size(),
-                changesList ? LockView.OwnerView.listOf(lock.owners.firstOnes(), nowMillis) : List.of(),
-                type == Type.RELEASED ? context.revocation : null,
-                type == Type.SET ? lock.limits : null,
-                owner != null && owner.isKept() ? owner.expiresInMillis(nowMillis) : 0,
-                type == Type.ACQUIRED && changed != null ? changed.note() : "",
-                owner == null ? null : owner.terms.profile());
-    }
-
     @Override
     public EventKind kind() {
         return EventKind.LOCK;

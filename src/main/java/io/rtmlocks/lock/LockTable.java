@@ -73,7 +73,7 @@ public final class LockTable {
         this.deadlines = new Deadline.Queue(header.lastDeadlineSerial());
         this.ledger = new StateLedger(deadlines);
         this.channels = new Channels(ledger);
-        this.journal = new Journal(ledger);
+        this.journal = new Journal(change -> ledger.add(StateLedger.NOBODY, change));
         this.callRecords = new CallRecords(deadlines.clock, ledger);
         this.sessions = new Sessions(rules, deadlines.clock, ledger);
         this.openScans = new OpenScans(channels, sessions);
@@ -205,7 +205,7 @@ public final class LockTable {
      */
     public long nextTickMillis() {
         long dropMillis = Math.max(
-                journal.isOverBudget() ? lastMonotonicMillis : callRecords.nextDropMillis(),
+                journal.isOverBudget(ledger.quota()) ? lastMonotonicMillis : callRecords.nextDropMillis(),
                 lastMonotonicMillis + DROP_PERIOD_MILLIS);
         long dueMillis = deadlines.nextDueMillis();
         if (dueMillis == Long.MAX_VALUE) {
@@ -366,7 +366,7 @@ public final class LockTable {
      */
     public @Nullable QueueView queue(ChannelKey channelKey, String lockName, int waitersMax, long nowMillis) {
         Lock lock = channels.findLock(channelKey, lockName);
-        return lock == null ? null : QueueView.of(lock, waitersMax, nowMillis);
+        return lock == null ? null : Views.queue(lock, waitersMax, nowMillis);
     }
 
     /** @return the positions of the online waiters that asked for them */
@@ -382,7 +382,7 @@ public final class LockTable {
             return List.of();
         }
         Waiter next = lock.queue.firstOnline();
-        QueueView queue = QueueView.of(lock, QueueView.WAITERS_MAX, null);
+        QueueView queue = Views.queue(lock, QueueView.WAITERS_MAX, null);
         return lock.owners.firstOnes().stream()
                 .filter(owner -> owner.terms.withWaiters() && owner.session.online)
                 .map(owner -> new Effect.LockWanted(

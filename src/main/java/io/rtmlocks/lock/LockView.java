@@ -33,26 +33,6 @@ public record LockView(
     /** How many waiters {@code queue} shows at most. */
     static final int QUEUE_SHOWN_MAX = 100;
 
-    /**
-     * @param viewer the session that sees the view, null for an operator
-     * @param nowMillis the monotonic time, null to leave out countdowns
-     */
-    static LockView of(
-            Lock lock, @Nullable Session viewer, @Nullable List<WaiterView> queue, @Nullable Long nowMillis) {
-        Owner owner = lock.owner();
-        boolean isShared = owner != null && owner.terms.isShared();
-        return new LockView(
-                lock.name(),
-                owner == null ? OwnerView.NONE : OwnerView.of(owner, true, nowMillis),
-                lock.ttlSeconds,
-                lock.queue.size(),
-                queue,
-                lock.limits,
-                owner == null || nowMillis == null ? 0 : owner.leftMillis(nowMillis),
-                isShared ? lock.owners.size() : 0,
-                isShared ? OwnerView.listOf(lock, viewer, nowMillis) : List.of());
-    }
-
     /** The view after this time, if nothing happens but that its countdowns run. */
     public LockView after(long millis) {
         if (endsInMillis == 0 && owner.expiresInMillis == 0 && holders.isEmpty()) {
@@ -118,28 +98,6 @@ public record LockView(
 
         public static final OwnerView NONE = new OwnerView("", 0, false, 0, 0, "", 0, null);
 
-        /** @param nowMillis the monotonic time, null to leave out countdowns */
-        private static OwnerView of(Owner owner, boolean withProfile, @Nullable Long nowMillis) {
-            return new OwnerView(
-                    owner.session.userId,
-                    owner.sinceUtcMillis,
-                    owner.isOnline(),
-                    owner.fencingToken,
-                    nowMillis == null ? 0 : owner.expiresInMillis(nowMillis),
-                    owner.note(),
-                    nowMillis == null ? 0 : owner.leftMillis(nowMillis),
-                    withProfile ? owner.terms.profile() : null);
-        }
-
-        private static List<OwnerView> listOf(Lock lock, @Nullable Session viewer, @Nullable Long nowMillis) {
-            List<Owner> holders = lock.owners.firstOnes();
-            Owner own = viewer == null ? null : lock.grantOf(viewer);
-            if (own != null && !own.isShown) {
-                holders.add(own);
-            }
-            return listOf(holders, nowMillis);
-        }
-
         private OwnerView after(long millis) {
             return new OwnerView(
                     userId,
@@ -150,12 +108,6 @@ public record LockView(
                     note,
                     countDown(endsInMillis, millis),
                     profile);
-        }
-
-        static List<OwnerView> listOf(List<Owner> holders, @Nullable Long nowMillis) {
-            return IntStream.range(0, holders.size())
-                    .mapToObj(i -> of(holders.get(i), i < Profile.LISTED_MAX, nowMillis))
-                    .toList();
         }
 
         @Override

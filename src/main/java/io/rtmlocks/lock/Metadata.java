@@ -9,13 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The storage of one channel: strings by key, each with a revision, and a major revision for the whole (protocol.md
- * §6).
- *
- * <p>Every write that changes something increments the major revision and gives it to the items it wrote. So revisions
- * never repeat, even for a key that was removed. A write takes effect as a whole or not at all.
- */
+/** The items of a channel's storage, the changes that requests make to them, and the limits of both (protocol.md §6). */
 public final class Metadata {
 
     /** Writes without a check of the revision. */
@@ -26,31 +20,10 @@ public final class Metadata {
 
     private static final int KEY_LENGTH_MAX = 32;
 
-    private static final int ITEM_OUTPUT_BYTES = 400;
-
-    /** A value goes to several gateways, and is copied several times on each way: to encode it, to send it, and to make it a frame. */
-    private static final int OUTPUT_COPIES = 16;
-
     /** The reply and every event carry all items, and a short item takes ten times its size there. This bounds them. */
-    private static final int KEYS_MAX = 500;
+    static final int KEYS_MAX = 500;
 
-    private long majorRevision;
-    private Map<String, Item> items;
-
-    Metadata(long majorRevision, Map<String, Item> items) {
-
-        this.majorRevision = majorRevision;
-        this.items = items;
-    }
-
-    long majorRevision() {
-        return majorRevision;
-    }
-
-    /** The items, in the order in which their keys were first written; unmodifiable, and never changed later. */
-    Map<String, Item> items() {
-        return items;
-    }
+    private Metadata() {}
 
     /**
      * Rejects, before a command is sent to the shard, a write that no state of the storage could accept: one that {@link #checkKeys}
@@ -107,83 +80,11 @@ public final class Metadata {
         return null;
     }
 
-    /** Writes or removes items. The caller has checked the rights, the keys and the lock guard. */
-    Reply write(Request.WriteMetadata request, String author, long utcMillis, int bytesMax) {
-        Map<String, Item> newItems = request.items() == null ? Map.of() : new LinkedHashMap<>(items);
-        Map<String, Revision> newRevisions = new LinkedHashMap<>();
-        List<Change> changes = request.items() == null ? List.of() : request.items();
-        Revision revision = new Revision(majorRevision + 1, utcMillis, author);
-        for (Change change : changes) {
-            if (request.operation() == Operation.REMOVE_METADATA) {
-                newItems.remove(change.key);
-            } else {
-                newItems.put(change.key, new Item(change.value, revision));
-                newRevisions.put(change.key, revision);
-            }
-        }
-        Rejection outdated = checkRevisions(request, changes);
-        Rejection rejection = outdated == null ? checkSize(newItems, bytesMax) : outdated;
-        if (rejection != null) {
-            return Reply.Rejected.of(request, rejection);
-        }
-        if (!newRevisions.isEmpty() || newItems.size() < items.size()) {
-            majorRevision++;
-            items = Collections.unmodifiableMap(newItems);
-        }
-        return new Reply.MetadataWritten(
-                request.channel(), items.size(), majorRevision, Collections.unmodifiableMap(newRevisions));
-    }
-
-    private @Nullable Rejection checkRevisions(Request.WriteMetadata request, List<Change> changes) {
-        boolean isMajorOutdated = request.majorRevision() == CREATE_ONLY
-                ? !items.isEmpty()
-                : request.majorRevision() != ANY_REVISION && request.majorRevision() != majorRevision;
-        if (isMajorOutdated) {
-            String reason = "the channel's metadata has revision " + majorRevision + ", not " + request.majorRevision();
-            return Rejection.of(Rejection.Kind.OUTDATED_REVISION, reason);
-        }
-        for (Change change : changes) {
-            Item item = items.get(change.key);
-            if (item == null && request.operation() == Operation.UPDATE_METADATA) {
-                String reason = "there is no key '" + change.key + "' to update";
-                return change.rejection(Rejection.Kind.OUTDATED_REVISION, Rejection.Cause.NO_SUCH_KEY, reason);
-            }
-            long current = item == null ? CREATE_ONLY : item.revision.revision;
-            if (change.revision != ANY_REVISION && change.revision != current) {
-                String reason = "the key '" + change.key + "' has revision " + current + ", not " + change.revision;
-                return change.rejection(Rejection.Kind.OUTDATED_REVISION, null, reason);
-            }
-        }
-        return null;
-    }
-
-    /** A storage that is over a limit, because the limit was lowered, accepts every write that does not make it larger. */
-    private @Nullable Rejection checkSize(Map<String, Item> newItems, int bytesMax) {
-        if (newItems.size() > KEYS_MAX && newItems.size() > items.size()) {
-            return tooManyKeys(newItems.size());
-        }
-        long bytes = bytes(newItems);
-        return bytes > bytesMax && bytes > bytes(items) ? tooLarge(bytes, bytesMax) : null;
-    }
-
     private static boolean isLegalKey(String key) {
         return !key.isEmpty() && key.length() <= KEY_LENGTH_MAX && key.chars().allMatch(c -> c >= ' ' && c <= '~');
     }
 
-    /** Roughly the heap that all items take on their way to clients. */
-    long outputBytes() {
-        return items.values().stream()
-                .mapToLong(item -> ITEM_OUTPUT_BYTES + (long) OUTPUT_COPIES * item.value.length())
-                .sum();
-    }
-
-    private static long bytes(Map<String, Item> items) {
-        return items.entrySet().stream()
-                .mapToLong(entry -> bytes(entry.getKey(), entry.getValue().value))
-                .sum();
-    }
-
-    private static long bytes(String key, String value) {
+    static long bytes(String key, String value) {
         return key.length() + utf8Length(value);
     }
 
@@ -197,12 +98,12 @@ public final class Metadata {
         return bytes;
     }
 
-    private static Rejection tooManyKeys(int keys) {
+    static Rejection tooManyKeys(int keys) {
         String reason = "the channel's metadata would have " + keys + " keys, but the limit is " + KEYS_MAX;
         return Rejection.of(Rejection.Kind.METADATA_TOO_LARGE, reason);
     }
 
-    private static Rejection tooLarge(long bytes, int bytesMax) {
+    static Rejection tooLarge(long bytes, int bytesMax) {
         String reason =
                 "the channel's metadata would have " + bytes + " bytes, but limits.metadataBytes allows " + bytesMax;
         return Rejection.of(Rejection.Kind.METADATA_TOO_LARGE, reason);
@@ -215,7 +116,7 @@ public final class Metadata {
      * @param revision {@link #ANY_REVISION}, {@link #CREATE_ONLY}, or the revision that the item must have
      */
     public record Change(String key, String value, long revision) {
-        private Rejection rejection(Rejection.Kind kind, Rejection.@Nullable Cause cause, String reason) {
+        Rejection rejection(Rejection.Kind kind, Rejection.@Nullable Cause cause, String reason) {
             return new Rejection(kind, reason, new Rejection.Detail(cause, null, key));
         }
     }
@@ -230,10 +131,6 @@ public final class Metadata {
 
     /** One stored item. */
     public record Item(String value, Revision revision) implements Described {
-        long bytes(String key) {
-            return StateBytes.item(key, value, revision.author);
-        }
-
         Item skipRevisions(long count) {
             return new Item(value, new Revision(revision.revision + count, revision.updatedUtcMillis, revision.author));
         }

@@ -82,7 +82,7 @@ public final class OperatorView {
             Owner owner = lock.owner();
             return new LockSummary(
                     lock.channelKey(),
-                    LockView.of(lock, null, null, nowMillis),
+                    Views.lock(lock, null, null, nowMillis),
                     owner == null ? "" : takerOf(owner.terms));
         }
 
@@ -326,7 +326,7 @@ public final class OperatorView {
         return lock == null
                 ? List.of()
                 : lock.owners.firstOnes().stream()
-                        .map(owner -> Hold.of(owner, null))
+                        .map(owner -> Views.hold(owner, null))
                         .toList();
     }
 

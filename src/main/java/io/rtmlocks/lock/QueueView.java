@@ -22,17 +22,6 @@ public record QueueView(
     /** The most waiters, and the most owners, that subscribers see. */
     public static final int WAITERS_MAX = 20;
 
-    /** @param nowMillis the monotonic time, null to leave out the owners */
-    static QueueView of(Lock lock, int waitersMax, @Nullable Long nowMillis) {
-        List<Owner> owners = nowMillis == null ? List.of() : lock.owners.firstOnes();
-        return new QueueView(
-                lock.channelKey(),
-                lock.name(),
-                lock.queue.size(),
-                lock.queue.views(waitersMax, waiter -> false),
-                LockView.OwnerView.listOf(owners.subList(0, Math.min(owners.size(), WAITERS_MAX)), nowMillis));
-    }
-
     @Override
     public EventKind kind() {
         return EventKind.QUEUE;
@@ -65,20 +54,6 @@ public record QueueView(
             int waiters,
             long expectedWaitMillis)
             implements Described {
-
-        static WaiterPosition of(Waiter waiter, Lock lock, int position) {
-            Session session = waiter.session;
-            return new WaiterPosition(
-                    session.gateway,
-                    session.id,
-                    session.epoch,
-                    waiter.requestId,
-                    lock.channelKey(),
-                    lock.name(),
-                    position,
-                    lock.queue.size(),
-                    0);
-        }
 
         public WaiterPosition withExpectedWait(long millis) {
             return new WaiterPosition(

@@ -116,7 +116,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         return new Rejection(kind, reason, null);
     }
 
-    private static Rejection of(Kind kind, Cause cause, String reason) {
+    static Rejection of(Kind kind, Cause cause, String reason) {
         return new Rejection(kind, reason, new Detail(cause, null, null));
     }
 
@@ -132,10 +132,6 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
     static Rejection noSuchLock(String name) {
         return of(Kind.NO_SUCH_LOCK, "there is no lock '" + name + "' in the channel");
-    }
-
-    static Rejection removedBy(Session session) {
-        return of(Kind.NO_SUCH_LOCK, Cause.REMOVED, "the lock was removed by '" + session.userId + "'");
     }
 
     static Rejection forbidden() {
@@ -196,154 +192,10 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
                 "the shard has reached its channel limit (limits.channelsPerShard)");
     }
 
-    static Rejection tooManyLocks(Channel channel, TableLimits limits) {
-        String reason = "the channel has " + channel.locks.size() + " locks, and limits.locksPerChannel allows "
-                + limits.locksPerChannelMax() + ": remove one first";
-        return of(Kind.FAILED, Cause.TOO_MANY_LOCKS, reason);
-    }
-
-    static Rejection tooManyHeld(Session session, TableLimits limits) {
-        String reason = "your sessions own " + session.usage.locks + " locks, and limits.locksPerUser allows "
-                + limits.locksPerUserMax() + ": release some first";
-        return of(Kind.FAILED, Cause.TOO_MANY_HELD, reason);
-    }
-
-    static Rejection tooManyPlaces(Lock lock, TableLimits limits) {
-        String reason = "your sessions share or wait for the lock '" + lock.name() + "' " + limits.placesPerUserMax()
-                + " times or more (limits.placesPerUser), and its other places are for other users";
-        return of(Kind.FAILED, Cause.TOO_MANY_PLACES, reason);
-    }
-
     static Rejection tooManyInChannel(long locksMax, int others) {
         String reason = "your login token allows " + locksMax
                 + " locks in this channel at a time, and your sessions already own or are waiting for " + others
                 + " others: release some first";
         return of(Kind.FAILED, Cause.TOO_MANY_IN_CHANNEL, reason);
-    }
-
-    // Rejections that name the present owner of a lock
-
-    static Rejection busy(Lock lock) {
-        String reason = lock.owner() == null && lock.queue.isEmpty()
-                ? "the node has restarted, and a client from before the restart may still hold the lock"
-                : ownerText(lock);
-        return notAcquired(lock, Cause.BUSY, reason);
-    }
-
-    /** @param lock one that the session does not own */
-    static Rejection partlyOwned(Lock lock) {
-        String reason =
-                "you own some of these locks, but not this one: release them first, or request only the ones you do not own";
-        return notAcquired(lock, Cause.PARTLY_OWNED, reason);
-    }
-
-    /** @param own the grant that the session has */
-    static Rejection otherMode(Owner own) {
-        String mode = own.terms.isShared() ? "shared" : "exclusive";
-        return notAcquired(own.lock, Cause.OTHER_MODE, "you own the lock in '" + mode + "' mode: release it first");
-    }
-
-    static Rejection notCommittable(Owner shared) {
-        return notAcquired(shared.lock, Cause.OTHER_MODE, "only a lock in 'exclusive' mode can be committed");
-    }
-
-    static Rejection notWaiting(Lock lock) {
-        return notAcquired(lock, Cause.NOT_WAITING, "you are not waiting for this lock");
-    }
-
-    static Rejection notPromotable(Lock lock) {
-        return notAcquired(
-                lock,
-                Cause.OTHER_MODE,
-                "only a request that is waiting for a single lock in 'exclusive' mode can take it over");
-    }
-
-    static Rejection notMovable(Lock lock) {
-        String reason =
-                "you can only move a lock that another session of yours owns alone, and that nobody is taking over";
-        return notAcquired(lock, Cause.BUSY, reason);
-    }
-
-    static Rejection laterGrant(Lock lock) {
-        return notOwner(
-                lock, "'acquireId' refers to an earlier request, and you have acquired the lock again since then");
-    }
-
-    /** @param userId the user to whom the owner wants to release the lock */
-    static Rejection noHeir(Lock lock, String userId) {
-        String reason = "you still own the lock: '" + userId
-                + "' is offline, is not waiting for it, or is waiting for several locks";
-        return notAcquired(lock, Cause.NOT_WAITING, reason);
-    }
-
-    static Rejection queueFull(Lock lock) {
-        String reason = ownerText(lock) + " and its queue is full: " + lock.queue.size()
-                + " waiters, the most that limits.waitersPerLock allows";
-        return notAcquired(lock, Cause.QUEUE_FULL, reason);
-    }
-
-    static Rejection tooManyWaits(Lock lock, Session session) {
-        String reason = ownerText(lock) + ", and your sessions are already waiting for " + session.usage.waiters
-                + " locks, the most that limits.waitersPerUser allows";
-        return notAcquired(lock, Cause.TOO_MANY_WAITS, reason);
-    }
-
-    static Rejection tooManyPlacesInQueue(Lock lock, TableLimits limits) {
-        String reason = ownerText(lock) + ", and your sessions have " + limits.placesPerUserMax()
-                + " or more places in its queue (limits.placesPerUser): the rest are for other users";
-        return notAcquired(lock, Cause.TOO_MANY_PLACES, reason);
-    }
-
-    static Rejection notAcquired(Lock lock, Cause cause, String reason) {
-        return new Rejection(Kind.NOT_ACQUIRED, reason, detailOf(lock, cause));
-    }
-
-    static Rejection notOwner(Lock lock, Session session) {
-        Owner owner = lock.owner();
-        if (owner == null) {
-            return notOwner(lock, "nobody owns the lock");
-        }
-        if (owner.isKeptFor(session.userId)) {
-            return notOwner(lock, "none of your sessions holds the lock; it is already being kept for you");
-        }
-        boolean isOfSameUser = owner.session.userId.equals(session.userId) && !owner.isKept();
-        return notOwner(lock, isOfSameUser ? "another session of yours owns the lock" : ownerText(lock));
-    }
-
-    /** @param userId the user who should lose the lock, null for any */
-    static Rejection nothingToRevoke(Lock lock, @Nullable String userId) {
-        return notOwner(
-                lock, lock.owner() == null ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
-    }
-
-    static Rejection notOwner(Lock lock, String reason) {
-        return new Rejection(Kind.NOT_OWNER, reason, detailOf(lock, null));
-    }
-
-    static String ownerText(Lock lock) {
-        Owner owner = lock.owner();
-        if (owner == null) {
-            Waiter next = lock.queue.firstOnline();
-            return next == null
-                    ? "the lock is free"
-                    : "'" + next.session.userId + "' is waiting for this lock together with other locks";
-        }
-        if (owner.isKept()) {
-            return owner.isKeptFor(owner.session.userId)
-                    ? "the lock is kept for '" + owner.session.userId + "'"
-                    : "'" + owner.session.userId
-                            + "' has released the lock, but its minimum hold time has not passed yet";
-        }
-        int others = lock.owners.size() - 1;
-        return "the lock is owned by '" + owner.session.userId + "'" + (others == 0 ? "" : " and " + others + " more");
-    }
-
-    private static Detail detailOf(Lock lock, @Nullable Cause cause) {
-        Owner owner = lock.owner();
-        CurrentOwner current = owner == null
-                ? new CurrentOwner("", 0, lock.queue.size(), null)
-                : new CurrentOwner(
-                        owner.session.userId, owner.sinceUtcMillis, lock.queue.size(), owner.terms.profile());
-        return new Detail(cause, current, null);
     }
 }

@@ -13,13 +13,13 @@ final class Releases {
         Owner own = lock.owners.releasedBy(session, request);
         Waiter heir = request.to().isEmpty() ? null : lock.owners.heir(request.to(), lock);
         if (own == null) {
-            context.reject(session, Rejection.notOwner(lock, session));
+            context.reject(session, Rejections.notOwner(lock, session));
         } else if (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken) {
             context.reject(session, otherToken(own, request.fencingToken()));
         } else if (isOutdated(request, session, own)) {
-            context.reject(session, Rejection.laterGrant(lock));
+            context.reject(session, Rejections.laterGrant(lock));
         } else if (heir == null && !request.to().isEmpty()) {
-            context.reject(session, Rejection.noHeir(lock, request.to()));
+            context.reject(session, Rejections.noHeir(lock, request.to()));
         } else {
             context.reply(session, new Reply.Released(lock.channelKey(), lock.name()));
             lock.endOwnership(own, heir, causeOf(request, own, context), session.userId, context);
@@ -27,7 +27,7 @@ final class Releases {
     }
 
     private static Rejection otherToken(Owner own, long fencingToken) {
-        return Rejection.notOwner(
+        return Rejections.notOwner(
                 own.lock, "you own the lock with token " + own.fencingToken + ", not " + fencingToken);
     }
 
@@ -40,13 +40,13 @@ final class Releases {
             if (own == null || (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken)) {
                 Rejection rejection = lock == null
                         ? Rejection.noSuchLock(name)
-                        : own == null ? Rejection.notOwner(lock, session) : otherToken(own, request.fencingToken());
+                        : own == null ? Rejections.notOwner(lock, session) : otherToken(own, request.fencingToken());
                 context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }
             grants.add(own);
         }
-        request.commit().apply(grants, session, context);
+        Commits.apply(request.commit(), grants, session, context);
     }
 
     /** Takes the lock from all its owners, or from those with the user that the request names. */
@@ -54,7 +54,7 @@ final class Releases {
         List<Owner> revoked = lock.owners.toList();
         revoked.removeIf(owner -> request.owner() != null && !request.owner().equals(owner.session.userId));
         if (revoked.isEmpty()) {
-            context.reject(session, Rejection.nothingToRevoke(lock, request.owner()));
+            context.reject(session, Rejections.nothingToRevoke(lock, request.owner()));
         } else {
             Revocation revocation = request.revocation();
             context.revocation =

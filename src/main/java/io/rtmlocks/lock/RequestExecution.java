@@ -30,7 +30,7 @@ final class RequestExecution {
         }
         if (request instanceof JournalQuery query) {
             context.reply(
-                    session, new JournalReader(context.journal, channels, query).read(context.moment.utcMillis()));
+                    session, new JournalReader(context.journal, query, () -> lastingHolds(query)).read(context.moment.utcMillis()));
             return;
         }
         switch (request.operation()) {
@@ -104,7 +104,7 @@ final class RequestExecution {
         withLock(request, lock -> {
             Waiter waiter = session.waiterFor(lock);
             if (waiter == null) {
-                context.reject(session, Rejection.notWaiting(lock));
+                context.reject(session, Rejections.notWaiting(lock));
             } else {
                 waiter.setMessage(request.message());
                 context.reply(session, new Reply.Asked(request.channel(), request.lockName()));
@@ -124,11 +124,11 @@ final class RequestExecution {
             Waiter waiter = waiterMeant(lock, request.acquireId());
             Request.TakeOverTerms takeOver = request.takeOver();
             if (waiter == null) {
-                context.reject(session, Rejection.notWaiting(lock));
+                context.reject(session, Rejections.notWaiting(lock));
             } else if (takeOver != null && (waiter.hasList || waiter.terms.isShared())) {
-                context.reject(session, Rejection.notPromotable(lock));
+                context.reject(session, Rejections.notPromotable(lock));
             } else if (!TakeOver.isAllowed(lock, session, takeOver)) {
-                context.reject(session, Rejection.notMovable(lock));
+                context.reject(session, Rejections.notMovable(lock));
             } else {
                 context.reply(session, new Reply.WaitChanged(request.channel(), request.lockName()));
                 if (takeOver == null) {
@@ -171,7 +171,7 @@ final class RequestExecution {
             if (own == null || Releases.isOutdated(request, session, own)) {
                 Rejection rejection = lock == null
                         ? Rejection.noSuchLock(name)
-                        : own == null ? Rejection.notOwner(lock, session) : Rejection.laterGrant(lock);
+                        : own == null ? Rejections.notOwner(lock, session) : Rejections.laterGrant(lock);
                 context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }
@@ -189,7 +189,7 @@ final class RequestExecution {
     private void removeLock(Request.RemoveLock request) {
         withLock(request, lock -> {
             if (request.onlyIfFree() && (lock.owner() != null || context.holdsGrants)) {
-                context.reject(session, Rejection.busy(lock));
+                context.reject(session, Rejections.busy(lock));
             } else {
                 lock.remove(
                         session,
@@ -233,7 +233,7 @@ final class RequestExecution {
     }
 
     private void getMetadata(Request.GetMetadata request) {
-        Metadata metadata = channels.getOrNew(request.channel()).metadata;
+        ChannelStorage metadata = channels.getOrNew(request.channel()).metadata;
         Map<String, Metadata.Item> items = metadata.items();
         context.reply(
                 session, new Reply.MetadataItems(request.channel(), items.size(), metadata.majorRevision(), items));
@@ -264,5 +264,13 @@ final class RequestExecution {
                 owner.subscriptionChanged(isSubscribed, context);
             }
         }
+    }
+
+    private Stream<Hold> lastingHolds(JournalQuery query) {
+        Map<String, Lock> locks = channels.getOrNew(query.channel()).locks;
+        String lockName = query.lockName();
+        return (lockName.isEmpty() ? locks.values().stream() : Stream.ofNullable(locks.get(lockName)))
+                .flatMap(lock -> lock.owners.toList().stream())
+                .map(owner -> Views.hold(owner, null));
     }
 }

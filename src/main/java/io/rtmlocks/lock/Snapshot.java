@@ -254,7 +254,7 @@ public record Snapshot(
     }
 
     static ChannelState stateOf(Channel channel) {
-        Metadata metadata = channel.metadata;
+        ChannelStorage metadata = channel.metadata;
         List<LockState> locks = map(channel.locks.values(), Snapshot::stateOf);
         return new ChannelState(
                 channel.key,

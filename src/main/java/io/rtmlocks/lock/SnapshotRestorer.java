@@ -21,7 +21,11 @@ final class SnapshotRestorer {
         snapshot.channels().forEach(restorer::restoreChannel);
         snapshot.sessions().forEach(restorer::restoreOrder);
         restorer.table.skipped.restore(snapshot.header().skipped(), restorer.table.deadlines);
-        restorer.table.journal().restore(snapshot);
+        Journal.State journal = snapshot.header().journal();
+        if (journal != null) {
+            JournalSettings settings = Objects.requireNonNull(snapshot.header().limits().journal());
+            restorer.table.journal().restore(journal, settings, snapshot.journal());
+        }
         snapshot.callRecords().forEach(restorer.table.callRecords()::restore);
         return restorer.table;
     }
@@ -43,7 +47,7 @@ final class SnapshotRestorer {
     }
 
     private void restoreChannel(Snapshot.ChannelState state) {
-        Metadata metadata = new Metadata(state.majorRevision(), state.items());
+        ChannelStorage metadata = new ChannelStorage(state.majorRevision(), state.items());
         Channel channel = new Channel(state.key(), state.seq(), state.lastToken(), metadata, table.channels.totals);
         channel.removedToken = state.removedToken();
         state.locks().forEach(lock -> channel.add(restoreLock(channel, lock)));

@@ -13,6 +13,8 @@ final class StateAdmission {
     /** So many sessions are enough to remove what a user has, or to read. */
     static final int SESSIONS_AT_SHARE_MAX = 64;
 
+    private static final int SESSIONS_DIVISOR = 8;
+
     private StateAdmission() {}
 
     /** @return why the table has no room for the request, null if it has */
@@ -31,7 +33,12 @@ final class StateAdmission {
         StateQuota quota = ledger.quota();
         return quota == null
                 || !((ledger.isAtShare(userId) && sessions.countOf(userId) >= SESSIONS_AT_SHARE_MAX)
-                        || (ledger.isFull() && sessions.all().size() >= quota.sessionsWhenFullMax()));
+                        || (ledger.isFull() && sessions.all().size() >= sessionsWhenFullMax(quota)));
+    }
+
+    /** Up to so many sessions, a full table takes new ones: they may come to remove something. */
+    private static long sessionsWhenFullMax(StateQuota quota) {
+        return Math.max(SESSIONS_AT_SHARE_MAX, quota.shardShareBytes() / SESSIONS_DIVISOR / StateBytes.SESSION);
     }
 
     private static boolean adds(Request request, Session session, Channels channels) {
@@ -72,16 +79,16 @@ final class StateAdmission {
     }
 
     private static boolean isLonger(String text, String former) {
-        return StateBytes.text(text) > StateBytes.text(former);
+        return TextBytes.of(text) > TextBytes.of(former);
     }
 
     private static boolean addsStorage(Request.WriteMetadata request, Session session, Channels channels) {
-        Metadata storage = channels.getOrNew(request.channel()).metadata;
+        ChannelStorage storage = channels.getOrNew(request.channel()).metadata;
         long growth = 0;
         for (Metadata.Change change : request.items() == null ? List.<Metadata.Change>of() : request.items()) {
             Metadata.Item former = storage.items().get(change.key());
             growth += StateBytes.item(change.key(), change.value(), request.authorFor(session.userId));
-            growth -= former == null ? 0 : former.bytes(change.key());
+            growth -= former == null ? 0 : StateBytes.item(change.key(), former);
         }
         return growth > 0;
     }

@@ -29,25 +29,7 @@ public final class StateBytes {
     private static final int OBJECT = 80;
     private static final int NUMBER = 24;
 
-    /** The string itself, two snapshots, the commands since each of them, and part of a snapshot that is being written. */
-    private static final int LATIN_CHAR = 5;
-
-    /** One character beyond Latin-1 doubles a string, and makes each of its encoded characters up to three bytes long. */
-    private static final int WIDE_CHAR = 14;
-
-    private static final char LATIN_MAX = 0xFF;
-
     private StateBytes() {}
-
-    /** The characters of a text, without the object that holds them. */
-    public static long text(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) > LATIN_MAX) {
-                return (long) WIDE_CHAR * text.length();
-            }
-        }
-        return (long) LATIN_CHAR * text.length();
-    }
 
     /** Any value, by the fields that it describes. */
     public static long of(Described value) {
@@ -65,38 +47,38 @@ public final class StateBytes {
             return growthOf(Metadata.changesOf(request));
         }
         int locks = Math.max(1, request.lockNames().size());
-        return request.operation().needsSpace() ? locks * (LOCK + WAITER + locks * text(request.lockName())) : 0;
+        return request.operation().needsSpace() ? locks * (LOCK + WAITER + locks * TextBytes.of(request.lockName())) : 0;
     }
 
     private static long growthOf(List<Metadata.Change> changes) {
         return changes.stream()
                 .mapToLong(change -> ITEM
-                        + (long) LATIN_CHAR
+                        + (long) TextBytes.LATIN_CHAR
                                 * (change.key().length() + change.value().length()))
                 .sum();
     }
 
     static long account(String userId) {
-        return ACCOUNT + text(userId);
+        return ACCOUNT + TextBytes.of(userId);
     }
 
     static long channel(ChannelKey key) {
-        return CHANNEL + text(key.name());
+        return CHANNEL + TextBytes.of(key.name());
     }
 
     static long of(Lock lock) {
-        return LOCK + text(lock.name()) + text(lock.creator);
+        return LOCK + TextBytes.of(lock.name()) + TextBytes.of(lock.creator);
     }
 
     static long of(Session session) {
-        return SESSION + text(session.id) + text(session.userId);
+        return SESSION + TextBytes.of(session.id) + TextBytes.of(session.userId);
     }
 
     static long of(Owner owner) {
         return OWNER
-                + text(owner.session.id)
-                + text(owner.lock.channelKey().name())
-                + text(owner.lock.name())
+                + TextBytes.of(owner.session.id)
+                + TextBytes.of(owner.lock.channelKey().name())
+                + TextBytes.of(owner.lock.name())
                 + of(owner.terms)
                 + of(owner.acquireReply);
     }
@@ -108,10 +90,10 @@ public final class StateBytes {
 
     /** A snapshot has the whole waiter, with its list of locks, in each of their queues. */
     static long of(Waiter waiter) {
-        long bytes = WAITER + text(waiter.session.id) + optional(waiter.message) + of(waiter.terms);
+        long bytes = WAITER + TextBytes.of(waiter.session.id) + optional(waiter.message) + of(waiter.terms);
         if (waiter.hasList) {
             bytes += waiter.locks.stream()
-                    .mapToLong(lock -> Integer.BYTES + text(lock.name()))
+                    .mapToLong(lock -> Integer.BYTES + TextBytes.of(lock.name()))
                     .sum();
         }
         return bytes * waiter.locks.size();
@@ -128,7 +110,7 @@ public final class StateBytes {
     }
 
     static long of(CallRecord record) {
-        long bytes = CALL_RECORD + text(record.id()) + text(record.userId());
+        long bytes = CALL_RECORD + TextBytes.of(record.id()) + TextBytes.of(record.userId());
         if (record.outcome() instanceof CallOutcome.Refused refused) {
             Rejection.Detail detail = refused.rejection().detail();
             return bytes
@@ -147,7 +129,7 @@ public final class StateBytes {
 
     /** What {@link CallRecords} needs for each user. */
     static long callAccount(String userId) {
-        return 2 * ACCOUNT + text(userId);
+        return 2 * ACCOUNT + TextBytes.of(userId);
     }
 
     static long of(TakeOver takeOver) {
@@ -158,23 +140,27 @@ public final class StateBytes {
         return OBJECT + optional(remainder.userId);
     }
 
+    static long item(String key, Metadata.Item item) {
+        return item(key, item.value(), item.revision().author());
+    }
+
     static long item(String key, String value, String author) {
-        return ITEM + text(key) + text(value) + text(author);
+        return ITEM + TextBytes.of(key) + TextBytes.of(value) + TextBytes.of(author);
     }
 
     /** Grants and releases are nearly all replies, and need no look at their fields. */
     static long cachedReply(Reply reply, String lockName) {
-        long bytes = CACHED_REPLY + text(reply.channel().name()) + text(lockName);
+        long bytes = CACHED_REPLY + TextBytes.of(reply.channel().name()) + TextBytes.of(lockName);
         if (reply instanceof Reply.Granted granted) {
             boolean isPlain =
                     granted.mode() == Mode.EXCLUSIVE && granted.keptMillis() == 0 && granted.endsInMillis() == 0;
-            return bytes + text(granted.owner()) + (isPlain ? 0 : 2 * OBJECT);
+            return bytes + TextBytes.of(granted.owner()) + (isPlain ? 0 : 2 * OBJECT);
         }
         return reply instanceof Reply.Released ? bytes : bytes + of(reply);
     }
 
     private static long optional(@Nullable String text) {
-        return text == null || text.isEmpty() ? 0 : STRING + text(text);
+        return text == null || text.isEmpty() ? 0 : STRING + TextBytes.of(text);
     }
 
     private static final class FieldSizes implements Described.FieldWriter {
@@ -187,7 +173,7 @@ public final class StateBytes {
 
         @Override
         public FieldSizes text(String name, String value) {
-            return add(STRING + StateBytes.text(value));
+            return add(STRING + TextBytes.of(value));
         }
 
         @Override

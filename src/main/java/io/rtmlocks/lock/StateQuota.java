@@ -29,7 +29,6 @@ public record StateQuota(
     public static final int JOURNAL_DIVISOR = 4;
 
     private static final int EMPTY_CHANNELS_DIVISOR = 16;
-    private static final int SESSIONS_DIVISOR = 8;
 
     /** A quota that a table of an earlier format understands as well. */
     public StateQuota(
@@ -47,10 +46,5 @@ public record StateQuota(
 
     long emptyChannelBytesMax() {
         return shardShareBytes / EMPTY_CHANNELS_DIVISOR;
-    }
-
-    /** Up to so many sessions, a full table takes new ones: they may come to remove something. */
-    long sessionsWhenFullMax() {
-        return Math.max(StateAdmission.SESSIONS_AT_SHARE_MAX, shardShareBytes / SESSIONS_DIVISOR / StateBytes.SESSION);
     }
 }

@@ -97,7 +97,7 @@ final class WaitQueue implements Iterable<Waiter> {
         for (Waiter waiter : waiters) {
             position++;
             if (waiter.withPosition && waiter.session.online) {
-                positions.add(QueueView.WaiterPosition.of(waiter, lock, position));
+                positions.add(Views.position(waiter, lock, position));
             }
         }
         return positions;

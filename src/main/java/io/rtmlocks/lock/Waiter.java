@@ -132,7 +132,7 @@ final class Waiter {
 
     private void reportPosition(Lock lock, int position, ApplyContext context) {
         if (withPosition) {
-            context.effects.add(new Effect.PositionReported(QueueView.WaiterPosition.of(this, lock, position)));
+            context.effects.add(new Effect.PositionReported(Views.position(this, lock, position)));
         }
         lock.queueChanged(context);
     }
@@ -242,7 +242,7 @@ final class Waiter {
     void reject(Rejection.Cause cause, String reason, ApplyContext context) {
         leaveQueues(context);
         Lock busy = busyLock();
-        context.reply(this, rejected(busy, Rejection.notAcquired(busy, cause, reason)));
+        context.reply(this, rejected(busy, Rejections.notAcquired(busy, cause, reason)));
         queuesChanged(context);
     }
 
@@ -260,7 +260,7 @@ final class Waiter {
     /** Ends the wait because a session removed one of its locks. The others may have room for those behind it. */
     void rejectForRemoval(Lock removed, Session remover, ApplyContext context) {
         leaveQueues(context);
-        context.reply(this, rejected(removed, Rejection.removedBy(remover)));
+        context.reply(this, rejected(removed, Rejections.removedBy(remover)));
         for (Lock each : locks) {
             if (each != removed) {
                 each.queueChanged(context);
@@ -298,7 +298,7 @@ final class Waiter {
     Deadline.Action timeoutAction() {
         return new Deadline.Action(
                 lock,
-                context -> reject(Rejection.Cause.TIMEOUT, "timed out, " + Rejection.ownerText(busyLock()), context));
+                context -> reject(Rejection.Cause.TIMEOUT, "timed out, " + Rejections.ownerText(busyLock()), context));
     }
 
     Deadline.Action offlineTimeoutAction() {

@@ -47,7 +47,7 @@ final class OracleBudget {
         long replaced = changes.stream()
                 .map(Metadata.Change::key)
                 .filter(items::containsKey)
-                .mapToLong(key -> items.get(key).bytes(key))
+                .mapToLong(key -> StateBytes.item(key, items.get(key)))
                 .sum();
         return added > replaced;
     }

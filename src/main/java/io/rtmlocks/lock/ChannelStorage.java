@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.lock.Metadata.Change;
+import io.rtmlocks.lock.Metadata.Item;
+import io.rtmlocks.lock.Metadata.Revision;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The storage of one channel: strings by key, each with a revision, and a major revision for the whole (protocol.md §6).
+ *
+ * <p>Every write that changes something increments the major revision and gives it to the items it wrote. So revisions never repeat, even
+ * for a key that was removed. A write takes effect as a whole or not at all.
+ */
+final class ChannelStorage {
+
+    private static final int ITEM_OUTPUT_BYTES = 400;
+
+    /** A value goes to several gateways, and is copied several times on each way: to encode it, to send it, and to make it a frame. */
+    private static final int OUTPUT_COPIES = 16;
+
+    private long majorRevision;
+    private Map<String, Item> items;
+
+    ChannelStorage(long majorRevision, Map<String, Item> items) {
+        this.majorRevision = majorRevision;
+        this.items = items;
+    }
+
+    long majorRevision() {
+        return majorRevision;
+    }
+
+    /** The items, in the order in which their keys were first written; unmodifiable, and never changed later. */
+    Map<String, Item> items() {
+        return items;
+    }
+
+    /** Writes or removes items. The caller has checked the rights, the keys and the lock guard. */
+    Reply write(Request.WriteMetadata request, String author, long utcMillis, int bytesMax) {
+        Map<String, Item> newItems = request.items() == null ? Map.of() : new LinkedHashMap<>(items);
+        Map<String, Revision> newRevisions = new LinkedHashMap<>();
+        List<Change> changes = request.items() == null ? List.of() : request.items();
+        Revision revision = new Revision(majorRevision + 1, utcMillis, author);
+        for (Change change : changes) {
+            if (request.operation() == Operation.REMOVE_METADATA) {
+                newItems.remove(change.key());
+            } else {
+                newItems.put(change.key(), new Item(change.value(), revision));
+                newRevisions.put(change.key(), revision);
+            }
+        }
+        Rejection outdated = checkRevisions(request, changes);
+        Rejection rejection = outdated == null ? checkSize(newItems, bytesMax) : outdated;
+        if (rejection != null) {
+            return Reply.Rejected.of(request, rejection);
+        }
+        if (!newRevisions.isEmpty() || newItems.size() < items.size()) {
+            majorRevision++;
+            items = Collections.unmodifiableMap(newItems);
+        }
+        return new Reply.MetadataWritten(
+                request.channel(), items.size(), majorRevision, Collections.unmodifiableMap(newRevisions));
+    }
+
+    private @Nullable Rejection checkRevisions(Request.WriteMetadata request, List<Change> changes) {
+        boolean isMajorOutdated = request.majorRevision() == Metadata.CREATE_ONLY
+                ? !items.isEmpty()
+                : request.majorRevision() != Metadata.ANY_REVISION && request.majorRevision() != majorRevision;
+        if (isMajorOutdated) {
+            String reason = "the channel's metadata has revision " + majorRevision + ", not " + request.majorRevision();
+            return Rejection.of(Rejection.Kind.OUTDATED_REVISION, reason);
+        }
+        for (Change change : changes) {
+            Item item = items.get(change.key());
+            if (item == null && request.operation() == Operation.UPDATE_METADATA) {
+                String reason = "there is no key '" + change.key() + "' to update";
+                return change.rejection(Rejection.Kind.OUTDATED_REVISION, Rejection.Cause.NO_SUCH_KEY, reason);
+            }
+            long current = item == null ? Metadata.CREATE_ONLY : item.revision().revision();
+            if (change.revision() != Metadata.ANY_REVISION && change.revision() != current) {
+                String reason = "the key '" + change.key() + "' has revision " + current + ", not " + change.revision();
+                return change.rejection(Rejection.Kind.OUTDATED_REVISION, null, reason);
+            }
+        }
+        return null;
+    }
+
+    /** A storage that is over a limit, because the limit was lowered, accepts every write that does not make it larger. */
+    private @Nullable Rejection checkSize(Map<String, Item> newItems, int bytesMax) {
+        if (newItems.size() > Metadata.KEYS_MAX && newItems.size() > items.size()) {
+            return Metadata.tooManyKeys(newItems.size());
+        }
+        long bytes = bytes(newItems);
+        return bytes > bytesMax && bytes > bytes(items) ? Metadata.tooLarge(bytes, bytesMax) : null;
+    }
+
+    /** Roughly the heap that all items take on their way to clients. */
+    long outputBytes() {
+        return items.values().stream()
+                .mapToLong(item -> ITEM_OUTPUT_BYTES + (long) OUTPUT_COPIES * item.value().length())
+                .sum();
+    }
+
+    private static long bytes(Map<String, Item> items) {
+        return items.entrySet().stream()
+                .mapToLong(entry -> Metadata.bytes(entry.getKey(), entry.getValue().value()))
+                .sum();
+    }
+}

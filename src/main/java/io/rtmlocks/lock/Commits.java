@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import java.util.List;
+
+/** Applies a {@link Commit} to the grants of a session or of a lease. */
+final class Commits {
+
+    private Commits() {}
+
+    /**
+     * The effects are those of the write, followed by those of a release or a removal of each lock.
+     *
+     * @param grants of one session in one channel. Its user is the author
+     * @param caller gets the reply
+     */
+    static void apply(Commit commit, List<Owner> grants, Session caller, ApplyContext context) {
+        Session author = grants.get(0).session;
+        Channel channel = grants.get(0).lock.channel();
+        Owner shared =
+                grants.stream().filter(own -> own.terms.isShared()).findFirst().orElse(null);
+        Rejection illegalKey = Metadata.checkKeys(commit.items());
+        if (shared != null) {
+            context.reply(
+                    caller,
+                    new Reply.Rejected(
+                            Operation.COMMIT_LOCK, channel.key, shared.lock.name(), Rejections.notCommittable(shared)));
+        } else if (illegalKey != null) {
+            context.reject(caller, illegalKey);
+        } else if (channel.write(commit.toWrite(channel.key), author.userId, caller, context)) {
+            context.holds().commit(() -> grants.forEach(own -> end(own, commit.removes(), context)));
+        }
+    }
+
+    private static void end(Owner own, boolean removes, ApplyContext context) {
+        if (removes) {
+            own.lock.remove(own.session, () -> {}, context);
+        } else {
+            own.lock.endOwnership(own, null, LockEvent.Cause.RELEASED, own.session.userId, context);
+        }
+    }
+}
