@@ -2,9 +2,9 @@
 package io.rtmlocks.admin;
 
 import io.rtmlocks.config.ConfigKey;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Revocation;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.shard.LeaderWebhooks;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.RequestFrame;

@@ -10,7 +10,7 @@ import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers.UserSessions;
 import io.rtmlocks.lock.OperatorView;
-import io.rtmlocks.lock.Search;
+import io.rtmlocks.lock.model.Search;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -2,10 +2,10 @@
 package io.rtmlocks.api;
 
 import io.rtmlocks.auth.Authenticator.Access;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
-import io.rtmlocks.lock.Revocation;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CallFields;
 import io.rtmlocks.wire.ErrorCode;

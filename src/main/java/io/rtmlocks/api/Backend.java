@@ -2,8 +2,8 @@
 package io.rtmlocks.api;
 
 import io.rtmlocks.auth.Authenticator.Access;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ public interface Backend extends SignOutService {
      * Sends a request to its shard, if the allowance admits it, and repeats it after a change of leader.
      *
      * @param access of the user who pays for it
-     * @param userId the user of its session, see {@link io.rtmlocks.lock.Call}
+     * @param userId the user of its session, see {@link io.rtmlocks.lock.model.Call}
      *
      * @return the reply of the shard, which may be a rejection
      */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
-import io.rtmlocks.lock.Caller;
+import io.rtmlocks.lock.model.Caller;
 
 /**
- * Names one attempt of a request, see {@link io.rtmlocks.lock.Call}.
+ * Names one attempt of a request, see {@link io.rtmlocks.lock.model.Call}.
  *
  * @param hasKey whether the backend can repeat the request
  * @param format15RequestId takes the place of the caller's request id while the shard has that format

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
-import io.rtmlocks.lock.Call;
-import io.rtmlocks.lock.Caller;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.wire.CallFields;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

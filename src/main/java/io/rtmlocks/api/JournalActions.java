@@ -4,9 +4,9 @@ package io.rtmlocks.api;
 import static java.net.HttpURLConnection.HTTP_GONE;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.JournalPage;
-import io.rtmlocks.lock.JournalQuery;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.JournalPage;
+import io.rtmlocks.lock.model.JournalQuery;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;

@@ -2,11 +2,11 @@
 package io.rtmlocks.api;
 
 import io.rtmlocks.auth.Rights;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Commit;
-import io.rtmlocks.lock.Lease;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CallFields;
 import io.rtmlocks.wire.ErrorCode;

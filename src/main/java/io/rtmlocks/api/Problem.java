@@ -13,10 +13,10 @@ import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.rtmlocks.lock.Described;
-import io.rtmlocks.lock.Rejection;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.ErrorCode;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

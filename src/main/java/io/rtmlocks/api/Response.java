@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
-import io.rtmlocks.lock.Described;
+import io.rtmlocks.lock.model.Described;
 import java.net.HttpURLConnection;
 import org.jspecify.annotations.Nullable;
 

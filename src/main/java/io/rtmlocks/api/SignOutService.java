@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
-import io.rtmlocks.lock.Revocation;
+import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.version.Since;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.lock.Commit;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.Since;
 import java.util.ArrayList;
 import java.util.List;

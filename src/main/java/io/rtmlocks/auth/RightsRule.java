@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.lock.Glob;
+import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.wire.LockPath;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,9 +2,9 @@
 package io.rtmlocks.auth;
 
 import io.rtmlocks.auth.Authenticator.Access;
-import io.rtmlocks.lock.Revocation;
-import io.rtmlocks.lock.UserBlock;
-import io.rtmlocks.lock.UserBlock.RefusedTokens;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.UserBlock;
+import io.rtmlocks.lock.model.UserBlock.RefusedTokens;
 import io.rtmlocks.wire.ErrorCode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.rtmlocks.budget;
 
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.config.AuthSettings;
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.Operation;
 
 /**
  * What operations cost an {@link Allowance} or a {@link JunkShare}. The unit is the work for a release, some tens of microseconds

@@ -2,7 +2,7 @@
 package io.rtmlocks.budget;
 
 import io.rtmlocks.config.Config.GatewayLimits;
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.Operation;
 import java.util.function.LongSupplier;
 
 /** The rate limits of one session: one for acquires, and one for all other lock operations. Confined to one thread. */

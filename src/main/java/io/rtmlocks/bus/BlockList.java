@@ -2,7 +2,7 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
-import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.version.Since;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.Effect;
 import java.util.List;
 
 /**

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the address of the node
  * @param streams how far the streams with the gateways of the receiving node are: a gateway that lacks a message starts a new stream
  * @param version the {@link io.rtmlocks.version.FormatVersion} of the shard: it takes no command that is newer
- * @param blocksDigest see {@link io.rtmlocks.lock.UserBlocks#digest}
+ * @param blocksDigest see {@link io.rtmlocks.lock.model.UserBlocks#digest}
  * @param isDiskFull whether the leader refuses requests that add something, for lack of disk space
  * @param isStateFull whether the table refuses them, because it has used up its quota
  */

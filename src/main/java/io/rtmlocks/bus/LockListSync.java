@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockView;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

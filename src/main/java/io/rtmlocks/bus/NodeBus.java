@@ -3,7 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

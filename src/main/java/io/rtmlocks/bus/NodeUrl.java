@@ -2,7 +2,7 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-import io.rtmlocks.lock.Described;
+import io.rtmlocks.lock.model.Described;
 
 /**
  * A node announces the URL at which clients reach it. It repeats that to every node, soon after the nodes change and seldom otherwise.

@@ -2,7 +2,7 @@
 package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Config;
-import io.rtmlocks.gateway.DemoNodes;
+import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.node.PortDiagnosis;
 import io.rtmlocks.ops.BlockedLoopWatchdog;

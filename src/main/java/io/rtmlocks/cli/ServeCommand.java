@@ -4,7 +4,7 @@ package io.rtmlocks.cli;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.config.ResolvedSettings;
-import io.rtmlocks.gateway.DemoNodes;
+import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.node.ProcessLimits;
 import io.rtmlocks.telemetry.LogEvent;
 import java.nio.file.Path;

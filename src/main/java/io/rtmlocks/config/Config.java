@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
-import io.rtmlocks.lock.TableLimits;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.outbound.OutboundSettings;
 import io.rtmlocks.tls.Credentials;
 import io.rtmlocks.tls.UnusablePemException;

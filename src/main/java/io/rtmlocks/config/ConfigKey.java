@@ -18,8 +18,8 @@ import static io.rtmlocks.config.ValueRule.milliseconds;
 import static io.rtmlocks.config.ValueRule.oneOf;
 import static io.rtmlocks.config.ValueRule.seconds;
 
-import io.rtmlocks.lock.TableLimits;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.Times;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,9 +2,9 @@
 package io.rtmlocks.config;
 
 import io.rtmlocks.auth.TokenAlgorithm;
-import io.rtmlocks.lock.Glob;
-import io.rtmlocks.lock.JournalSettings;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.outbound.OutboundSettings;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;

@@ -7,7 +7,7 @@ import static io.rtmlocks.config.ValueRule.PORT_MAX;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.Config.SessionSettings;
 import io.rtmlocks.config.Config.TlsFiles;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.tls.Credentials;
 import io.rtmlocks.tls.UnusablePemException;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@
 package io.rtmlocks.config;
 
 import io.rtmlocks.config.ResolvedSettings.Value;
-import io.rtmlocks.lock.Glob;
-import io.rtmlocks.lock.Hold;
-import io.rtmlocks.lock.JournalSettings;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.outbound.HttpUrl;
 import io.rtmlocks.outbound.OutboundSettings;
 import io.rtmlocks.text.TextFile;

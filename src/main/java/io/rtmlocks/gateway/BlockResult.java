@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.lock.model.UserBlock;
 import org.jspecify.annotations.Nullable;
 
 /**

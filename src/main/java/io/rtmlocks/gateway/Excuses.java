@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.gateway.PendingRequests.PendingRequest;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Demand;
-import io.rtmlocks.lock.GrantRef;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Demand;
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,13 @@ import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.fanout.Subscriptions;
+import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.ClientRefusalLog;
+import io.rtmlocks.gateway.upstream.RequestTimeouts;
+import io.rtmlocks.gateway.upstream.ShardCalls;
+import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.time.TimerWheel;
 
 /**

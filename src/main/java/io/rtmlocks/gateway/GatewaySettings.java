@@ -2,7 +2,8 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.config.Config;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.gateway.fanout.FanOutLimits;
+import io.rtmlocks.lock.model.Times;
 import java.util.List;
 
 /**

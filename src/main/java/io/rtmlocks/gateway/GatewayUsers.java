@@ -2,8 +2,9 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.SignOut;
-import io.rtmlocks.lock.Revocation;
-import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.UserBlock;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

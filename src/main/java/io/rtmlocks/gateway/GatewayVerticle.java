@@ -11,11 +11,24 @@ import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.fanout.ChannelFeeds;
+import io.rtmlocks.gateway.fanout.SubscriptionLimits;
+import io.rtmlocks.gateway.fanout.Subscriptions;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.session.NodeSessions;
+import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.ClientServer;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.NodeLimits;
 import io.rtmlocks.gateway.socket.SocketMeters;
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.gateway.upstream.RequestTimeouts;
+import io.rtmlocks.gateway.upstream.ShardCalls;
+import io.rtmlocks.gateway.upstream.ShardHealth;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.gateway.web.DemoNodes;
+import io.rtmlocks.gateway.web.StaticFiles;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
@@ -197,7 +210,8 @@ public final class GatewayVerticle extends VerticleBase {
                 timers);
         Presence presence = new Presence(sessions, subscriptions, shardSender, timers, shared.settings);
         SignOuts signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
-        RequestTimeouts timeouts = new RequestTimeouts(shardSender, shared.settings.deliveryTimeoutMs(), shared.settings.replyTimeoutMs());
+        RequestTimeouts timeouts =
+                new RequestTimeouts(shardSender, shared.settings.deliveryTimeoutMs(), shared.settings.replyTimeoutMs());
         return new Gateway(
                 shared.settings,
                 (userId, token) ->

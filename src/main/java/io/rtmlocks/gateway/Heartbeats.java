@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.FrameDelivery;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import java.util.HashMap;

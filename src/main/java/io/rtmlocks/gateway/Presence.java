@@ -3,11 +3,15 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
-import io.rtmlocks.gateway.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.fanout.Subscriptions;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.ClientSocket.Closure;
-import io.rtmlocks.lock.Revocation;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.gateway.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.ClientSocket;
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.wire.CloseCode;
 
 /** Handles what the shards report about the presence of this gateway's sessions: in which epoch they know them, and where. */

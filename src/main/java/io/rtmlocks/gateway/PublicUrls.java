@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
+import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.ArrayList;
 import java.util.Collections;

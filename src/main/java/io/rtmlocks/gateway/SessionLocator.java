@@ -3,9 +3,14 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.SessionTakeover;
-import io.rtmlocks.gateway.SessionRegistry.Claims;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.session.SessionLogins;
+import io.rtmlocks.gateway.session.SessionRegistry;
+import io.rtmlocks.gateway.session.SessionRegistry.Claims;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.time.TimerWheel;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

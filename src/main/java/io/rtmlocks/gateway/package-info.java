@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The sessions, requests and subscriptions of the clients that are connected to this node. */
+/** Handles the logins, requests and presence of the clients at this node, and joins the parts in its sub-packages. */
 @NullMarked
 package io.rtmlocks.gateway;
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.Journal;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Mode;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.UserBlocks;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,9 @@
 package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.OperatorView.LockSummary;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Search;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;

@@ -9,6 +9,7 @@ import io.rtmlocks.lock.Snapshot.LockRef;
 import io.rtmlocks.lock.Snapshot.LockState;
 import io.rtmlocks.lock.Snapshot.OwnerState;
 import io.rtmlocks.lock.Snapshot.SessionState;
+import io.rtmlocks.lock.model.Metadata;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

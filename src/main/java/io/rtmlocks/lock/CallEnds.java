@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.CallOutcome;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.CallOutcome;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.StateQuota;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

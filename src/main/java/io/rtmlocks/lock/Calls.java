@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.CallOutcome;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import org.jspecify.annotations.Nullable;
 
 /**

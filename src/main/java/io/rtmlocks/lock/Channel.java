@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.QueueView;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StorageEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.lock.Metadata.Change;
-import io.rtmlocks.lock.Metadata.Item;
-import io.rtmlocks.lock.Metadata.Revision;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Metadata.Change;
+import io.rtmlocks.lock.model.Metadata.Item;
+import io.rtmlocks.lock.model.Metadata.Revision;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,13 +107,15 @@ final class ChannelStorage {
     /** Roughly the heap that all items take on their way to clients. */
     long outputBytes() {
         return items.values().stream()
-                .mapToLong(item -> ITEM_OUTPUT_BYTES + (long) OUTPUT_COPIES * item.value().length())
+                .mapToLong(item ->
+                        ITEM_OUTPUT_BYTES + (long) OUTPUT_COPIES * item.value().length())
                 .sum();
     }
 
     private static long bytes(Map<String, Item> items) {
         return items.entrySet().stream()
-                .mapToLong(entry -> Metadata.bytes(entry.getKey(), entry.getValue().value()))
+                .mapToLong(
+                        entry -> Metadata.bytes(entry.getKey(), entry.getValue().value()))
                 .sum();
     }
 }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import java.util.Iterator;
 import java.util.List;
@@ -82,7 +87,11 @@ final class Channels {
         }
         return channel == null
                 ? new Channel(
-                        key, highestEvictedSeq, highestEvictedToken, new ChannelStorage(highestEvictedSeq, Map.of()), totals)
+                        key,
+                        highestEvictedSeq,
+                        highestEvictedToken,
+                        new ChannelStorage(highestEvictedSeq, Map.of()),
+                        totals)
                 : channel;
     }
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
 import java.util.List;
 
 /** Applies a {@link Commit} to the grants of a session or of a lease. */

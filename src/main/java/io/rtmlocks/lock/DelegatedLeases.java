@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Lease;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

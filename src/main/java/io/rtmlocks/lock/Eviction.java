@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;

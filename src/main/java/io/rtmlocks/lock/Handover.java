@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.version.FormatVersion;
 
 /**

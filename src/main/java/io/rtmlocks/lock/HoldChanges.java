@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;

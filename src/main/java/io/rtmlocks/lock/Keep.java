@@ -3,6 +3,8 @@ package io.rtmlocks.lock;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.LockEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

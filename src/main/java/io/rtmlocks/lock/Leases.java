@@ -3,6 +3,15 @@ package io.rtmlocks.lock;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rtmlocks.lock.model.CallOutcome;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.Journal;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Demand;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.QueueView;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.lock.model.UserBlocks;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Iterator;

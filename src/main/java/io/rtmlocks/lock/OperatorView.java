@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.EntryQueue;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Search;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;

@@ -3,6 +3,14 @@ package io.rtmlocks.lock;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.version.FormatVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

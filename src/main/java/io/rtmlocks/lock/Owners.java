@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.lock.Rejection.Cause;
-import io.rtmlocks.lock.Rejection.CurrentOwner;
-import io.rtmlocks.lock.Rejection.Detail;
-import io.rtmlocks.lock.Rejection.Kind;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Rejection.Cause;
+import io.rtmlocks.lock.model.Rejection.CurrentOwner;
+import io.rtmlocks.lock.model.Rejection.Detail;
+import io.rtmlocks.lock.model.Rejection.Kind;
+import io.rtmlocks.lock.model.TableLimits;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Rejection}s that describe the state of the table, such as the present owner of a lock. */

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Mode;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;

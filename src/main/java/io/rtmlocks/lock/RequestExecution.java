@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.JournalReader;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.JournalQuery;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -30,7 +39,9 @@ final class RequestExecution {
         }
         if (request instanceof JournalQuery query) {
             context.reply(
-                    session, new JournalReader(context.journal, query, () -> lastingHolds(query)).read(context.moment.utcMillis()));
+                    session,
+                    new JournalReader(context.journal, query, () -> lastingHolds(query))
+                            .read(context.moment.utcMillis()));
             return;
         }
         switch (request.operation()) {

@@ -3,6 +3,10 @@ package io.rtmlocks.lock;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StampedReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

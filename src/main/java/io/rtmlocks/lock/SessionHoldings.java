@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Demand;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Request;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+
 /**
  * What a table does in place of a command that throws, see {@link SkippedCommands}. No lock, wait, item or session changes.
  *

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,6 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.Journal;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.version.Since;
 import java.util.ArrayList;
 import java.util.List;

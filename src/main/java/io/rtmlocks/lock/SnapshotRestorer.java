@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.Journal;
+import io.rtmlocks.lock.model.JournalSettings;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -23,7 +25,8 @@ final class SnapshotRestorer {
         restorer.table.skipped.restore(snapshot.header().skipped(), restorer.table.deadlines);
         Journal.State journal = snapshot.header().journal();
         if (journal != null) {
-            JournalSettings settings = Objects.requireNonNull(snapshot.header().limits().journal());
+            JournalSettings settings =
+                    Objects.requireNonNull(snapshot.header().limits().journal());
             restorer.table.journal().restore(journal, settings, snapshot.journal());
         }
         snapshot.callRecords().forEach(restorer.table.callRecords()::restore);

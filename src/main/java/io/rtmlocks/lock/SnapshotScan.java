@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.ChannelKey;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.model.TextBytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.CallOutcome;
+import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Mode;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.TextBytes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +61,9 @@ public final class StateBytes {
             return growthOf(Metadata.changesOf(request));
         }
         int locks = Math.max(1, request.lockNames().size());
-        return request.operation().needsSpace() ? locks * (LOCK + WAITER + locks * TextBytes.of(request.lockName())) : 0;
+        return request.operation().needsSpace()
+                ? locks * (LOCK + WAITER + locks * TextBytes.of(request.lockName()))
+                : 0;
     }
 
     private static long growthOf(List<Metadata.Change> changes) {

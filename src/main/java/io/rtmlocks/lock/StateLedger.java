@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.StateQuota;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -3,6 +3,9 @@ package io.rtmlocks.lock;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

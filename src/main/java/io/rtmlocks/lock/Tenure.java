@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Lease;
+
 /**
  * On what the grant of an {@link Owner} rests.
  *

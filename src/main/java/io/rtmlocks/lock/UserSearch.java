@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Search;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.lock.LockView.OwnerView;
-import io.rtmlocks.lock.QueueView.WaiterPosition;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.LockView.OwnerView;
+import io.rtmlocks.lock.model.Profile;
+import io.rtmlocks.lock.model.QueueView;
+import io.rtmlocks.lock.model.QueueView.WaiterPosition;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -32,33 +37,33 @@ final class Views {
                 isShared ? ownersSeenBy(lock, viewer, nowMillis) : List.of());
     }
 
-        /** @param nowMillis the monotonic time, null to leave out countdowns */
-        private static OwnerView owner(Owner owner, boolean withProfile, @Nullable Long nowMillis) {
-            return new OwnerView(
-                    owner.session.userId,
-                    owner.sinceUtcMillis,
-                    owner.isOnline(),
-                    owner.fencingToken,
-                    nowMillis == null ? 0 : owner.expiresInMillis(nowMillis),
-                    owner.note(),
-                    nowMillis == null ? 0 : owner.leftMillis(nowMillis),
-                    withProfile ? owner.terms.profile() : null);
-        }
+    /** @param nowMillis the monotonic time, null to leave out countdowns */
+    private static OwnerView owner(Owner owner, boolean withProfile, @Nullable Long nowMillis) {
+        return new OwnerView(
+                owner.session.userId,
+                owner.sinceUtcMillis,
+                owner.isOnline(),
+                owner.fencingToken,
+                nowMillis == null ? 0 : owner.expiresInMillis(nowMillis),
+                owner.note(),
+                nowMillis == null ? 0 : owner.leftMillis(nowMillis),
+                withProfile ? owner.terms.profile() : null);
+    }
 
-        private static List<OwnerView> ownersSeenBy(Lock lock, @Nullable Session viewer, @Nullable Long nowMillis) {
-            List<Owner> holders = lock.owners.firstOnes();
-            Owner own = viewer == null ? null : lock.grantOf(viewer);
-            if (own != null && !own.isShown) {
-                holders.add(own);
-            }
-            return owners(holders, nowMillis);
+    private static List<OwnerView> ownersSeenBy(Lock lock, @Nullable Session viewer, @Nullable Long nowMillis) {
+        List<Owner> holders = lock.owners.firstOnes();
+        Owner own = viewer == null ? null : lock.grantOf(viewer);
+        if (own != null && !own.isShown) {
+            holders.add(own);
         }
+        return owners(holders, nowMillis);
+    }
 
-        static List<OwnerView> owners(List<Owner> holders, @Nullable Long nowMillis) {
-            return IntStream.range(0, holders.size())
-                    .mapToObj(i -> owner(holders.get(i), i < Profile.LISTED_MAX, nowMillis))
-                    .toList();
-        }
+    static List<OwnerView> owners(List<Owner> holders, @Nullable Long nowMillis) {
+        return IntStream.range(0, holders.size())
+                .mapToObj(i -> owner(holders.get(i), i < Profile.LISTED_MAX, nowMillis))
+                .toList();
+    }
 
     /** @param nowMillis the monotonic time, null to leave out the owners */
     static QueueView queue(Lock lock, int waitersMax, @Nullable Long nowMillis) {
@@ -71,19 +76,19 @@ final class Views {
                 owners(owners.subList(0, Math.min(owners.size(), QueueView.WAITERS_MAX)), nowMillis));
     }
 
-        static WaiterPosition position(Waiter waiter, Lock lock, int position) {
-            Session session = waiter.session;
-            return new WaiterPosition(
-                    session.gateway,
-                    session.id,
-                    session.epoch,
-                    waiter.requestId,
-                    lock.channelKey(),
-                    lock.name(),
-                    position,
-                    lock.queue.size(),
-                    0);
-        }
+    static WaiterPosition position(Waiter waiter, Lock lock, int position) {
+        Session session = waiter.session;
+        return new WaiterPosition(
+                session.gateway,
+                session.id,
+                session.epoch,
+                waiter.requestId,
+                lock.channelKey(),
+                lock.name(),
+                position,
+                lock.queue.size(),
+                0);
+    }
 
     /**
      * The event for a lock that is in its new state already, under the present event number of its channel.

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Profile;
+import io.rtmlocks.lock.model.QueueView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

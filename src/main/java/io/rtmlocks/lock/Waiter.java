@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.SnapshotScan;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.log.ShardLogEntry.Proposal;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.ShardContents;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
-import io.rtmlocks.lock.Lease;
-import io.rtmlocks.lock.Request;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.BootClock;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.time.ShardClock;
 
 /**

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.SnapshotScan;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.time.Slices;
 import java.util.ArrayDeque;
 import java.util.HashSet;

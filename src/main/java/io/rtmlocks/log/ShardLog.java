@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Demand;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.SnapshotScan;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Demand;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.version.Release;
 import io.vertx.core.Context;

@@ -3,7 +3,7 @@ package io.rtmlocks.log;
 
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.LogEntry;
 import io.rtmlocks.storage.ShardStorage;

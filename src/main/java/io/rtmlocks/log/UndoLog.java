@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
 import io.rtmlocks.wire.BinaryReader;

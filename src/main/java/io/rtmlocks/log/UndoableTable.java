@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.time.Slices;
 import io.rtmlocks.wire.EncodedSnapshot;
 import io.rtmlocks.wire.SnapshotWriter;

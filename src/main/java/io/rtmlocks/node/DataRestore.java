@@ -7,7 +7,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigException;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.ReplayedTable;
 import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.raft.ReplicaStorage;

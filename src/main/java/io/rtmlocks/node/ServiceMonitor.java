@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.gateway.ShardHealth;
+import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;

@@ -2,7 +2,7 @@
 package io.rtmlocks.raft;
 
 import io.microraft.impl.RaftNodeImpl;
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.ShardLogEntry.Proposal;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.rtmlocks.bus.NodePulses;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.log.TableFetch;

@@ -11,7 +11,7 @@ import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.statemachine.StateMachine;
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.AppliedMark;
 import io.rtmlocks.log.PendingReads;
 import io.rtmlocks.log.ShardLog.AppendResult;

@@ -2,7 +2,7 @@
 package io.rtmlocks.raft;
 
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.ReplayedTable;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.StoredTable;

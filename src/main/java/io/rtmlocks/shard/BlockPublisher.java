@@ -3,9 +3,9 @@ package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.BlockList;
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.UserBlock;
 import java.util.List;
 
 /** Tells gateways of the blocked users in the table of a leader. Confined to the shard's context. */

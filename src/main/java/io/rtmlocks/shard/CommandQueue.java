@@ -2,12 +2,12 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Demand;
-import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Request;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Demand;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayDeque;

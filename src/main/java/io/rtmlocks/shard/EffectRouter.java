@@ -2,9 +2,9 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.EffectBatch;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.EffectVisitor;
 import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EffectVisitor;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.log.ShardLog;

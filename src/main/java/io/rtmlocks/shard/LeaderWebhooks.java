@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Described;
-import io.rtmlocks.lock.JournalEntry;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.webhook.WebhookDelivery;
 import io.rtmlocks.webhook.WebhookMessage;

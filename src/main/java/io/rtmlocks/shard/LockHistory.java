@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Hold;
-import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.StateBytes;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

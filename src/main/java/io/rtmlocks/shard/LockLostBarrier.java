@@ -2,7 +2,7 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.EffectBatch;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.Effect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,9 +2,9 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.NodePulses;
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.time.Slices;
 import java.util.HashMap;
 import java.util.Iterator;

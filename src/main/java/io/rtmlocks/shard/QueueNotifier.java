@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.EventKind;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.QueueView;
 import io.rtmlocks.lock.Snapshot.LockRef;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EventKind;
+import io.rtmlocks.lock.model.QueueView;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

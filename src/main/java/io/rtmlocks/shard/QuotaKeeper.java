@@ -2,11 +2,11 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.StateBudget;
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.StateBytes;
 import io.rtmlocks.lock.StateLedger;
-import io.rtmlocks.lock.StateQuota;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.LogThrottle;
 import org.slf4j.Logger;

@@ -2,9 +2,9 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.function.Consumer;
 
 /** A leader keeps the version and the limits of its table in step with the nodes of the cluster. Confined to the shard's context. */

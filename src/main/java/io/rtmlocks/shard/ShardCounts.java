@@ -2,8 +2,8 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.lock.CallRecords;
-import io.rtmlocks.lock.Journal;
 import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.log.ShardLog;
 
 /**

@@ -3,12 +3,12 @@ package io.rtmlocks.shard;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Moment;
-import io.rtmlocks.lock.Rejection;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.StampedReply;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.telemetry.Meters;

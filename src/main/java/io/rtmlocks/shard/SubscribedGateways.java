@@ -2,9 +2,9 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.LockListSync;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.EventKind;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EventKind;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;

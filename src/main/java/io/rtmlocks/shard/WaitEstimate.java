@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.lock.model.LockEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

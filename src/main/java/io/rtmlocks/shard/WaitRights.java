@@ -3,11 +3,11 @@ package io.rtmlocks.shard;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import java.util.Objects;

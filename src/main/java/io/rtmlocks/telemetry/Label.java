@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.telemetry;
 
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import java.util.Arrays;

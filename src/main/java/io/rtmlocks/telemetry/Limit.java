@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.telemetry;
 
-import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.model.Rejection;
 import org.jspecify.annotations.Nullable;
 
 /** Every limit that refuses or delays a request, or closes a connection; the label values of {@link Metric#REFUSALS}. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.telemetry;
 
-import io.rtmlocks.lock.Described;
+import io.rtmlocks.lock.model.Described;
 import java.util.Comparator;
 import java.util.List;
 

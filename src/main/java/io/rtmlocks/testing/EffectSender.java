@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.EffectVisitor;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.LockView;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.QueueView;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EffectVisitor;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.QueueView;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.FrameWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

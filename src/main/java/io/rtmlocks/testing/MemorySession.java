@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.EventKind;
-import io.rtmlocks.lock.GrantRef;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.EventKind;
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.LoginOptions;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

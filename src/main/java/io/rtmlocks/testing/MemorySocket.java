@@ -2,7 +2,7 @@
 package io.rtmlocks.testing;
 
 import io.rtmlocks.client.Transport;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.LoginOptions;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.time;
 
-import io.rtmlocks.lock.Moment;
+import io.rtmlocks.lock.model.Moment;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.webhook;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Described;
-import io.rtmlocks.lock.JournalEntry;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.WebhookBacklog;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.journal.WebhookBacklog;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.time.Slices;
 import java.util.HashMap;
 import java.util.List;

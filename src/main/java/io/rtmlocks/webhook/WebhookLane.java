@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.webhook;
 
-import io.rtmlocks.lock.JournalEntry;
+import io.rtmlocks.lock.journal.JournalEntry;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;

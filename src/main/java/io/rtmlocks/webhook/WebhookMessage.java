@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.webhook;
 
-import io.rtmlocks.lock.Described;
-import io.rtmlocks.lock.Hold;
-import io.rtmlocks.lock.JournalEntry;
-import io.rtmlocks.lock.WebhookBacklog;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.journal.WebhookBacklog;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**

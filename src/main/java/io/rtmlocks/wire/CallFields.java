@@ -3,11 +3,11 @@ package io.rtmlocks.wire;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Commit;
-import io.rtmlocks.lock.Lease;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
 
 /** Every error number that crosses the wire, and whether the same request may succeed later (protocol.md §4, §6). */
 public enum ErrorCode {

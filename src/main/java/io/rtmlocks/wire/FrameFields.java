@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Operation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Described;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockView;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.StampedReply;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.Described;
+import io.rtmlocks.lock.model.Described;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Map;

@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 import static java.lang.invoke.MethodType.methodType;
 import static java.util.Map.entry;
 
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.version.FormatVersion;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;

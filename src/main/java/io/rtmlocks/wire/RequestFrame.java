@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.GrantTerms;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
-import io.rtmlocks.lock.Revocation;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

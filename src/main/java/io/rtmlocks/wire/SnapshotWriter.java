@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.CallRecord;
-import io.rtmlocks.lock.JournalEntry;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.SnapshotScan;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.model.CallRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

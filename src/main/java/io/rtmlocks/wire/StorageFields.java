@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.Commit;
-import io.rtmlocks.lock.Metadata;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,16 +3,16 @@ package io.rtmlocks.wire;
 
 import static java.util.Map.entry;
 
-import io.rtmlocks.lock.CallOutcome;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.JournalPage;
-import io.rtmlocks.lock.JournalQuery;
-import io.rtmlocks.lock.Lease;
-import io.rtmlocks.lock.LockView;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.model.CallOutcome;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.JournalPage;
+import io.rtmlocks.lock.model.JournalQuery;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import java.util.Map;
 
 /**

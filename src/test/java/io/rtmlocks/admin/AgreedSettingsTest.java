@@ -4,7 +4,7 @@ package io.rtmlocks.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.ConfigKey;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.ShardMeters;

@@ -3,7 +3,7 @@ package io.rtmlocks.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Profile;
+import io.rtmlocks.lock.model.Profile;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Commit;
-import io.rtmlocks.lock.Metadata;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Requests;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

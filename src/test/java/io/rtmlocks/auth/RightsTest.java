@@ -4,11 +4,11 @@ package io.rtmlocks.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Requests;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

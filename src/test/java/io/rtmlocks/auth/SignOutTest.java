@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.SignOut.SeenTokens;
-import io.rtmlocks.lock.Revocation;
-import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.UserBlock;
 import org.junit.jupiter.api.Test;
 
 /** Which logins a sign-out refuses. */

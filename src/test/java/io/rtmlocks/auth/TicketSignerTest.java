@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.LockLimits;
-import io.rtmlocks.lock.LockView;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Mode;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Requests;
-import io.rtmlocks.lock.StampedReply;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Mode;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.RequestFrame;

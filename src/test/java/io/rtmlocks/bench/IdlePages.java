@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.Requests;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;

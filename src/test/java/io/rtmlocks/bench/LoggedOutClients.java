@@ -2,7 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.RealTime;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.EnumMap;
 import java.util.Map;
 

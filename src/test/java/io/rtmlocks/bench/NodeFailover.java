@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.ops.Scrape;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -3,8 +3,8 @@ package io.rtmlocks.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import java.lang.reflect.Field;

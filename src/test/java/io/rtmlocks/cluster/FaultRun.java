@@ -3,8 +3,8 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.RealTime;
 import io.rtmlocks.bus.ShardMap;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

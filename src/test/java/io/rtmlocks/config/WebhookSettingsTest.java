@@ -4,8 +4,8 @@ package io.rtmlocks.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.lock.Glob;
-import io.rtmlocks.lock.JournalSettings;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.webhook.Receiver;
 import java.io.IOException;
 import java.nio.file.Files;

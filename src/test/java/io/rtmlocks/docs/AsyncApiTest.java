@@ -3,9 +3,9 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.json.JsonArray;

@@ -3,7 +3,7 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

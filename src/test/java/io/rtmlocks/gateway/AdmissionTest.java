@@ -4,8 +4,8 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;

@@ -13,12 +13,13 @@ import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Times;
-import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.gateway.fanout.FanOutLimits;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.time.NodeClocks;
@@ -39,10 +40,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
 /** A gateway without shards: the test sends their messages. A login token is one line of rights. */
-final class GatewayWithFakeShards implements AutoCloseable {
+public final class GatewayWithFakeShards implements AutoCloseable {
 
     static final int METADATA_BYTES_MAX = 1_000;
-    static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
+    public static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
     static final int SHARDS = 4;
     static final int RESUMES_MAX = 2;
     static final int SHARD = new ShardMap(SHARDS).shardOf(CHANNEL);

@@ -116,7 +116,8 @@ class LimitsTest {
 
     @Test
     void waitersOverLockLimit_areRefused() {
-        assertThat(io.rtmlocks.lock.TableLimits.STANDARD.waitersPerLockMax()).isEqualTo(1_000);
+        assertThat(io.rtmlocks.lock.model.TableLimits.STANDARD.waitersPerLockMax())
+                .isEqualTo(1_000);
         node = RunningNode.withoutRateLimits("limits.waitersPerLock", "2");
         TestClient alice = node.login("alice");
         alice.callLock("acquireLock", "l", "create", true);

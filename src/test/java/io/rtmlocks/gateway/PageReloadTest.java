@@ -4,7 +4,7 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Stopwatch;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

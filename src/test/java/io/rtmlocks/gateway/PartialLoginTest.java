@@ -4,12 +4,12 @@ package io.rtmlocks.gateway;
 import static io.rtmlocks.gateway.GatewayWithFakeShards.CHANNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Mode;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.StampedReply;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Mode;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;

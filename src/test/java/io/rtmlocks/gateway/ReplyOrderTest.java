@@ -3,10 +3,11 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.gateway.session.PendingRequests;
 import io.rtmlocks.lock.Requests;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Revocation;
-import io.rtmlocks.lock.UserBlock;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.version.FormatVersion;
 import java.time.Duration;
 import java.util.List;

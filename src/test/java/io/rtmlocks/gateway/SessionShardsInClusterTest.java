@@ -4,8 +4,8 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.ShardMap;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.sim.SimulatedCluster;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;

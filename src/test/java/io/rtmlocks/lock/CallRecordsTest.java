@@ -5,6 +5,11 @@ import static io.rtmlocks.lock.TableFiller.channel;
 import static io.rtmlocks.lock.TableFiller.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StateQuota;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,14 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

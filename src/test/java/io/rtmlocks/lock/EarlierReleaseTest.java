@@ -7,6 +7,12 @@ import static io.rtmlocks.lock.RecordedCommands.MOMENT;
 import static io.rtmlocks.lock.RecordedCommands.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EffectVisitor;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.QueueView;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

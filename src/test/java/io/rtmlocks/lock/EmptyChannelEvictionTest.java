@@ -3,6 +3,14 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TableLimits;
 import org.junit.jupiter.api.Test;
 
 /** A table evicts empty channels, and their event numbers and tokens never repeat. */

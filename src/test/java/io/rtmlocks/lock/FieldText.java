@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Described;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.journal.WebhookBacklog;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.JournalPage;
+import io.rtmlocks.lock.model.JournalQuery;
+import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -4,6 +4,16 @@ package io.rtmlocks.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.TestSize;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.journal.WebhookBacklog;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.JournalPage;
+import io.rtmlocks.lock.model.JournalQuery;
+import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.SnapshotCodec;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.LockEvent;
 import java.util.List;
 
 /** Events with ordinary values, for tests to which only few of them matter. */

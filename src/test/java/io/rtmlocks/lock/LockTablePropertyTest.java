@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rtmlocks.FirstSeed;
 import io.rtmlocks.TestSize;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import java.util.EnumSet;
 import java.util.List;

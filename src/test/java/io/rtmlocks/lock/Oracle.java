@@ -1,6 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.JournalQuery;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Mode;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Profile;
+import io.rtmlocks.lock.model.QueueView;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.UserBlock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

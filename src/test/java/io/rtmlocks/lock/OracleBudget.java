@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.StateQuota;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

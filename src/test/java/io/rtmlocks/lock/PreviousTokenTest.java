@@ -3,6 +3,15 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;

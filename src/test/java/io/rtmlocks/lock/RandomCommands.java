@@ -2,6 +2,23 @@
 package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.invariant.ObservedState;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Profile;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.model.UserBlock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

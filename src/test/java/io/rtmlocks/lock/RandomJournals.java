@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.JournalQuery;
+import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,12 @@ package io.rtmlocks.lock;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BinaryCodec;
 import io.rtmlocks.wire.BinaryWriter;

@@ -3,6 +3,13 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Mode;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

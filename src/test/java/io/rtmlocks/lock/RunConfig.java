@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.TableLimits;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;

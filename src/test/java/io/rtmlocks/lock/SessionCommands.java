@@ -1,6 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Profile;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.UserBlock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

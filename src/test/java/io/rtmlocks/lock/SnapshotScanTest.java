@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.TestSize;
 import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.model.CallRecord;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Profile;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;

@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.model.TableLimits;
 import org.junit.jupiter.api.Test;
 
 /** Of two sets of limits, the stricter value of each applies, in whatever order. */

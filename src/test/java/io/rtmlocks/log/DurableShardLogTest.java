@@ -4,11 +4,11 @@ package io.rtmlocks.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.sim.Stub;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.ShardContents;

@@ -4,7 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.Config;
-import io.rtmlocks.gateway.DemoNodes;
+import io.rtmlocks.gateway.web.DemoNodes;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
-import io.rtmlocks.gateway.ShardHealth;
+import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.shard.HostedShards;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rtmlocks.Stopwatch;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;

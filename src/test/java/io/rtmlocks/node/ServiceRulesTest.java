@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.rtmlocks.gateway.ShardHealth;
+import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.node.ServiceRules.Observation;
 import io.rtmlocks.node.ServiceRules.Peers;
 import io.rtmlocks.telemetry.ServiceState;

@@ -9,7 +9,7 @@ import static io.rtmlocks.raft.RaftMessages.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardStorage.LogUnavailableException;

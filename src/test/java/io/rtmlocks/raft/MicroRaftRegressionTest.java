@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.microraft.MembershipChangeMode;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.PreVoteRequest;
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

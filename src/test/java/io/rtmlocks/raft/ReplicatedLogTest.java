@@ -3,17 +3,17 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Metadata;
-import io.rtmlocks.lock.Moment;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.SnapshotScan;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.LoadedTable;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;

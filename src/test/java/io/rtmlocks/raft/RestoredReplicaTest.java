@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.sim.Stub;
 import io.rtmlocks.sim.VirtualScheduler;

@@ -3,11 +3,11 @@ package io.rtmlocks.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.LockEvents;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

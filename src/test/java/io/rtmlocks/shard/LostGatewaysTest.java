@@ -3,11 +3,11 @@ package io.rtmlocks.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Moment;
-import io.rtmlocks.lock.TableLimits;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.Times;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Queue;

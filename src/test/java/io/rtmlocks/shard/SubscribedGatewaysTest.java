@@ -3,9 +3,9 @@ package io.rtmlocks.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.EventKind;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.EventKind;
 import org.junit.jupiter.api.Test;
 
 /** A gateway gets the events of a channel until its last subscriber leaves. */

@@ -3,10 +3,10 @@ package io.rtmlocks.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.LockEvents;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.LockEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

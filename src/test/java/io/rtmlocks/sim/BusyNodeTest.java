@@ -4,8 +4,8 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.NodePulses;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Times;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Lease;
-import io.rtmlocks.lock.Metadata;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import io.rtmlocks.sim.HeldLocks.LockRef;
 import io.vertx.core.json.JsonObject;

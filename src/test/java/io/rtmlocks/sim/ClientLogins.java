@@ -4,7 +4,7 @@ package io.rtmlocks.sim;
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
-import io.rtmlocks.lock.Profile;
+import io.rtmlocks.lock.model.Profile;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Operation;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import io.rtmlocks.sim.HeldLocks.LockRef;
 import io.vertx.core.json.JsonObject;

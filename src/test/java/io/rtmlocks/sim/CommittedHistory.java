@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.TableLimits;
 import io.rtmlocks.lock.invariant.AppliedCommand;
 import io.rtmlocks.lock.invariant.ObservedState;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;

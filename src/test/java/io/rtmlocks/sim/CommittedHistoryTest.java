@@ -3,8 +3,8 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Moment;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.storage.Disk;
 import java.util.List;
 import java.util.Set;

@@ -3,14 +3,14 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Rejection;
-import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Requests;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import java.util.function.Predicate;

@@ -2,11 +2,11 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.auth.Rights;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.sim.CommittedHistory.RequestKey;
 import io.rtmlocks.sim.GrantLedger.Entry;
 import io.rtmlocks.sim.HeldLocks.Grant;

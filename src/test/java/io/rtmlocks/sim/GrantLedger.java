@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.invariant.ObservedState;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import io.rtmlocks.sim.HeldLocks.LockRef;
 import java.util.ArrayList;

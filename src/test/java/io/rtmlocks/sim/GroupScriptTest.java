@@ -3,8 +3,8 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Script;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.ReplicaGroup;
 import java.io.IOException;
 import java.nio.file.Path;

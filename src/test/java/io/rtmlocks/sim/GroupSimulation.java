@@ -2,12 +2,12 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.bus.ReplicaMessage;
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Command;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.Vote;

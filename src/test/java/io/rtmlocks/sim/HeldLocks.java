@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
+import io.rtmlocks.lock.model.ChannelKey;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

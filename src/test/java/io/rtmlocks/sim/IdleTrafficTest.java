@@ -9,7 +9,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.ClusterState;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;

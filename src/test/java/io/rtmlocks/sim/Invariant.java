@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Moment;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.UndoableTable;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
+import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.sim.HeldLocks.Grant;
 import io.rtmlocks.sim.HeldLocks.LockRef;
 import io.vertx.core.json.JsonArray;

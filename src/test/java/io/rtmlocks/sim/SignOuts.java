@@ -3,12 +3,12 @@ package io.rtmlocks.sim;
 
 import io.rtmlocks.auth.SignOut;
 import io.rtmlocks.gateway.GatewayUsers;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Revocation;
-import io.rtmlocks.lock.UserBlock;
-import io.rtmlocks.lock.UserBlocks;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.UserBlock;
+import io.rtmlocks.lock.model.UserBlocks;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

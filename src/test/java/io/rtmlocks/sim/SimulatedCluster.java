@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.TestClient;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.ChannelType;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.raft.RestartRequest;
 import io.rtmlocks.storage.SimulatedDisk;

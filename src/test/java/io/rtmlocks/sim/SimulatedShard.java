@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Moment;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.raft.Vote;
 import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;

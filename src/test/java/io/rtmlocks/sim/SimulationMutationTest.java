@@ -4,9 +4,9 @@ package io.rtmlocks.sim;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.sim.CommittedHistory.RequestKey;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Glob;
-import io.rtmlocks.lock.Hold;
-import io.rtmlocks.lock.JournalSettings;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.webhook.WebhookEndpoint;
 import io.rtmlocks.webhook.WebhookMessage;
 import io.rtmlocks.wire.FrameWriter;

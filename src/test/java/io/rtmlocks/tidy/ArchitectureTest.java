@@ -9,7 +9,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static java.util.Map.entry;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -18,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.rtmlocks.Main;
+import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.time.BootClock;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,97 +36,47 @@ import org.slf4j.Logger;
 class ArchitectureTest {
     private static final String ROOT_PACKAGE = "io.rtmlocks";
 
-    /** Every package of the project → the other packages of the project that it may use. */
-    private static final Map<String, List<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
-            entry("client", List.of("time")),
-            entry("version", List.of()),
-            entry("lock", List.of("version")),
-            entry("testing", List.of("client", "lock", "version", "wire")),
-            entry("storage", List.of()),
-            entry("text", List.of()),
-            entry("time", List.of("lock")),
-            entry("wire", List.of("lock", "version")),
-            entry("telemetry", List.of("lock", "wire")),
-            entry("outbound", List.of("text", "tls")),
-            entry("auth", List.of("lock", "outbound", "telemetry", "text", "version", "wire")),
-            entry("webhook", List.of("lock", "outbound", "telemetry", "text", "time", "wire")),
-            entry("ops", List.of("lock", "wire", "telemetry")),
-            entry("api", List.of("auth", "budget", "lock", "telemetry", "wire")),
-            entry("tls", List.of("telemetry", "text")),
-            entry("config", List.of("auth", "lock", "outbound", "telemetry", "text", "tls", "webhook", "wire")),
-            entry("budget", List.of("auth", "config", "lock", "telemetry")),
-            entry("bus", List.of("auth", "lock", "telemetry", "wire", "version")),
-            entry("log", List.of("lock", "storage", "telemetry", "time", "version", "wire")),
-            entry("shard", List.of("auth", "bus", "lock", "log", "telemetry", "time", "webhook")),
-            entry(
-                    "admin",
-                    List.of(
-                            "auth",
-                            "budget",
-                            "gateway",
-                            "bus",
-                            "config",
-                            "lock",
-                            "shard",
-                            "telemetry",
-                            "time",
-                            "wire")),
-            entry("cluster", List.of("bus", "config", "log", "telemetry", "time", "tls", "wire", "version")),
-            entry(
-                    "gateway",
-                    List.of(
-                            "api",
-                            "auth",
-                            "budget",
-                            "bus",
-                            "config",
-                            "lock",
-                            "telemetry",
-                            "time",
-                            "tls",
-                            "wire",
-                            "version")),
-            entry("gateway.socket", List.of("api", "budget", "config", "lock", "telemetry", "time", "tls", "wire")),
-            entry("raft", List.of("bus", "lock", "log", "storage", "telemetry", "time", "wire", "version")),
-            entry(
-                    "node",
-                    List.of(
-                            "admin",
-                            "api",
-                            "auth",
-                            "budget",
-                            "bus",
-                            "cluster",
-                            "config",
-                            "gateway",
-                            "lock",
-                            "log",
-                            "ops",
-                            "raft",
-                            "shard",
-                            "storage",
-                            "telemetry",
-                            "time",
-                            "tls",
-                            "version",
-                            "webhook",
-                            "wire")),
-            entry(
-                    "cli",
-                    List.of(
-                            "admin",
-                            "auth",
-                            "client",
-                            "config",
-                            "gateway",
-                            "node",
-                            "ops",
-                            "storage",
-                            "telemetry",
-                            "text",
-                            "time",
-                            "version",
-                            "wire")));
+    /** Every package of the project, and the other packages that it may use. A sub-package counts as a package of its own. */
+    private static final Map<String, List<String>> ALLOWED_DEPENDENCIES = parse("""
+            storage:
+            text:
+            version:
+            lock.model:        version
+            lock.journal:      lock.model version
+            time:              lock.model
+            client:            time
+            lock:              lock.journal lock.model version
+            client.concurrent: client
+            client.shedlock:   client
+            wire:              lock lock.journal lock.model version
+            client.spring:     client client.concurrent
+            telemetry:         lock.model wire
+            testing:           client lock lock.model version wire
+            gateway.web:       telemetry
+            log:               lock lock.model storage telemetry time version wire
+            ops:               telemetry wire
+            tls:               telemetry text
+            outbound:          text tls
+            auth:              lock.model outbound telemetry text version wire
+            webhook:           lock lock.journal lock.model outbound telemetry text time wire
+            bus:               auth lock lock.journal lock.model telemetry version wire
+            config:            auth lock.model outbound telemetry text tls webhook
+            budget:            auth config lock.model
+            cluster:           bus config log telemetry time tls version wire
+            raft:              bus lock lock.model log storage telemetry time version wire
+            shard:             auth bus lock lock.journal lock.model log telemetry time version webhook
+            api:               auth budget lock.model telemetry wire
+            gateway.socket:    api budget config lock.model telemetry time tls wire
+            gateway.session:   auth budget bus gateway.socket lock.model telemetry time version wire
+            gateway.upstream:  api auth bus gateway.session gateway.socket lock.model time version wire
+            gateway.fanout:    auth budget bus config gateway.session gateway.socket gateway.upstream lock.model telemetry time wire
+            gateway:           api auth budget bus config gateway.fanout gateway.session gateway.socket gateway.upstream gateway.web
+                               lock.model telemetry time wire
+            admin:             auth budget bus config gateway lock lock.journal lock.model shard telemetry time wire
+            node:              admin api auth budget bus cluster config gateway gateway.socket gateway.upstream gateway.web lock
+                               lock.journal lock.model log ops raft shard storage telemetry time version webhook wire
+            cli:               admin auth client config gateway.web node ops storage telemetry text version wire
+            """);
 
     /** Package of a library → the only package of the project that may use it. */
     private static final Map<String, String> LIBRARY_PACKAGES = Map.of(
@@ -169,12 +120,12 @@ class ArchitectureTest {
     @MethodSource("packages")
     void package_usesOnlyAllowedPackages(String name) {
         String[] allowed = Stream.concat(Stream.of(name), ALLOWED_DEPENDENCIES.get(name).stream())
-                .map(ArchitectureTest::withSubpackages)
+                .map(ArchitectureTest::qualified)
                 .toArray(String[]::new);
 
         noClasses()
                 .that()
-                .resideInAPackage(withSubpackages(name))
+                .resideInAPackage(qualified(name))
                 .should()
                 .dependOnClassesThat(resideInAPackage(ROOT_PACKAGE + "..").and(not(resideInAnyPackage(allowed))))
                 .because("ALLOWED_DEPENDENCIES does not list it: move the type, or pass the value as an argument")
@@ -193,13 +144,27 @@ class ArchitectureTest {
     }
 
     @Test
+    void journal_isChangedOnlyByTheLockTable() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(withSubpackages("lock"))
+                .should()
+                .callMethodWhere(describe(
+                        "changes a journal",
+                        call -> call.getTargetOwner().isEquivalentTo(Journal.class)
+                                && call.getTarget().getRawReturnType().isEquivalentTo(void.class)))
+                .because("the journal is replicated state: propose a command")
+                .check(MAIN);
+    }
+
+    @Test
     void packages_haveNoCycle() {
-        slices().matching(ROOT_PACKAGE + ".(*)..").should().beFreeOfCycles().check(MAIN);
+        slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(MAIN);
     }
 
     @Test
     void everyClass_isInAKnownPackage() {
-        String[] known = Stream.concat(Stream.of(ROOT_PACKAGE), packages().map(ArchitectureTest::withSubpackages))
+        String[] known = Stream.concat(Stream.of(ROOT_PACKAGE), packages().map(ArchitectureTest::qualified))
                 .toArray(String[]::new);
 
         classes()
@@ -348,8 +313,18 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
+    private static Map<String, List<String>> parse(String table) {
+        return Stream.of(table.strip().split("\\n(?=\\S)"))
+                .map(row -> List.of(row.split("[:\\s]+")))
+                .collect(Collectors.toMap(names -> names.get(0), names -> names.subList(1, names.size())));
+    }
+
+    private static String qualified(String name) {
+        return ROOT_PACKAGE + "." + name;
+    }
+
     private static String withSubpackages(String name) {
-        return ROOT_PACKAGE + "." + name + "..";
+        return qualified(name) + "..";
     }
 
     private static DescribedPredicate<JavaAccess<?>> readsClockOrRandomness() {

@@ -3,7 +3,7 @@ package io.rtmlocks.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Moment;
+import io.rtmlocks.lock.model.Moment;
 import org.junit.jupiter.api.Test;
 
 /** The clock does not count the time for which the process was paused. */

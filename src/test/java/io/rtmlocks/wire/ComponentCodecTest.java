@@ -4,8 +4,8 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.lock.Described;
+import io.rtmlocks.lock.model.Described;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;

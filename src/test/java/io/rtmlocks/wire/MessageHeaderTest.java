@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.TestSize;
-import io.rtmlocks.lock.Command;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;

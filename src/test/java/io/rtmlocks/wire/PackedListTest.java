@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.js.NodeRuntime;
-import io.rtmlocks.lock.Described;
+import io.rtmlocks.lock.model.Described;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;

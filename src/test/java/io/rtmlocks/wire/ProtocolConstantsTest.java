@@ -3,8 +3,8 @@ package io.rtmlocks.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

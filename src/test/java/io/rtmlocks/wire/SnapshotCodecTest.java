@@ -4,11 +4,11 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.TestSize;
-import io.rtmlocks.lock.Operation;
-import io.rtmlocks.lock.Reply;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.StampedReply;
-import io.rtmlocks.lock.TableLimits;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import java.io.ByteArrayOutputStream;
 import java.util.Collections;

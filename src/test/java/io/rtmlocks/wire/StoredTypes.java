@@ -2,8 +2,8 @@
 package io.rtmlocks.wire;
 
 import io.rtmlocks.bus.NodeMessages;
-import io.rtmlocks.lock.Request;
 import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import java.io.File;
 import java.io.IOException;

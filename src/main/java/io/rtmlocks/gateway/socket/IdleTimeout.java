@@ -2,7 +2,7 @@
 package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.config.Config.SessionSettings;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 

@@ -2,7 +2,7 @@
 package io.rtmlocks.gateway.socket;
 
 import io.micrometer.core.instrument.Counter;
-import io.rtmlocks.lock.Rejection;
+import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.telemetry.LogEvent;

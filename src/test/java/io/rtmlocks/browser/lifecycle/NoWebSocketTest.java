@@ -10,7 +10,7 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.QueuePlace;
 import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.lock.Times;
+import io.rtmlocks.lock.model.Times;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;

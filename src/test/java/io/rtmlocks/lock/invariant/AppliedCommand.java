@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Call;
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Moment;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Request;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

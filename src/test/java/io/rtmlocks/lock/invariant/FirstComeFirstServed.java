@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

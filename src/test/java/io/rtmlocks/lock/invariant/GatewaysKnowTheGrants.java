@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.GrantRef;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantRef;
 import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.HashSet;

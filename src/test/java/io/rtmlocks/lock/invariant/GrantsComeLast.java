@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.version.FormatVersion;
 
 /** No command ends a grant after it has made one, so none of its steps meets an owner that an earlier step has replaced. */

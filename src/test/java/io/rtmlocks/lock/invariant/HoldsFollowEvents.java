@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Hold;
-import io.rtmlocks.lock.LockEvent;
 import io.rtmlocks.lock.invariant.ObservedState.GrantKey;
 import io.rtmlocks.lock.invariant.ObservedState.LockKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.HashMap;

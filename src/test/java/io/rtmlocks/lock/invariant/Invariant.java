@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.Effect;
 import java.util.List;
 
 /** A rule that every run must keep. It throws {@link Violation} when a run breaks it. */

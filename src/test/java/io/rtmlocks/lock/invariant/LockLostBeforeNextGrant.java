@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

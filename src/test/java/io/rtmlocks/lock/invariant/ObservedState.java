@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Call;
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.ChannelKey;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.EffectVisitor;
-import io.rtmlocks.lock.Lease;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.LockView;
-import io.rtmlocks.lock.Rejection;
-import io.rtmlocks.lock.Reply;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EffectVisitor;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

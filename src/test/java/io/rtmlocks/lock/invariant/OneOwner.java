@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.LockView;
-import io.rtmlocks.lock.Reply;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Reply;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

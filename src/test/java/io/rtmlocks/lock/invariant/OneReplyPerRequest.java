@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.Rejection;
-import io.rtmlocks.lock.Request;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Request;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;

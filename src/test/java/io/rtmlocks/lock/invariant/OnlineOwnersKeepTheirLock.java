@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
 
 /**
  * A lock expires only after its owner has been offline or unsubscribed for the whole ttl, and one that is kept when that time is over

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Caller;
-import io.rtmlocks.lock.Command;
-import io.rtmlocks.lock.Effect;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
 
 /** A request takes effect if and only if its session is online with the same epoch (protocol.md §2). */
 final class OnlyCurrentEpochIsAccepted implements Invariant {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
-import io.rtmlocks.lock.Effect;
-import io.rtmlocks.lock.LockEvent;
-import io.rtmlocks.lock.Reply;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Reply;
 
 /** ACQUIRED follows a reply to the owner with the same token, and the owner is online (protocol.md §4, rule 3). */
 final class OnlyOnlineSessionsAreGranted implements Invariant {

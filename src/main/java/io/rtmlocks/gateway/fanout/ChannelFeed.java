@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.fanout;
+
+import io.rtmlocks.budget.Cost;
+import io.rtmlocks.budget.GatewayLoad;
+import io.rtmlocks.bus.LockListSync;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EventKind;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.wire.FrameWriter;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This gateway's subscription to a channel, which all its sessions share. It exists while one of them is subscribed.
+ *
+ * <p>A subscriber that needs a snapshot waits for the next read of the channel. The read is answered in its place among the shard's
+ * commands, so the snapshot has every change that was complete before the subscriber asked, and the events after it follow in the stream.
+ * One read is under way at a time, and serves all who waited when it was sent. Reads of a large channel are spaced out, and carry only what
+ * the gateway's {@linkplain LockListSync copy} lacks.
+ */
+final class ChannelFeed {
+
+    private static final int READ_INTERVAL_MILLIS = 100;
+
+    /** A copy is of use only while subscribers keep arriving. */
+    private static final int COPY_KEPT_MILLIS = 30_000;
+
+    private static final int SNAPSHOT_BYTES_PER_LOCK = 128;
+    private static final long NO_READ = 0;
+
+    /**
+     * What the feeds of a gateway have in common.
+     *
+     * @param readNumbers gives a new number above 0 each time
+     * @param countsReceivers one gateway of a node does, so that an event costs no more on a node with more threads
+     */
+    record Services(
+            ShardSender shardSender,
+            GatewayMeters meters,
+            TimerWheel timers,
+            FanOutScheduler scheduler,
+            FanOutLimits limits,
+            LongSupplier readNumbers,
+            GatewayLoad load,
+            boolean countsReceivers) {}
+
+    private final ChannelKey channel;
+    private final int shard;
+    private final Services services;
+    private final Runnable onClosed;
+    private final Set<Subscriber> subscribers = new LinkedHashSet<>(2);
+    private final Map<Subscriber.Options, FanOut> fanOuts = new LinkedHashMap<>(2);
+
+    /** Those whom the read under way serves, and those who came after it was sent. */
+    private final Set<Subscriber> asked = new LinkedHashSet<>(2);
+
+    private final Set<Subscriber> waiting = new LinkedHashSet<>(2);
+    private long readUnderWay = NO_READ;
+    private boolean isPausing;
+    private int lockCount;
+    private LockListSync.@Nullable Copy copy;
+    private Timer copyTimer = Timer.NONE;
+
+    /** @param onClosed run when the last subscriber has left */
+    ChannelFeed(ChannelKey channel, Services services, Runnable onClosed) {
+        this.channel = channel;
+        this.shard = services.shardSender.shardOf(channel);
+        this.services = services;
+        this.onClosed = onClosed;
+    }
+
+    int shard() {
+        return shard;
+    }
+
+    boolean isLarge() {
+        return Math.max(lockCount, subscribers.size()) >= services.limits.largeFrom();
+    }
+
+    /** About the size of the last snapshot of the locks. */
+    long snapshotBytes() {
+        return (long) lockCount * SNAPSHOT_BYTES_PER_LOCK;
+    }
+
+    /** @return a subscriber that is stopped */
+    Subscriber add(ClientSession session, Subscriber.Options options) {
+        Subscriber subscriber = new Subscriber(session, this, services, options);
+        subscribers.add(subscriber);
+        return subscriber;
+    }
+
+    void remove(Subscriber subscriber) {
+        if (subscribers.remove(subscriber) && subscribers.isEmpty()) {
+            copyTimer.cancel();
+            onClosed.run();
+        }
+    }
+
+    FanOut fanOutFor(Subscriber.Options options) {
+        return fanOuts.computeIfAbsent(options, key -> new FanOut(this, services, options));
+    }
+
+    void onFanOutClosed(Subscriber.Options options) {
+        fanOuts.remove(options);
+    }
+
+    /** @return what the event costs its publisher */
+    int onEvent(Effect.Published event, long committedNanos) {
+        String text = FrameWriter.event(event);
+        int receivers = 0;
+        for (FanOut fanOut : fanOuts.values()) {
+            receivers += fanOut.publish(event, text, committedNanos);
+        }
+        return Cost.ofEvent(text.length(), services.countsReceivers ? receivers : 1);
+    }
+
+    // Snapshots
+
+    void await(Subscriber subscriber) {
+        waiting.add(subscriber);
+        readIfDue();
+    }
+
+    void stopAwaiting(Subscriber subscriber) {
+        waiting.remove(subscriber);
+        asked.remove(subscriber);
+    }
+
+    /** Events and the read under way may be lost, and the new leader does not know the copy. One read serves all subscribers again. */
+    void onStreamStarted() {
+        copy = null;
+        readUnderWay = services.readNumbers.getAsLong();
+        List.copyOf(subscribers).forEach(Subscriber::renew);
+        readUnderWay = NO_READ;
+        readIfDue();
+    }
+
+    private void readIfDue() {
+        if (waiting.isEmpty() || readUnderWay != NO_READ || isPausing) {
+            return;
+        }
+        asked.addAll(waiting);
+        waiting.clear();
+        readUnderWay = services.readNumbers.getAsLong();
+        copyTimer.cancel();
+        if (lockCount < services.limits.largeFrom()) {
+            copy = null;
+        } else if (copy == null) {
+            copy = new LockListSync.Copy();
+        }
+        services.meters.channelRead();
+        services.shardSender.send(shard, readForAsked());
+        if (isLarge()) {
+            isPausing = true;
+            services.timers.after(READ_INTERVAL_MILLIS, () -> {
+                isPausing = false;
+                readIfDue();
+            });
+        }
+    }
+
+    private Command readForAsked() {
+        Request.Subscribe kinds = new Request.Subscribe(
+                channel, isAsked(EventKind.LOCK), isAsked(EventKind.STORAGE), isAsked(EventKind.QUEUE));
+        boolean withEmptyQueues = asked.stream()
+                .anyMatch(each -> each.isRenewing() && each.options().includes(EventKind.QUEUE));
+        return new Command.ReadChannel(
+                readUnderWay, kinds, withEmptyQueues, copy != null, copy == null ? 0 : copy.revision());
+    }
+
+    private boolean isAsked(EventKind kind) {
+        return asked.stream().anyMatch(subscriber -> subscriber.options().includes(kind));
+    }
+
+    /** Ignores the answer to a read of an earlier feed of the channel. */
+    void onRead(Effect.ChannelRead answer) {
+        if (answer.read().number() != readUnderWay) {
+            return;
+        }
+        Effect.SubscriptionStarted snapshot = answer.snapshot();
+        if (copy != null) {
+            snapshot = snapshot.locks() == null ? snapshot : copy.complete(answer);
+            copyTimer = services.timers.after(COPY_KEPT_MILLIS, () -> copy = null);
+        }
+        List<Subscriber> served = List.copyOf(asked);
+        try (SnapshotFrames frames = framesOf(snapshot)) {
+            for (Subscriber subscriber : served) {
+                if (asked.contains(subscriber)) {
+                    subscriber.onSharedSnapshot(frames);
+                }
+            }
+        }
+        services.scheduler.catchUp(served);
+        readUnderWay = NO_READ;
+        readIfDue();
+    }
+
+    void onOwnSnapshot(Subscriber subscriber, Effect.SubscriptionStarted snapshot) {
+        try (SnapshotFrames frames = framesOf(snapshot)) {
+            subscriber.onOwnSnapshot(frames);
+        }
+        services.scheduler.catchUp(List.of(subscriber));
+    }
+
+    private SnapshotFrames framesOf(Effect.SubscriptionStarted snapshot) {
+        if (snapshot.locks() != null) {
+            lockCount = snapshot.locks().size();
+        }
+        return new SnapshotFrames(snapshot, isLarge());
+    }
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.fanout;
+
+import io.rtmlocks.budget.GatewayLoad;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.time.TimerWheel;
+import io.vertx.core.Context;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The channels that this gateway is subscribed to. Passes snapshots and events of the shards on to their feeds. */
+public final class ChannelFeeds {
+
+    private final Map<Integer, Map<ChannelKey, ChannelFeed>> feedsByShard = new HashMap<>();
+    private final ShardSender shardSender;
+    private final FanOutScheduler scheduler;
+    private final ChannelFeed.Services services;
+    private long lastReadNumber;
+
+    public ChannelFeeds(
+            ShardSender shardSender,
+            GatewayMeters meters,
+            TimerWheel timers,
+            Context context,
+            FanOutLimits limits,
+            GatewayLoad load,
+            boolean isFirstGateway) {
+        this.shardSender = shardSender;
+        this.scheduler = new FanOutScheduler(context, limits.writesPerTurn());
+        this.services = new ChannelFeed.Services(
+                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, isFirstGateway);
+    }
+
+    private Map<ChannelKey, ChannelFeed> feedsOf(int shard) {
+        return feedsByShard.computeIfAbsent(shard, key -> new LinkedHashMap<>());
+    }
+
+    /** @return a subscriber that is stopped */
+    Subscriber add(ClientSession session, Subscriber.Options options) {
+        ChannelKey channel = options.kinds().channel();
+        return feedsOf(shardSender.shardOf(channel))
+                .computeIfAbsent(channel, key -> new ChannelFeed(channel, services, () -> remove(channel)))
+                .add(session, options);
+    }
+
+    private void remove(ChannelKey channel) {
+        feedsOf(shardSender.shardOf(channel)).remove(channel);
+        shardSender.announceNoSubscribers(channel);
+    }
+
+    /** The shard sends this gateway the events of the channel. It is told to stop if there is no feed. */
+    private @Nullable ChannelFeed receiverOf(ChannelKey channel) {
+        ChannelFeed feed = feedsOf(shardSender.shardOf(channel)).get(channel);
+        if (feed == null) {
+            shardSender.announceNoSubscribers(channel);
+        }
+        return feed;
+    }
+
+    /**
+     * @param committedNanos see {@link io.rtmlocks.bus.EffectBatch}
+     * @return what the event costs its publisher, 0 if nobody is subscribed
+     */
+    public int onEvent(Effect.Published event, long committedNanos) {
+        ChannelFeed feed = receiverOf(event.channel());
+        return feed == null ? 0 : feed.onEvent(event, committedNanos);
+    }
+
+    public void onRead(Effect.ChannelRead answer) {
+        ChannelFeed feed = receiverOf(answer.snapshot().channel());
+        if (feed != null) {
+            feed.onRead(answer);
+        }
+    }
+
+    /** @param subscriber that of the snapshot's session, if it has one */
+    void onOwnSnapshot(@Nullable Subscriber subscriber, Effect.SubscriptionStarted snapshot) {
+        ChannelFeed feed = receiverOf(snapshot.channel());
+        if (feed != null && subscriber != null) {
+            feed.onOwnSnapshot(subscriber, snapshot);
+        }
+    }
+
+    /** The subscriber is about to get a reply. It gets the earlier events first, and those of its own change right afterwards. */
+    void catchUpAround(Subscriber subscriber) {
+        subscriber.catchUp();
+        scheduler.catchUp(List.of(subscriber));
+    }
+
+    /** The gateway has handled a batch of effects. */
+    public void onEffectsHandled() {
+        scheduler.serveUrgent();
+    }
+
+    public void onStreamStarted(int shard) {
+        List.copyOf(feedsOf(shard).values()).forEach(ChannelFeed::onStreamStarted);
+    }
+}

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.fanout;
+
+import io.rtmlocks.bus.EffectBatch;
+import io.rtmlocks.gateway.socket.TextFrame;
+import io.rtmlocks.lock.model.Effect;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the events of a channel to those of its subscribers at this gateway that have the same options.
+ *
+ * <p>It works in rounds. A round gives each subscriber, in one write, all events that came before the round began. So the longer a round
+ * takes, the more events the next one carries for the same number of writes. Each subscriber has a cursor in the events: one that reads
+ * slowly is passed over and continues later, until it lacks so much that a new snapshot is cheaper.
+ */
+final class FanOut implements FanOutScheduler.Job {
+
+    /** The time between the rounds for {@code compact} subscribers of a large channel. */
+    private static final int BATCH_MILLIS = 250;
+
+    /** Copying this much to a socket takes about as long as the call itself. */
+    private static final int BYTES_PER_WRITE = 16 * 1024;
+
+    private final ChannelFeed feed;
+    private final ChannelFeed.Services services;
+    private final Subscriber.Options options;
+    private final Set<Cursor> cursors = new LinkedHashSet<>(2);
+    private EventBatch oldest = new EventBatch(0);
+    private EventBatch latest = oldest;
+
+    /** The first batch that no round has begun with. */
+    private EventBatch unsent = oldest;
+
+    private @Nullable Round round;
+    private boolean isScheduled;
+    private boolean isPausing;
+
+    /** Sends the batches before {@link #unsent} to the remaining cursors. */
+    private record Round(Iterator<Cursor> remaining, long committedNanos) {}
+
+    FanOut(ChannelFeed feed, ChannelFeed.Services services, Subscriber.Options options) {
+        this.feed = feed;
+        this.services = services;
+        this.options = options;
+    }
+
+    /** @param snapshot has the lock events up to this number, and all others that have been published */
+    Cursor join(Subscriber subscriber, TextFrame snapshot, long seq) {
+        Cursor cursor = new Cursor(subscriber, snapshot.retain(), seq);
+        cursors.add(cursor);
+        return cursor;
+    }
+
+    /**
+     * @param text the event as a frame
+     * @return the number of subscribers that will get it
+     */
+    int publish(Effect.Published event, String text, long committedNanos) {
+        if (!options.includes(event.kind())) {
+            return 0;
+        }
+        if (!latest.takes(event)) {
+            latest = latest.end();
+        }
+        if (latest.size() == 0) {
+            latest.committedNanos = committedNanos;
+        }
+        latest.add(event, text);
+        scheduleRound();
+        return cursors.size();
+    }
+
+    private void scheduleRound() {
+        if (!isScheduled && !isPausing && unsent.size() > 0) {
+            isScheduled = true;
+            services.scheduler().add(this);
+        }
+    }
+
+    @Override
+    public int proceed(int budget) {
+        if (cursors.isEmpty()) {
+            return budget;
+        }
+        Round current = round == null ? startRound() : round;
+        int left = budget;
+        while (left > 0 && current.remaining.hasNext()) {
+            left -= current.remaining.next().sendBefore(unsent.number);
+        }
+        if (left > 0) {
+            finishRound(current);
+        }
+        return left;
+    }
+
+    private Round startRound() {
+        round = new Round(List.copyOf(cursors).iterator(), unsent.committedNanos);
+        latest = latest.end();
+        unsent = latest;
+        if (isBatching()) {
+            isPausing = true;
+            services.timers().after(BATCH_MILLIS, () -> {
+                isPausing = false;
+                scheduleRound();
+            });
+        }
+        return round;
+    }
+
+    private boolean isBatching() {
+        return options.isCompact() && feed.isLarge();
+    }
+
+    private void finishRound(Round finished) {
+        round = null;
+        isScheduled = false;
+        if (finished.committedNanos != EffectBatch.UNKNOWN_COMMIT_TIME) {
+            services.meters().recordDeliveryLatency(services.meters().nowNanos() - finished.committedNanos);
+        }
+        if (!cursors.isEmpty()) {
+            dropSentBatches();
+            scheduleRound();
+        }
+    }
+
+    /** Keeps those that slow subscribers need, as far as they are smaller than a snapshot. */
+    private void dropSentBatches() {
+        long bytes = 0;
+        for (EventBatch batch = oldest; batch != unsent; batch = Objects.requireNonNull(batch.next())) {
+            bytes += batch.bytes();
+        }
+        while (oldest != unsent && (oldest.readers == 0 || bytes > feed.snapshotBytes())) {
+            EventBatch dropped = oldest;
+            oldest = Objects.requireNonNull(dropped.next());
+            bytes -= dropped.bytes();
+            dropped.drop();
+        }
+    }
+
+    /** The last subscriber has left. */
+    private void close() {
+        for (EventBatch batch = oldest; batch != null; ) {
+            EventBatch next = batch.next();
+            batch.drop();
+            batch = next;
+        }
+        feed.onFanOutClosed(options);
+    }
+
+    /** What a subscriber has not been sent yet. A write can close the socket, and the cursor with it. */
+    final class Cursor {
+        private final Subscriber subscriber;
+        private @Nullable TextFrame snapshot;
+        private EventBatch batch = latest;
+        private int position = latest.size();
+        private long seq;
+        private boolean isClosed;
+
+        private Cursor(Subscriber subscriber, TextFrame snapshot, long seq) {
+            this.subscriber = subscriber;
+            this.snapshot = snapshot;
+            this.seq = seq;
+            batch.readers++;
+        }
+
+        /** @return the cost in writes */
+        int sendAll() {
+            return sendBefore(Long.MAX_VALUE);
+        }
+
+        private int sendBefore(long batchNumber) {
+            int cost = sendSnapshot();
+            while (!isClosed && batch.number < batchNumber) {
+                if (batch.isDropped()) {
+                    services.meters().fellBehind();
+                    subscriber.renew();
+                } else if (position < batch.size()) {
+                    if (!subscriber.session().keepsUp()) {
+                        break;
+                    }
+                    cost += sendEvents();
+                } else if (!moveToNextBatch()) {
+                    break;
+                }
+            }
+            return cost;
+        }
+
+        private int sendSnapshot() {
+            try (TextFrame owed = snapshot) {
+                snapshot = null;
+                return owed == null ? 0 : send(owed);
+            }
+        }
+
+        private int sendEvents() {
+            seq = batch.seqAfter(seq, position);
+            if (seq < 0) {
+                subscriber.renew();
+                return 0;
+            }
+            EventBatch.Encoding events = batch.encode(position, isBatching());
+            position = batch.size();
+            events.countsByKind().forEach(services.meters()::eventsDelivered);
+            return send(events.frame());
+        }
+
+        private int send(TextFrame frame) {
+            subscriber.session().delivery().send(frame);
+            return 1 + frame.length() / BYTES_PER_WRITE;
+        }
+
+        private boolean moveToNextBatch() {
+            EventBatch next = batch.next();
+            if (next != null) {
+                batch.readers--;
+                next.readers++;
+                batch = next;
+                position = 0;
+            }
+            return next != null;
+        }
+
+        /** The subscriber gets nothing more. */
+        void close() {
+            isClosed = true;
+            batch.readers--;
+            if (snapshot != null) {
+                snapshot.close();
+                snapshot = null;
+            }
+            if (cursors.remove(this) && cursors.isEmpty()) {
+                FanOut.this.close();
+            }
+        }
+    }
+}

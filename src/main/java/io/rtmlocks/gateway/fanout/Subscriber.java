@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.fanout;
+
+import io.rtmlocks.budget.Cost;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.socket.TextFrame;
+import io.rtmlocks.gateway.upstream.ShardStream;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EventKind;
+import io.rtmlocks.lock.model.Request;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a session sees of a channel: a snapshot, then every event after it, in order and once. When events are missing, it gets a new
+ * snapshot.
+ *
+ * <pre>
+ * state           | input                                               | next state      | the client gets
+ * ----------------+-----------------------------------------------------+-----------------+----------------------------
+ * any             | start                                               | STALE           |
+ * STALE           | the session is online and the shard has a leader,   | AWAITING_SHARED |
+ *                 |   and the client keeps up or has just subscribed    |                 |
+ * STALE           | the same, but no shared snapshot will do            | AWAITING_OWN    |
+ * AWAITING_SHARED | the answer to a read that was sent since            | CURRENT         | the snapshot
+ * AWAITING_SHARED | the same, but it omits a grant of the session       | STALE           |
+ * AWAITING_OWN    | the snapshot of the session's request to subscribe  | CURRENT         | the snapshot
+ * AWAITING_…      | a snapshot before the shard confirms the session    | STALE           |
+ * CURRENT         | the next event                                      | CURRENT         | the event, once it keeps up
+ * CURRENT         | an event after a gap, or too many that it lacks     | STALE           |
+ * not STOPPED     | a new stream, or a new epoch of the session         | STALE           |
+ * any             | stop                                                | STOPPED         |
+ * </pre>
+ *
+ * <p>The shard does not know of a subscriber that takes shared snapshots. A snapshot of its own goes through the log, in the name of its
+ * session. It needs one while the cluster has nodes of an earlier release, and if it is one of many owners of a shared lock.
+ */
+final class Subscriber {
+
+    private enum State {
+        STOPPED,
+        STALE,
+        AWAITING_SHARED,
+        AWAITING_OWN,
+        CURRENT
+    }
+
+    /** What a client has asked for. */
+    record Options(Request.Subscribe kinds, boolean isCompact) {
+
+        boolean includes(EventKind kind) {
+            return switch (kind) {
+                case LOCK -> kinds.withLock();
+                case STORAGE -> kinds.withStorage();
+                case QUEUE -> kinds.withQueue();
+            };
+        }
+    }
+
+    /** A request to subscribe, and what replies to it just before its snapshot is sent. */
+    record FirstSnapshot(PendingRequest request, Consumer<Effect.SubscriptionStarted> reply) {}
+
+    private final ClientSession session;
+    private final ChannelFeed feed;
+    private final ChannelFeed.Services services;
+    private State state = State.STOPPED;
+    private Options options;
+    private @Nullable FirstSnapshot first;
+    private FanOut.@Nullable Cursor cursor;
+    private boolean needsOwnSnapshot;
+
+    /** Whether the shard may have applied an unsubscribe, which a snapshot of its own would undo. */
+    private boolean mayHaveLeft;
+
+    Subscriber(ClientSession session, ChannelFeed feed, ChannelFeed.Services services, Options options) {
+        this.session = session;
+        this.feed = feed;
+        this.services = services;
+        this.options = options;
+    }
+
+    ClientSession session() {
+        return session;
+    }
+
+    Options options() {
+        return options;
+    }
+
+    /** Whether the next snapshot replaces events that the client has missed. */
+    boolean isRenewing() {
+        return first == null;
+    }
+
+    /** @param newFirst null if no request waits for the snapshot */
+    void start(Options newOptions, @Nullable FirstSnapshot newFirst) {
+        stop();
+        options = newOptions;
+        first = newFirst;
+        needsOwnSnapshot = false;
+        state = State.STALE;
+        fetchSnapshot();
+    }
+
+    void stop() {
+        leaveState(State.STOPPED);
+        first = null;
+    }
+
+    /** The subscription is over. */
+    void close() {
+        stop();
+        feed.remove(this);
+    }
+
+    private void leaveState(State next) {
+        if (state == State.AWAITING_SHARED) {
+            feed.stopAwaiting(this);
+        } else if (cursor != null) {
+            cursor.close();
+            cursor = null;
+        }
+        state = next;
+    }
+
+    /** Events may be missing. */
+    void renew() {
+        if (state != State.STOPPED) {
+            leaveState(State.STALE);
+            fetchSnapshot();
+        }
+    }
+
+    void setMayHaveLeft(boolean newMayHaveLeft) {
+        mayHaveLeft = newMayHaveLeft;
+    }
+
+    /** What held the subscriber up may be over: the client has read what was queued, or the shard has confirmed the session. */
+    void proceed() {
+        fetchSnapshot();
+        catchUp();
+    }
+
+    /**
+     * Sends what the client is owed now, if it keeps up.
+     *
+     * @return the cost in writes
+     */
+    int catchUp() {
+        return cursor == null ? 0 : cursor.sendAll();
+    }
+
+    private void fetchSnapshot() {
+        ShardStream stream = services.shardSender().stream(feed.shard());
+        boolean isShared = stream.answersReads() && !needsOwnSnapshot;
+        boolean isReady = first == null ? session.keepsUp() : session.isOnline();
+        if (state != State.STALE || !isReady || !stream.hasLeader() || (mayHaveLeft && !isShared)) {
+            return;
+        }
+        if (first == null) {
+            services.meters().snapshotRenewed();
+        } else {
+            stream.markSent(first.request);
+        }
+        if (isShared) {
+            state = State.AWAITING_SHARED;
+            feed.await(this);
+        } else {
+            state = State.AWAITING_OWN;
+            services.shardSender().send(session, options.kinds, null);
+        }
+    }
+
+    /** The answer to a read that was sent while the subscriber waited. */
+    void onSharedSnapshot(SnapshotFrames frames) {
+        if (options.includes(EventKind.LOCK) && frames.omitsAny(session.grants().in(options.kinds.channel()))) {
+            needsOwnSnapshot = true;
+            renew();
+        } else {
+            onSnapshot(frames);
+        }
+    }
+
+    /** A snapshot that this subscriber has asked for, or an earlier one of its session. */
+    void onOwnSnapshot(SnapshotFrames frames) {
+        if (state == State.AWAITING_OWN && frames.covers(options)) {
+            onSnapshot(frames);
+        }
+    }
+
+    /** The shard repeats the session's losses when it confirms the session. A snapshot before that could show the next owner first. */
+    private void onSnapshot(SnapshotFrames frames) {
+        if (!session.isOnline() || session.shards().isUnconfirmed(feed.shard())) {
+            leaveState(State.STALE);
+            return;
+        }
+        FirstSnapshot served = first;
+        leaveState(State.CURRENT);
+        TextFrame snapshot = frames.framesFor(options, isRenewing());
+        services.load().charge(session.account().allowance(), Cost.ofBytesOut(snapshot.length()));
+        cursor = feed.fanOutFor(options).join(this, snapshot, frames.snapshot().seq());
+        first = null;
+        if (served != null) {
+            served.reply.accept(frames.snapshot());
+        }
+    }
+}

@@ -1,0 +1,402 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.fanout;
+
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.wire.ErrorCode;
+import io.rtmlocks.wire.FrameWriter;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscriptions of this gateway's sessions, and the requests that change them. {@link Subscriber} says what a subscription delivers.
+ *
+ * <pre>
+ * request     | the session in the channel's shard | steps
+ * ------------+------------------------------------+--------------------------------------------------------------
+ * subscribe   | owns no lock of the channel        | the next snapshot; the reply
+ * subscribe   | may own one                        | the log, which stops the ttl; the next snapshot; the reply
+ * unsubscribe | is unknown                         | the reply
+ * unsubscribe | may be known                       | the log, which ends its waits and starts the ttl; the reply
+ * </pre>
+ *
+ * <p>Until the reply, the session's later requests for the channel are held back, so that they take effect in order. A refused request
+ * changes nothing. After one with an unknown outcome the session counts as subscribed.
+ */
+public final class Subscriptions {
+
+    private final Map<ClientSession, Map<ChannelKey, Subscription>> bySession = new HashMap<>();
+    private final ChannelFeeds feeds;
+    private final SubscriptionLimits limits;
+    private final ShardSender shardSender;
+    private final GatewayMeters meters;
+    private final TimerWheel timers;
+
+    /** @param isCompact the option of a request to subscribe, which concerns no shard */
+    private record Submitted(PendingRequest pending, boolean isCompact) {
+
+        Subscriber.Options options() {
+            return new Subscriber.Options((Request.Subscribe) pending.request(), isCompact);
+        }
+
+        boolean is(Operation operation) {
+            return pending.request().operation() == operation;
+        }
+    }
+
+    private static final class Subscription {
+        private final ClientSession session;
+        private final ChannelKey channel;
+        private final Subscriber subscriber;
+
+        /** By request id, in the order in which they came. */
+        private final Map<Long, Submitted> heldBack = new LinkedHashMap<>(0);
+
+        /** Null while the client does not count as subscribed. */
+        private Subscriber.@Nullable Options accepted;
+
+        /** The request to subscribe or unsubscribe that is under way. */
+        private @Nullable Submitted change;
+
+        Subscription(ClientSession session, ChannelKey channel, Subscriber subscriber) {
+            this.session = session;
+            this.channel = channel;
+            this.subscriber = subscriber;
+        }
+    }
+
+    public Subscriptions(
+            ChannelFeeds feeds,
+            SubscriptionLimits limits,
+            ShardSender shardSender,
+            GatewayMeters meters,
+            TimerWheel timers) {
+        this.feeds = feeds;
+        this.limits = limits;
+        this.shardSender = shardSender;
+        this.meters = meters;
+        this.timers = timers;
+    }
+
+    public ChannelFeeds feeds() {
+        return feeds;
+    }
+
+    public int size() {
+        return bySession.values().stream().mapToInt(Map::size).sum();
+    }
+
+    private Map<ChannelKey, Subscription> channelsOf(ClientSession session) {
+        return bySession.getOrDefault(session, Map.of());
+    }
+
+    // Requests
+
+    /** Carries out a request for a channel, or sends it to its shard, as soon as it has its turn. */
+    public void submit(ClientSession session, PendingRequest pending, boolean isCompact) {
+        Submitted submitted = new Submitted(pending, isCompact);
+        Subscription subscription = channelsOf(session).get(pending.request().channel());
+        pending.withhold();
+        if (subscription != null && subscription.change != null && subscription.change.pending.id() != pending.id()) {
+            subscription.heldBack.put(pending.id(), submitted);
+        } else if (submitted.is(Operation.SUBSCRIBE)) {
+            subscribe(session, subscription, submitted);
+        } else if (submitted.is(Operation.UNSUBSCRIBE)) {
+            unsubscribe(session, subscription, submitted);
+        } else {
+            send(session, pending, pending.request());
+        }
+    }
+
+    private void send(ClientSession session, PendingRequest pending, Request forShard) {
+        pending.sendAs(forShard);
+        shardSender.send(session, pending);
+    }
+
+    private void subscribe(ClientSession session, @Nullable Subscription known, Submitted change) {
+        String refusal = known == null ? limits.add(session, channelsOf(session).size()) : null;
+        if (refusal != null) {
+            refuse(session, change.pending, ErrorCode.FAILED, refusal, "TOO_MANY_SUBSCRIPTIONS");
+            return;
+        }
+        ChannelKey channel = change.pending.request().channel();
+        Subscription subscription = bySession
+                .computeIfAbsent(session, key -> new LinkedHashMap<>(2))
+                .computeIfAbsent(
+                        channel, key -> new Subscription(session, channel, feeds.add(session, change.options())));
+        subscription.change = change;
+        subscription.subscriber.catchUp();
+        if (changedBy(session, change.pending) == null) {
+            // That write has closed the connection.
+            return;
+        }
+        if (mayOwnIn(session, channel)) {
+            subscription.subscriber.stop();
+            send(session, change.pending, new Request.Subscribe(channel, false, false, false));
+        } else {
+            awaitSnapshot(subscription, change);
+        }
+    }
+
+    /** In a shard that answers no reads, the step through the log also keeps an earlier snapshot from passing for the new one. */
+    private boolean mayOwnIn(ClientSession session, ChannelKey channel) {
+        int shard = shardSender.shardOf(channel);
+        return session.shards().mayBeKnown(shard)
+                && (session.shards().isUnconfirmed(shard)
+                        || !shardSender.stream(shard).answersReads()
+                        || session.grants().in(channel).findAny().isPresent());
+    }
+
+    private void awaitSnapshot(Subscription subscription, Submitted change) {
+        change.pending.withhold();
+        subscription.subscriber.setMayHaveLeft(false);
+        subscription.subscriber.start(change.options(), new Subscriber.FirstSnapshot(change.pending, snapshot -> {
+            subscription.accepted = change.options();
+            meters.recordLatency(Operation.SUBSCRIBE, meters.nowNanos() - change.pending.receivedNanos());
+            succeed(
+                    subscription.session,
+                    change.pending,
+                    snapshot.utcMillis(),
+                    new Reply.Subscribed(snapshot.channel(), snapshot.seq()));
+            finish(subscription);
+        }));
+    }
+
+    private void unsubscribe(ClientSession session, @Nullable Subscription subscription, Submitted change) {
+        Request request = change.pending.request();
+        if (subscription != null && session.shards().mayBeKnown(shardSender.shardOf(request.channel()))) {
+            subscription.change = change;
+            subscription.subscriber.setMayHaveLeft(true);
+            send(session, change.pending, request);
+            return;
+        }
+        beforeReply(session, request.channel());
+        succeed(session, change.pending, timers.utcMillis(), new Reply.Unsubscribed(request.channel()));
+        if (subscription != null) {
+            subscription.accepted = null;
+            finish(subscription);
+        }
+    }
+
+    /** The change has had its reply, and the requests after it have their turn, up to the next change. */
+    private void finish(Subscription subscription) {
+        subscription.change = null;
+        if (subscription.accepted == null) {
+            remove(subscription);
+        }
+        ClientSession session = subscription.session;
+        Map<Long, Submitted> heldBack = subscription.heldBack;
+        while (subscription.change == null && !heldBack.isEmpty()) {
+            Submitted next = heldBack.values().iterator().next();
+            heldBack.remove(next.pending.id());
+            if (session.requests().get(next.pending.id()) == next.pending) {
+                submitOrDrop(session, next);
+            }
+        }
+    }
+
+    /** The reply to an earlier request may have closed the connection. The client repeats its requests on the next one. */
+    private void submitOrDrop(ClientSession session, Submitted next) {
+        if (session.isConnected()) {
+            submit(session, next.pending, next.isCompact);
+        } else {
+            session.requests().fail(next.pending);
+        }
+    }
+
+    private void remove(Subscription subscription) {
+        Map<ChannelKey, Subscription> ofSession = bySession.get(subscription.session);
+        if (ofSession != null && ofSession.remove(subscription.channel, subscription)) {
+            if (ofSession.isEmpty()) {
+                bySession.remove(subscription.session);
+            }
+            subscription.session.account().removeSubscription();
+            subscription.subscriber.close();
+        }
+    }
+
+    private void succeed(ClientSession session, PendingRequest pending, long utcMillis, Described fields) {
+        if (session.requests().complete(pending.id()) != null) {
+            meters.countReply(pending.request().operation(), null);
+            session.delivery().sendIfConnected(FrameWriter.success(pending.id(), utcMillis, fields));
+        }
+    }
+
+    private void refuse(
+            ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable String cause) {
+        Operation operation = pending.request().operation();
+        if (session.requests().fail(pending)) {
+            meters.countReply(operation, code.forOperation(operation));
+            session.delivery()
+                    .sendIfConnected(
+                            FrameWriter.failure(pending.id(), timers.utcMillis(), operation, code, reason, cause));
+        }
+    }
+
+    // Replies of shards, and timeouts
+
+    /** @return whether this reply of a shard is not for the client: it ends the first step of a change, or is to an earlier copy */
+    public boolean takesReply(ClientSession session, Effect.Replied reply) {
+        PendingRequest pending = session.requests().get(reply.requestId());
+        Operation operation = pending == null ? null : pending.request().operation();
+        if (pending == null || (operation != Operation.SUBSCRIBE && operation != Operation.UNSUBSCRIBE)) {
+            return false;
+        }
+        if (pending.forShard() == null) {
+            return true;
+        }
+        Subscription subscription = changedBy(session, pending);
+        Submitted change = subscription == null ? null : subscription.change;
+        if (subscription != null && change != null && reply.stampedReply().reply() instanceof Reply.Subscribed) {
+            awaitSnapshot(subscription, change);
+            return true;
+        }
+        return false;
+    }
+
+    private @Nullable Subscription changedBy(ClientSession session, PendingRequest pending) {
+        Subscription subscription = channelsOf(session).get(pending.request().channel());
+        return subscription != null && subscription.change != null && subscription.change.pending == pending
+                ? subscription
+                : null;
+    }
+
+    /** The session is about to get a frame about this channel, which must not overtake the events before it. */
+    public void beforeReply(ClientSession session, ChannelKey channel) {
+        Subscription subscription = channelsOf(session).get(channel);
+        if (subscription != null) {
+            feeds.catchUpAround(subscription.subscriber);
+        }
+    }
+
+    /** The client has been sent the reply to a request. A request to subscribe gets here only if it is refused. */
+    public void onReply(ClientSession session, PendingRequest pending, boolean isRefused) {
+        Subscription subscription = changedBy(session, pending);
+        if (subscription == null) {
+            return;
+        }
+        if (!isRefused) {
+            subscription.accepted = null;
+        } else if (pending.request() instanceof Request.Unsubscribe) {
+            subscription.subscriber.setMayHaveLeft(false);
+            subscription.subscriber.proceed();
+        } else if (subscription.accepted != null) {
+            subscription.subscriber.start(subscription.accepted, null);
+        }
+        finish(subscription);
+    }
+
+    /** The client has been told that the shard may have applied this request. */
+    public void onOutcomeUnknown(ClientSession session, PendingRequest pending) {
+        Subscription subscription = changedBy(session, pending);
+        if (subscription == null) {
+            return;
+        }
+        if (subscription.change != null && subscription.change.is(Operation.SUBSCRIBE)) {
+            subscription.accepted = subscription.change.options();
+            subscription.subscriber.setMayHaveLeft(false);
+            subscription.subscriber.start(subscription.accepted, null);
+        }
+        finish(subscription);
+    }
+
+    /** A snapshot that went through the log. That of a client's own request has no content. */
+    public void onSnapshot(@Nullable ClientSession session, Effect.SubscriptionStarted snapshot) {
+        Subscription subscription = session == null ? null : channelsOf(session).get(snapshot.channel());
+        if (snapshot.requestId() == 0) {
+            feeds.onOwnSnapshot(subscription == null ? null : subscription.subscriber, snapshot);
+        }
+    }
+
+    // Changes of the session
+
+    /** Ends the subscriptions that these rights do not allow, and refuses the pending requests for such subscriptions. */
+    public void endForbidden(ClientSession session, Rights rights) {
+        for (Subscription subscription : List.copyOf(channelsOf(session).values())) {
+            List.copyOf(subscription.heldBack.values()).forEach(each -> refuseIfForbidden(session, each, rights));
+            Submitted change = subscription.change;
+            if (subscription.accepted != null && !rights.allowsRequest(subscription.accepted.kinds())) {
+                endForbidden(subscription);
+            }
+            if (change != null && refuseIfForbidden(session, change, rights)) {
+                onReply(session, change.pending, true);
+            }
+        }
+    }
+
+    private void endForbidden(Subscription subscription) {
+        subscription.accepted = null;
+        if (subscription.change == null) {
+            remove(subscription);
+        } else if (subscription.change.is(Operation.UNSUBSCRIBE)) {
+            subscription.subscriber.stop();
+        }
+        subscription
+                .session
+                .delivery()
+                .sendIfConnected(FrameWriter.event(out -> out.text("event", "session")
+                        .text("type", "SUBSCRIPTION_ENDED")
+                        .channel(subscription.channel)));
+    }
+
+    private boolean refuseIfForbidden(ClientSession session, Submitted submitted, Rights rights) {
+        Request request = submitted.pending.request();
+        boolean isForbidden = submitted.is(Operation.SUBSCRIBE) && !rights.allowsRequest(request);
+        if (isForbidden) {
+            refuse(session, submitted.pending, ErrorCode.FORBIDDEN, Rights.refusalOf(request), null);
+        }
+        return isForbidden;
+    }
+
+    /** The session's connection is over, and its subscriptions with it. Its other requests that were held back still take effect. */
+    public void removeAll(ClientSession session) {
+        removeAll(session, pending -> send(session, pending, pending.request()));
+    }
+
+    /** The session is evicted, or goes on at another gateway. This one must send nothing more for it. */
+    public void abandonAll(ClientSession session) {
+        removeAll(session, session.requests()::fail);
+    }
+
+    private void removeAll(ClientSession session, Consumer<PendingRequest> onHeldBack) {
+        for (Subscription subscription : List.copyOf(channelsOf(session).values())) {
+            remove(subscription);
+            if (subscription.change != null && subscription.change.pending.forShard() == null) {
+                session.requests().fail(subscription.change.pending);
+            }
+            for (Submitted next : subscription.heldBack.values()) {
+                if (next.is(Operation.SUBSCRIBE) || next.is(Operation.UNSUBSCRIBE)) {
+                    session.requests().fail(next.pending);
+                } else if (session.requests().get(next.pending.id()) == next.pending) {
+                    onHeldBack.accept(next.pending);
+                }
+            }
+            subscription.heldBack.clear();
+            subscription.change = null;
+        }
+    }
+
+    /** The client has read what was queued, or a shard has confirmed the session. */
+    public void proceed(ClientSession session) {
+        List.copyOf(channelsOf(session).values()).forEach(each -> each.subscriber.proceed());
+    }
+
+    /** The session may have missed events of all its channels. */
+    public void renewSnapshots(ClientSession session) {
+        List.copyOf(channelsOf(session).values()).forEach(each -> each.subscriber.renew());
+    }
+}

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+/**
+ * A request that has been admitted, on its way to a shard.
+ *
+ * @param userId who pays for it
+ * @param onDone to be run when it has its reply
+ * @param outputBytesMax see {@link io.rtmlocks.lock.model.Command.ClientRequest}
+ */
+public record Admitted(String userId, Runnable onDone, long outputBytesMax) {}

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.auth.SignOut;
+import io.rtmlocks.budget.Account;
+import io.rtmlocks.budget.RequestRates;
+import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.socket.ClientSocket.Closure;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.wire.LoginOptions;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session of this gateway: one client instance, which outlives its connections (protocol.md §2).
+ *
+ * <p>The shards know which locks it holds and waits for. The gateway knows its logins, its requests without a reply, the frames that its
+ * client has not received, and whether it is online.
+ */
+public final class ClientSession {
+
+    private final String id;
+    private final String userId;
+    private final SessionLogins logins = new SessionLogins();
+    private final PendingRequests requests = new PendingRequests();
+    private final FrameDelivery delivery = new FrameDelivery();
+    private final SessionShards shards = new SessionShards();
+    private final SessionGrants grants = new SessionGrants();
+    private Access access;
+    private @Nullable Account account;
+    private @Nullable RequestRates rates;
+    private long tokenLifeMillis;
+    private boolean isOnline = true;
+    private LoginOptions options = LoginOptions.NONE;
+    private Closure lastClosure = Closure.OTHER;
+    private Timer logoutTimer = Timer.NONE;
+    private @Nullable PendingLogin pendingLogin;
+
+    public ClientSession(String id, String userId, Access access) {
+        this.id = id;
+        this.userId = userId;
+        this.access = access;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public String userId() {
+        return userId;
+    }
+
+    public SessionLogins logins() {
+        return logins;
+    }
+
+    public PendingRequests requests() {
+        return requests;
+    }
+
+    public FrameDelivery delivery() {
+        return delivery;
+    }
+
+    public SessionShards shards() {
+        return shards;
+    }
+
+    public SessionGrants grants() {
+        return grants;
+    }
+
+    public long epoch() {
+        return logins.epoch();
+    }
+
+    /** The session as the sender of a request; 0 for what the gateway asks by itself. */
+    public Caller caller(long requestId) {
+        return new Caller(id, logins.epoch(), requestId);
+    }
+
+    public Access access() {
+        return access;
+    }
+
+    public Rights rights() {
+        return access.rights();
+    }
+
+    public void renewAccess(Access newAccess) {
+        access = newAccess;
+    }
+
+    /** The client has presented a token with this much time left. */
+    public void onTokenPresented(long remainingMillis) {
+        tokenLifeMillis = Math.max(tokenLifeMillis, remainingMillis);
+    }
+
+    public SignOut.SeenTokens seenTokens() {
+        return new SignOut.SeenTokens(access.issuedAtUtcMillis(), tokenLifeMillis);
+    }
+
+    /** Those of the last login. */
+    public LoginOptions options() {
+        return options;
+    }
+
+    public void setOptions(LoginOptions newOptions) {
+        options = newOptions;
+    }
+
+    /** A connection logs in to the session, and counts as one of the user's until it tells the account otherwise. */
+    public void onLoggedIn(Account ofUser, Supplier<RequestRates> newRates) {
+        account = ofUser;
+        rates = rates == null ? newRates.get() : rates;
+    }
+
+    /** That of the user. */
+    public Account account() {
+        return Objects.requireNonNull(account);
+    }
+
+    public RequestRates rates() {
+        return Objects.requireNonNull(rates);
+    }
+
+    public boolean isOnline() {
+        return isOnline;
+    }
+
+    public boolean isConnected() {
+        return delivery.socket() != null;
+    }
+
+    public boolean isConnectedBy(ClientSocket socket) {
+        return delivery.socket() == socket;
+    }
+
+    /** Whether the session has been logged out, and keeps its connection only until the shards have confirmed that. */
+    public boolean isEnding() {
+        return isConnected() && pendingLogin == null && shards.isAwaiting();
+    }
+
+    /** The login that is resuming the session, or null. */
+    public @Nullable PendingLogin pendingLogin() {
+        return pendingLogin;
+    }
+
+    public void setPendingLogin(@Nullable PendingLogin login) {
+        pendingLogin = login;
+    }
+
+    /**
+     * The session has this connection from now on.
+     *
+     * @return the connection that it had, or null
+     */
+    public @Nullable ClientSocket connect(ClientSocket newSocket) {
+        ClientSocket previousSocket = delivery.socket();
+        delivery.connect(newSocket);
+        requests.dropRepeated();
+        lastClosure = Closure.OTHER;
+        return previousSocket;
+    }
+
+    /** The session has no connection any more. */
+    public void disconnect(Closure closure) {
+        delivery.connect(null);
+        isOnline = false;
+        lastClosure = closure;
+    }
+
+    /** How the client closed the last connection, if the session has none. */
+    public Closure lastClosure() {
+        return lastClosure;
+    }
+
+    public void ignoreLastClosure() {
+        lastClosure = Closure.OTHER;
+    }
+
+    /** @param timer logs the session out unless its client returns; replaces the former timer */
+    public void scheduleLogout(Timer timer) {
+        cancelLogout();
+        logoutTimer = timer;
+    }
+
+    public void cancelLogout() {
+        logoutTimer.cancel();
+    }
+
+    /** Whether the client reads events as fast as they come. */
+    public boolean keepsUp() {
+        ClientSocket socket = delivery.socket();
+        return isOnline && (socket == null || !socket.isSlowConsumer());
+    }
+
+    /** Begins a new epoch after this one, which the shards have to confirm. */
+    public void goOnline(long afterEpoch) {
+        isOnline = true;
+        logins.nextEpochAfter(afterEpoch);
+        shards.onNewEpoch();
+    }
+
+    public void goOffline() {
+        isOnline = false;
+    }
+}

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.socket.TextFrame;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.wire.FrameWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers frames to the client of a session: on its connection, or on the next one.
+ *
+ * <p>A {@code LOCK_LOST} is sent again on the next connection until the client has acknowledged a later heartbeat, and
+ * goes before all other frames there (protocol.md §5). Frames are queued while the session has no connection, and while
+ * they are held back.
+ */
+public final class FrameDelivery {
+
+    private static final int RECENT_LOSSES_MAX = 64;
+
+    /** A client that acknowledges no heartbeat must not fill the memory. */
+    private static final int UNACKNOWLEDGED_LOSSES_MAX = 100;
+
+    private final List<String> queuedFrames = new ArrayList<>();
+    private final List<Effect.Loss> queuedLosses = new ArrayList<>();
+    private final Deque<SentLoss> unacknowledgedLosses = new ArrayDeque<>();
+
+    /** Shards may report a loss twice. */
+    private final Set<Effect.Loss> recentLosses = new LinkedHashSet<>();
+
+    private @Nullable ClientSocket socket;
+    private boolean isHeldBack;
+
+    // The heartbeats of the present connection, numbered from 1
+    private long sentHeartbeat;
+    private long acknowledgedHeartbeat;
+
+    /** The highest number that the client had acknowledged when all shards last counted the session as online. */
+    private long confirmedHeartbeat;
+
+    /**
+     * What a heartbeat says of the session.
+     *
+     * @param isConfirmedOnline whether all shards that know the session count it as online
+     * @param held all its grants, null to leave them out
+     * @param spreadMs see {@code Heartbeats.spreadMillis}
+     */
+    public record Standing(
+            boolean isConfirmedOnline, @Nullable Collection<GrantRef> held, int spreadMs) {}
+
+    private record SentLoss(Effect.Loss loss, long afterHeartbeat) {}
+
+    /** @return null while the session has no connection */
+    public @Nullable ClientSocket socket() {
+        return socket;
+    }
+
+    /** @param newSocket the connection from now on, null for none */
+    void connect(@Nullable ClientSocket newSocket) {
+        socket = newSocket;
+        sentHeartbeat = 0;
+        acknowledgedHeartbeat = 0;
+        confirmedHeartbeat = 0;
+        while (!unacknowledgedLosses.isEmpty()) {
+            queuedLosses.add(0, unacknowledgedLosses.removeLast().loss);
+        }
+    }
+
+    /** Queues frames until {@link #release}, because a reply has to go first. */
+    public void holdBack() {
+        isHeldBack = true;
+    }
+
+    /** Sends what is queued, losses first. */
+    public void release() {
+        isHeldBack = false;
+        List<Effect.Loss> losses = List.copyOf(queuedLosses);
+        List<String> frames = List.copyOf(queuedFrames);
+        queuedLosses.clear();
+        queuedFrames.clear();
+        losses.forEach(this::sendOrQueue);
+        frames.forEach(this::send);
+    }
+
+    /** Drops the queued replies that report a success in these channels. The client repeats their requests, as after any lost reply. */
+    public void dropSuccesses(Predicate<ChannelKey> isMeant) {
+        queuedFrames.removeIf(frame -> {
+            ChannelKey channel = FrameWriter.channelOfSuccess(frame);
+            return channel != null && isMeant.test(channel);
+        });
+    }
+
+    /**
+     * Leaves each request one reply at most: the latest, or none if it is still pending. A shard can refuse one copy of an acquire and let
+     * another one wait, and both the former gateway and this one can hear how a wait has ended.
+     */
+    public void dropSupersededReplies(LongPredicate isPending) {
+        Map<Long, String> latestReplies = new HashMap<>();
+        queuedFrames.forEach(frame -> FrameWriter.idOfReply(frame).ifPresent(id -> latestReplies.put(id, frame)));
+        latestReplies.keySet().removeIf(isPending::test);
+        queuedFrames.removeIf(frame -> {
+            OptionalLong id = FrameWriter.idOfReply(frame);
+            return id.isPresent() && !latestReplies.remove(id.getAsLong(), frame);
+        });
+    }
+
+    /** Whether frames reach the client now, and not on a connection that the session gets later. */
+    public boolean isOpen() {
+        return socket != null && !isHeldBack;
+    }
+
+    public void send(String frame) {
+        if (socket == null || isHeldBack) {
+            queuedFrames.add(frame);
+        } else {
+            socket.send(frame);
+        }
+    }
+
+    /** Sends a frame that is of no use on a later connection. */
+    public void sendIfConnected(String frame) {
+        if (socket != null) {
+            send(frame);
+        }
+    }
+
+    /** Sends frames that other sessions get as well. */
+    public void send(TextFrame frame) {
+        if (socket == null || isHeldBack) {
+            queuedFrames.addAll(frame.texts());
+        } else {
+            socket.send(frame);
+        }
+    }
+
+    /** Sends a frame before those that other sessions get in this turn. */
+    public void sendFirst(String frame) {
+        if (socket != null) {
+            socket.flushFirst();
+        }
+        send(frame);
+    }
+
+    /** Sends {@code LOCK_LOST}, unless the session was sent the same loss before. */
+    public void sendLockLost(Effect.Loss loss) {
+        boolean isNew = !recentLosses.remove(loss);
+        if (recentLosses.size() >= RECENT_LOSSES_MAX) {
+            recentLosses.remove(recentLosses.iterator().next());
+        }
+        recentLosses.add(loss);
+        if (isNew) {
+            sendOrQueue(loss);
+        }
+    }
+
+    private void sendOrQueue(Effect.Loss loss) {
+        if (socket == null || isHeldBack) {
+            queuedLosses.add(loss);
+        } else {
+            if (unacknowledgedLosses.size() == UNACKNOWLEDGED_LOSSES_MAX) {
+                unacknowledgedLosses.removeFirst();
+            }
+            unacknowledgedLosses.add(new SentLoss(loss, sentHeartbeat));
+            socket.flushFirst();
+            socket.send(FrameWriter.event(loss));
+        }
+    }
+
+    /** Whether the client may not know of a loss. Its shard has to repeat it if the session moves to another gateway. */
+    public boolean owesLoss() {
+        return !queuedLosses.isEmpty() || !unacknowledgedLosses.isEmpty();
+    }
+
+    /** Tells the next gateway the recent losses that the client knows for certain, and the frames that it has not got. */
+    public SessionTakeover.Confirmed handOver(SessionTakeover takeover, SessionTakeover.@Nullable Location location) {
+        List<Effect.Loss> acknowledged = new ArrayList<>(recentLosses);
+        unacknowledgedLosses.forEach(each -> acknowledged.remove(each.loss));
+        acknowledged.removeAll(queuedLosses);
+        return new SessionTakeover.Confirmed(
+                takeover.sessionId(),
+                takeover.loginCount(),
+                true,
+                acknowledged,
+                List.copyOf(queuedFrames),
+                location,
+                "");
+    }
+
+    /** Sends the frames that waited at the former gateway first, and none of the losses that the client acknowledged there. */
+    public void continueAfter(SessionTakeover.Confirmed former) {
+        recentLosses.addAll(former.acknowledgedLosses());
+        queuedLosses.removeAll(former.acknowledgedLosses());
+        queuedFrames.addAll(0, former.queuedFrames());
+    }
+
+    /** Heartbeats tell the client until when its locks cannot expire (protocol.md §2). */
+    public void sendHeartbeat(Standing standing) {
+        sendHeartbeat(standing, acknowledgedHeartbeat, 0);
+    }
+
+    /**
+     * The last heartbeat before the service closes the connection. From its {@code acked} the client counts how long its locks wait for it,
+     * so that number omits what came while a shard may have counted the session as offline.
+     *
+     * @param returnMs for how long they wait at least, 0 for no longer than the ttl
+     */
+    public void sendLastHeartbeat(Standing standing, int returnMs) {
+        sendHeartbeat(standing, standing.isConfirmedOnline ? acknowledgedHeartbeat : confirmedHeartbeat, returnMs);
+    }
+
+    private void sendHeartbeat(Standing standing, long acknowledged, int returnMs) {
+        if (socket == null) {
+            return;
+        }
+        sentHeartbeat++;
+        if (standing.isConfirmedOnline) {
+            confirmedHeartbeat = acknowledged;
+        }
+        socket.send(FrameWriter.event(out -> {
+            out.text("event", "heartbeat")
+                    .number("n", sentHeartbeat)
+                    .number("acked", acknowledged)
+                    .flag("quorum", standing.isConfirmedOnline)
+                    .optionalNumber("returnMs", returnMs)
+                    .optionalNumber("spreadMs", standing.spreadMs);
+            if (standing.held != null) {
+                out.list("held", standing.held);
+            }
+        }));
+    }
+
+    /** The client has received all that was sent before this heartbeat. Ignores numbers that were never sent. */
+    public void onHeartbeatAcknowledged(long heartbeat) {
+        if (heartbeat <= sentHeartbeat) {
+            acknowledgedHeartbeat = Math.max(acknowledgedHeartbeat, heartbeat);
+        }
+        unacknowledgedLosses.removeIf(each -> each.afterHeartbeat < acknowledgedHeartbeat);
+    }
+}

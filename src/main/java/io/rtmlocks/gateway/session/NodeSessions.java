@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which gateway of this node has the session of a resume token, and which sessions went on at other nodes. The gateways of a node share it,
+ * so that a token means the same at each. Thread-safe.
+ */
+public final class NodeSessions {
+
+    private static final int MOVED_SESSIONS_MAX = 10_000;
+
+    /** In the order of their logins. Two gateways have a token until they have agreed on which login is the later attempt. */
+    private final Map<String, List<String>> gatewaysByToken = new HashMap<>();
+
+    /** A client whose login reply was lost at another node comes back with a token of this one. */
+    private final Map<String, String> nextGatewaysBySession = new LinkedHashMap<>();
+
+    synchronized void onTokenValid(String token, String sessionId, String gateway) {
+        gatewaysByToken.computeIfAbsent(token, none -> new ArrayList<>(1)).add(gateway);
+        nextGatewaysBySession.remove(sessionId);
+    }
+
+    /** The token is not valid any more, unless another gateway has the session meanwhile. */
+    synchronized void onTokenEnded(String token, String gateway) {
+        List<String> gateways = gatewaysByToken.get(token);
+        if (gateways != null && gateways.remove(gateway) && gateways.isEmpty()) {
+            gatewaysByToken.remove(token);
+        }
+    }
+
+    /**
+     * Another gateway has resumed a session that had these tokens.
+     *
+     * @param nextGateway empty unless it is known to be on another node
+     */
+    synchronized void onMovedAway(String sessionId, String token, String previousToken, String nextGateway) {
+        String local = gatewayOf(gatewaysByToken.containsKey(token) ? token : previousToken);
+        nextGatewaysBySession.put(sessionId, local == null ? nextGateway : local);
+        if (nextGatewaysBySession.size() > MOVED_SESSIONS_MAX) {
+            nextGatewaysBySession.remove(
+                    nextGatewaysBySession.keySet().iterator().next());
+        }
+    }
+
+    /** @return null if no gateway of this node has the session, or the token is outdated */
+    synchronized @Nullable String gatewayOf(String token) {
+        List<String> gateways = gatewaysByToken.get(token);
+        return gateways == null ? null : gateways.get(gateways.size() - 1);
+    }
+
+    /** @return the gateway to which the session has moved, empty for an unknown one of another node; null if it has not moved */
+    synchronized @Nullable String nextGatewayOf(String sessionId) {
+        return nextGatewaysBySession.get(sessionId);
+    }
+}

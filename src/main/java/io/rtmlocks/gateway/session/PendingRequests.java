@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.version.FormatVersion;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a session that have no reply yet, in the order in which they came.
+ *
+ * <p>Also knows which ids the client may have used before: when the client repeats such a request, a failure cannot promise that nothing
+ * happened.
+ */
+public final class PendingRequests {
+
+    private static final int UNKNOWN_OUTCOMES_MAX = 1_000;
+
+    private final Map<Long, PendingRequest> byId = new LinkedHashMap<>();
+
+    /** Ids of requests that failed or were dropped although a shard may have applied them. */
+    private final Set<Long> unknownOutcomes = new LinkedHashSet<>();
+
+    private long highestEarlierId;
+    private @Nullable Request latestAcquire;
+
+    public int size() {
+        return byId.size();
+    }
+
+    public List<PendingRequest> all() {
+        return List.copyOf(byId.values());
+    }
+
+    public List<PendingRequest> waits() {
+        return byId.values().stream().filter(PendingRequest::isWaitingAcquire).toList();
+    }
+
+    public @Nullable PendingRequest get(long id) {
+        return byId.get(id);
+    }
+
+    /** @return the latest acquire of this lock that has no reply yet, or null */
+    public @Nullable PendingRequest pendingAcquireOf(ChannelKey channel, String lockName) {
+        PendingRequest latest = null;
+        for (PendingRequest each : byId.values()) {
+            if (each.request instanceof Request.AcquireLock acquire
+                    && acquire.channel().equals(channel)
+                    && acquire.names(lockName)) {
+                latest = each;
+            }
+        }
+        return latest;
+    }
+
+    /** Adds a request of the client, in place of an earlier one with its id. */
+    public PendingRequest add(long id, Request request, long receivedNanos) {
+        PendingRequest earlier = byId.get(id);
+        boolean isPossiblyApplied = id <= highestEarlierId
+                || unknownOutcomes.contains(id)
+                || (earlier != null && !earlier.isSurelyNotApplied());
+        PendingRequest pending = new PendingRequest(id, request, isPossiblyApplied, receivedNanos);
+        byId.put(id, pending);
+        latestAcquire = request instanceof Request.AcquireLock ? request : latestAcquire;
+        return pending;
+    }
+
+    /** Whether the latest acquire of the session, answered or not, was for the lock that this request names. */
+    public boolean repeatsLatestAcquire(Request request) {
+        return latestAcquire != null
+                && latestAcquire.channel().equals(request.channel())
+                && latestAcquire.names(request.lockName());
+    }
+
+    /** Adds a wait that began at another node, unless the client has repeated it here. */
+    public void addWaitFromElsewhere(long id, Request.AcquireLock wait, long nowNanos) {
+        byId.putIfAbsent(id, new PendingRequest(id, wait, true, nowNanos));
+    }
+
+    /** A shard has replied. Returns null when no request waits for the reply. */
+    public @Nullable PendingRequest complete(long id) {
+        PendingRequest request = byId.remove(id);
+        if (request != null) {
+            request.onReply();
+            unknownOutcomes.remove(id);
+        }
+        return request;
+    }
+
+    /** The gateway replies in place of the shard. Returns false when the request is not pending any more. */
+    public boolean fail(PendingRequest request) {
+        boolean isPending = byId.remove(request.id(), request);
+        if (isPending) {
+            request.onReply();
+        }
+        return isPending;
+    }
+
+    public void markOutcomeUnknown(long id) {
+        if (unknownOutcomes.size() == UNKNOWN_OUTCOMES_MAX) {
+            unknownOutcomes.remove(unknownOutcomes.iterator().next());
+        }
+        unknownOutcomes.add(id);
+    }
+
+    /** The client has another connection, and repeats there what has no reply. Only waits go on without that. */
+    void dropRepeated() {
+        for (PendingRequest request : all()) {
+            if (request.isWaitingAcquire()) {
+                request.isPossiblyApplied = true;
+            } else {
+                byId.remove(request.id());
+                if (!request.isSurelyNotApplied()) {
+                    markOutcomeUnknown(request.id());
+                }
+            }
+        }
+    }
+
+    /** The client may have used the ids up to this one on an earlier connection, here or at another node. */
+    public void onEarlierIds(long highestId) {
+        highestEarlierId = Math.max(highestEarlierId, highestId);
+    }
+
+    /** A request of a client that has no reply yet, and whether a shard may have applied it. */
+    public static final class PendingRequest {
+
+        private static final long NOT_SENT = -1;
+
+        private final long id;
+        private final Request request;
+        private final long receivedNanos;
+        private @Nullable Request forShard;
+        private Runnable afterReply = () -> {};
+        private long outputBytesMax;
+        private boolean isQueued;
+        private boolean hasReply;
+        private boolean isRightRevoked;
+        private boolean isPossiblyApplied;
+        private long stream = NOT_SENT;
+        private long messageNumber;
+
+        /**
+         * @param isPossiblyApplied whether the client sent the request before, and a shard may have applied it then
+         * @param receivedNanos when the frame came
+         */
+        public PendingRequest(long id, Request request, boolean isPossiblyApplied, long receivedNanos) {
+            this.id = id;
+            this.request = request;
+            this.forShard = request;
+            this.isPossiblyApplied = isPossiblyApplied;
+            this.receivedNanos = receivedNanos;
+        }
+
+        public long id() {
+            return id;
+        }
+
+        public Request request() {
+            return request;
+        }
+
+        /** @return what the shard gets, also when the request is repeated; null while it gets nothing */
+        public @Nullable Request forShard() {
+            return forShard;
+        }
+
+        public void sendAs(Request newForShard) {
+            forShard = newForShard;
+        }
+
+        /** The request waits at the gateway, see {@code Subscriptions}. */
+        public void withhold() {
+            forShard = null;
+        }
+
+        /** Whether the request is in the next message to its shard. */
+        public void setQueued(boolean newIsQueued) {
+            isQueued = newIsQueued;
+        }
+
+        public long receivedNanos() {
+            return receivedNanos;
+        }
+
+        public void onAdmitted(Admitted admitted) {
+            outputBytesMax = admitted.outputBytesMax();
+            afterReply(admitted.onDone());
+        }
+
+        /** @param version that of the shard */
+        public long outputBytesMax(int version) {
+            return version >= FormatVersion.OUTPUT_LIMIT ? outputBytesMax : 0;
+        }
+
+        public void afterReply(Runnable action) {
+            Runnable earlier = afterReply;
+            afterReply = () -> {
+                earlier.run();
+                action.run();
+            };
+        }
+
+        public void onReply() {
+            hasReply = true;
+            afterReply.run();
+        }
+
+        public boolean hasReply() {
+            return hasReply;
+        }
+
+        /** The session has lost the right to this request. It fails as forbidden, unless it has got a lock already. */
+        public void revokeRight() {
+            isRightRevoked = true;
+        }
+
+        public void restoreRight() {
+            isRightRevoked = false;
+        }
+
+        public boolean isRightRevoked() {
+            return isRightRevoked;
+        }
+
+        /** The gateway sent the request to its shard, in this message of this stream. */
+        public void onSent(long sentStream, long sentNumber) {
+            isPossiblyApplied |= stream != NOT_SENT;
+            stream = sentStream;
+            messageNumber = sentNumber;
+        }
+
+        /** The shard did not take this message of the stream, nor any later one. */
+        public void onRefused(long refusedStream, long firstRefused) {
+            if (stream == refusedStream && messageNumber >= firstRefused) {
+                stream = NOT_SENT;
+            }
+        }
+
+        /** Whether a shard may have applied an earlier copy of the request, or the client may be sending another. */
+        public boolean isPossiblyApplied() {
+            return isPossiblyApplied;
+        }
+
+        public boolean isSurelyNotApplied() {
+            return !isPossiblyApplied && !isQueued && stream == NOT_SENT;
+        }
+
+        public boolean isWaitingAcquire() {
+            return request.mayWait();
+        }
+
+        public boolean isSameRequest(Request other) {
+            return request.operation() == other.operation()
+                    && request.channel().equals(other.channel())
+                    && other.names(request.lockName());
+        }
+    }
+}

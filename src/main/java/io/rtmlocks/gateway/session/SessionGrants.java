@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.wire.LoginOptions;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The grants of a session, for {@code held} in its heartbeats. A shard reports all of them when it confirms the session, and each change
+ * from then on. So they are complete while every shard has confirmed the session in its present stream.
+ */
+public final class SessionGrants {
+
+    private static final Comparator<GrantRef> BY_LOCK = (one, other) -> {
+        int order = one.channel().name().compareTo(other.channel().name());
+        order = order != 0
+                ? order
+                : one.channel().type().compareTo(other.channel().type());
+        order = order != 0 ? order : one.lockName().compareTo(other.lockName());
+        return order != 0 ? order : Long.compare(one.fencingToken(), other.fencingToken());
+    };
+
+    private final NavigableMap<GrantRef, Integer> shardsByGrant = new TreeMap<>(BY_LOCK);
+
+    /** The bootstrap in which each shard last confirmed the session. */
+    private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
+
+    /**
+     * Whether the shard has started over without one of these grants. Such a shard says only once that it does not know the session, and
+     * that answer may be lost with its stream.
+     */
+    public boolean areLostIn(int shard, String bootstrapId, Effect.Resumed resumed) {
+        if (bootstrapIdsByShard.getOrDefault(shard, bootstrapId).equals(bootstrapId)) {
+            return false;
+        }
+        Set<GrantRef> held =
+                resumed.heldLocks().stream().map(LockView.HeldLock::grant).collect(Collectors.toSet());
+        return shardsByGrant.entrySet().stream()
+                .anyMatch(each -> each.getValue() == shard && !held.contains(each.getKey()));
+    }
+
+    public void onResumed(int shard, String bootstrapId, Effect.Resumed resumed) {
+        bootstrapIdsByShard.put(shard, bootstrapId);
+        shardsByGrant.values().removeIf(each -> each == shard);
+        for (LockView.HeldLock held : resumed.heldLocks()) {
+            shardsByGrant.put(held.grant(), shard);
+        }
+    }
+
+    public void onChanged(int shard, Effect.GrantChanged change) {
+        if (change.isHeld()) {
+            shardsByGrant.put(change.grant(), shard);
+        } else {
+            shardsByGrant.remove(change.grant());
+        }
+    }
+
+    public boolean hasAny() {
+        return !shardsByGrant.isEmpty();
+    }
+
+    public boolean hasAnyIn(int shard) {
+        return shardsByGrant.containsValue(shard);
+    }
+
+    public Stream<GrantRef> in(ChannelKey channel) {
+        return Stream.iterate(
+                shardsByGrant.ceilingKey(new GrantRef(channel, "", 0)),
+                grant -> grant != null && grant.channel().equals(channel),
+                shardsByGrant::higherKey);
+    }
+
+    /** @return null unless the session owns the lock */
+    public @Nullable GrantRef find(ChannelKey channel, String lockName) {
+        GrantRef next = shardsByGrant.ceilingKey(new GrantRef(channel, lockName, 0));
+        return next != null && next.channel().equals(channel) && next.lockName().equals(lockName) ? next : null;
+    }
+
+    public int size() {
+        return shardsByGrant.size();
+    }
+
+    /** @return null when they are too many */
+    public @Nullable Collection<GrantRef> listed() {
+        return shardsByGrant.size() > LoginOptions.HELD_MAX ? null : shardsByGrant.keySet();
+    }
+}

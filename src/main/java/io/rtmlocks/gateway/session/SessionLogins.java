@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.bus.SessionTakeover;
+
+/**
+ * The logins of a session on all nodes, and the epoch that follows from them.
+ *
+ * <p>The epoch grows with each login on any node and, between two logins, each time the session comes online at this one. So the highest
+ * epoch is the latest, whatever arrives late at a shard.
+ *
+ * <p>The high bits of an epoch count the resume tokens that the client has used. The low bits order the logins with one token by their
+ * {@code attempt}, so that a login which the network has delayed is older than the next one, on whichever node it arrives.
+ */
+public final class SessionLogins {
+
+    private static final int EPOCH_BITS = 20;
+
+    /** Leaves room for the epochs between two logins. */
+    private static final int EPOCH_OFFSET_MASK = (1 << 16) - 1;
+
+    /** Leaves room for the few epochs of a login whose reply was lost. */
+    private static final int EPOCHS_PER_ATTEMPT = 256;
+
+    private long count = 1;
+    private long epoch = (count << EPOCH_BITS) + 1;
+
+    /** That of the last login, 0 if it named none. */
+    private int attempt;
+
+    private String resumeToken = "";
+    private String previousResumeToken = "";
+
+    public long count() {
+        return count;
+    }
+
+    public int attempt() {
+        return attempt;
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    /** Begins an epoch that is later than the one that a shard knows. */
+    void nextEpochAfter(long shardEpoch) {
+        epoch = Math.max(epoch, shardEpoch) + 1;
+    }
+
+    /** Whether the epoch that a shard knows belongs to a later login, at another node. */
+    public boolean isSupersededBy(long shardEpoch) {
+        return shardEpoch >> EPOCH_BITS > count;
+    }
+
+    /** Whether the epoch that a shard knows belongs to a later attempt with the same token. */
+    public boolean isOutdatedBy(long shardEpoch) {
+        return attempt > 0 && !isSupersededBy(shardEpoch) && shardEpoch >= firstEpochOf(attempt + 1);
+    }
+
+    /** Whether a login that arrives now was sent before the last one. */
+    boolean isOutdated(String usedToken, int usedAttempt) {
+        return usedAttempt > 0 && usedAttempt < attempt && usedToken.equals(previousResumeToken);
+    }
+
+    /** Whether the login at another gateway has the token of the last one, or a later token. Earlier releases need a later one. */
+    public boolean mayYieldTo(SessionTakeover takeover) {
+        return count < takeover.loginCount() || (count == takeover.loginCount() && takeover.hopsLeft() > 0);
+    }
+
+    /** Whether the login at another gateway was sent before the last one. */
+    public boolean isLaterAttemptThan(SessionTakeover takeover) {
+        return count == takeover.loginCount() && takeover.attempt() > 0 && takeover.attempt() < attempt;
+    }
+
+    /** Attempts begin above the epochs of logins that name none. */
+    private long firstEpochOf(int someAttempt) {
+        return (count << EPOCH_BITS)
+                + (someAttempt == 0 ? 0 : EPOCH_OFFSET_MASK + (long) someAttempt * EPOCHS_PER_ATTEMPT);
+    }
+
+    public String resumeToken() {
+        return resumeToken;
+    }
+
+    String previousResumeToken() {
+        return previousResumeToken;
+    }
+
+    void onTokenIssued(String newResumeToken) {
+        resumeToken = newResumeToken;
+    }
+
+    /**
+     * The client logs in again at this node with one of the two valid tokens. Logins with the same token count as one.
+     *
+     * @return the other token, which is not valid any more
+     */
+    String onResumed(String usedToken, int usedAttempt) {
+        boolean isLatest = usedToken.equals(resumeToken);
+        String endedToken = isLatest ? previousResumeToken : resumeToken;
+        previousResumeToken = usedToken;
+        raise(isLatest ? count + 1 : count, usedAttempt);
+        return endedToken;
+    }
+
+    /** The session comes from another node, where it was given this token. */
+    void onTakenOver(long newCount, String usedToken, int usedAttempt) {
+        previousResumeToken = usedToken;
+        raise(newCount, usedAttempt);
+    }
+
+    private void raise(long newCount, int newAttempt) {
+        count = newCount;
+        attempt = newAttempt;
+        epoch = Math.max(epoch, firstEpochOf(attempt));
+    }
+
+    /** Two nodes may take a session over at once with the same token. Different epochs let all shards agree on the later one. */
+    void offsetEpoch() {
+        epoch += resumeToken.hashCode() & (attempt == 0 ? EPOCH_OFFSET_MASK : EPOCHS_PER_ATTEMPT / 2 - 1);
+    }
+}

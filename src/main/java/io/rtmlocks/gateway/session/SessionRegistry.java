@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.bus.NodeBus;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions of this gateway, by id and by resume token. The tokens are signed, so that a client can resume its session on any node.
+ *
+ * <p>Two tokens of a session are valid at a time: that of the last login reply, and the one that this login used, because the reply may be
+ * lost.
+ */
+public final class SessionRegistry {
+
+    private static final int SECRET_BYTES = 24;
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final String SEPARATOR = "\n";
+    private static final int FIELD_COUNT = 5;
+    private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
+
+    private final List<Mac> macs;
+    private final NodeSessions nodeSessions;
+    private final String gatewayAddress;
+    private final Random random;
+    private final Map<String, ClientSession> byId = new HashMap<>();
+    private final Map<String, ClientSession> byResumeToken = new HashMap<>();
+
+    /**
+     * What a resume token says of a session.
+     *
+     * @param loginCount the number of its logins, that of the token included
+     * @param gatewayAddress the gateway that issued the token, or has the session since
+     * @param hasMovedOn whether that gateway has taken the session from this node, which issued the token
+     */
+    public record Claims(String sessionId, String userId, long loginCount, String gatewayAddress, boolean hasMovedOn) {}
+
+    /**
+     * @param secrets the first signs, all are accepted; the same on all nodes of the cluster
+     * @param gatewayAddress the address of this gateway; tokens carry it to others
+     * @param random cryptographically secure
+     */
+    public SessionRegistry(List<String> secrets, NodeSessions nodeSessions, String gatewayAddress, Random random) {
+        this.macs = secrets.stream().map(SessionRegistry::mac).toList();
+        this.nodeSessions = nodeSessions;
+        this.gatewayAddress = gatewayAddress;
+        this.random = random;
+    }
+
+    /** A copy: sessions may come and go while the caller iterates. */
+    public List<ClientSession> all() {
+        return List.copyOf(byId.values());
+    }
+
+    public List<ClientSession> ofUser(String userId) {
+        return byId.values().stream()
+                .filter(session -> session.userId().equals(userId))
+                .toList();
+    }
+
+    public @Nullable ClientSession byId(String id) {
+        return byId.get(id);
+    }
+
+    /** A new id that nobody can guess. */
+    public String newRandomId() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        random.nextBytes(bytes);
+        return BASE64.encodeToString(bytes);
+    }
+
+    /** Adds a session, and issues its resume token. */
+    public void add(ClientSession session) {
+        byId.put(session.id(), session);
+        issueResumeToken(session);
+    }
+
+    /** Adds a session that comes from another gateway with this token, which stays valid. */
+    public void addTakenOver(ClientSession session, Claims claims, String usedToken, int attempt) {
+        session.logins().onTakenOver(claims.loginCount + 1, usedToken, attempt);
+        addToken(usedToken, session);
+        add(session);
+        session.logins().offsetEpoch();
+    }
+
+    private void issueResumeToken(ClientSession session) {
+        String token = sign(session);
+        session.logins().onTokenIssued(token);
+        addToken(token, session);
+    }
+
+    private void addToken(String token, ClientSession session) {
+        byResumeToken.put(token, session);
+        nodeSessions.onTokenValid(token, session.id(), gatewayAddress);
+    }
+
+    private void removeToken(String token) {
+        byResumeToken.remove(token);
+        nodeSessions.onTokenEnded(token, gatewayAddress);
+    }
+
+    /**
+     * Looks for a session that this gateway does not have, or not in its latest state.
+     *
+     * @return where the session of the token was; null when the token is not valid for this user, or the session is over
+     */
+    public @Nullable Claims findElsewhere(String resumeToken, String userId) {
+        Claims claims = verify(resumeToken);
+        if (claims == null || !claims.userId().equals(userId)) {
+            return null;
+        }
+        ClientSession localSession = byId.get(claims.sessionId());
+        String currentGateway = nodeSessions.gatewayOf(resumeToken);
+        String nextGateway = nodeSessions.nextGatewayOf(claims.sessionId());
+        boolean isAtOtherNode = nextGateway != null && !isOwnNode(nextGateway);
+        boolean isEnded =
+                localSession == null && currentGateway == null && isOwnNode(claims.gatewayAddress()) && !isAtOtherNode;
+        boolean isSuperseded = localSession != null && localSession.logins().count() > claims.loginCount();
+        if (isEnded || isSuperseded) {
+            return null;
+        }
+        boolean hasMovedOn = currentGateway == null && isOwnNode(claims.gatewayAddress());
+        String gateway = hasMovedOn ? movedTo(claims.sessionId()) : currentGateway;
+        return gateway == null ? claims : new Claims(claims.sessionId, userId, claims.loginCount, gateway, hasMovedOn);
+    }
+
+    /** Whether the cluster has signed this resume token for this user. Its session may be over. */
+    public boolean isIssuedTo(String resumeToken, String userId) {
+        Claims claims = verify(resumeToken);
+        return claims != null && claims.userId().equals(userId);
+    }
+
+    private boolean isOwnNode(String gateway) {
+        return NodeBus.nodeOf(gateway).equals(NodeBus.nodeOf(gatewayAddress));
+    }
+
+    /** @return the gateway that took the session over from this node, null if none is known */
+    public @Nullable String movedTo(String sessionId) {
+        String next = nodeSessions.nextGatewayOf(sessionId);
+        return next == null || next.isEmpty() || next.equals(gatewayAddress) ? null : next;
+    }
+
+    /** Whether the session of the token has had a later login with it at this gateway. */
+    public boolean isOutdated(String resumeToken, int attempt) {
+        ClientSession session = byResumeToken.get(resumeToken);
+        return session != null && session.logins().isOutdated(resumeToken, attempt);
+    }
+
+    /**
+     * Finds the session of a token, and issues its next token.
+     *
+     * @return null when no session of this user has the token at this node
+     */
+    public @Nullable ClientSession resume(String resumeToken, String userId, int attempt) {
+        ClientSession session = byResumeToken.get(resumeToken);
+        if (session == null || !session.userId().equals(userId)) {
+            return null;
+        }
+        removeToken(session.logins().onResumed(resumeToken, attempt));
+        issueResumeToken(session);
+        return session;
+    }
+
+    /** @param nextGateway the gateway that has resumed the session, empty if it is not known */
+    public void moveAway(ClientSession session, String nextGateway) {
+        remove(session);
+        // The tokens show whether a gateway of this node has the session. A shard may name one that it has left since.
+        String elsewhere = isOwnNode(nextGateway) ? "" : nextGateway;
+        nodeSessions.onMovedAway(
+                session.id(), session.logins().resumeToken(), session.logins().previousResumeToken(), elsewhere);
+    }
+
+    /** A session that has returned from another gateway meanwhile has the same id, and stays. */
+    public void remove(ClientSession session) {
+        byId.remove(session.id(), session);
+        removeToken(session.logins().resumeToken());
+        removeToken(session.logins().previousResumeToken());
+    }
+
+    private static Mac mac(String secret) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The last field is random, so that two tokens of one login differ. */
+    private String sign(ClientSession session) {
+        String loginCount = String.valueOf(session.logins().count());
+        byte[] content = String.join(
+                        SEPARATOR, session.id(), session.userId(), loginCount, gatewayAddress, newRandomId())
+                .getBytes(StandardCharsets.UTF_8);
+        return BASE64.encodeToString(content) + "."
+                + BASE64.encodeToString(macs.get(0).doFinal(content));
+    }
+
+    /** @return null when the cluster has not signed the token */
+    private @Nullable Claims verify(String token) {
+        int dot = token.indexOf('.');
+        if (dot < 0) {
+            return null;
+        }
+        try {
+            byte[] content = Base64.getUrlDecoder().decode(token.substring(0, dot));
+            byte[] signature = Base64.getUrlDecoder().decode(token.substring(dot + 1));
+            if (macs.stream().noneMatch(mac -> MessageDigest.isEqual(signature, mac.doFinal(content)))) {
+                return null;
+            }
+            String[] fields = new String(content, StandardCharsets.UTF_8).split(SEPARATOR, -1);
+            return fields.length == FIELD_COUNT
+                    ? new Claims(fields[0], fields[1], Long.parseLong(fields[2]), fields[3], false)
+                    : null;
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+}

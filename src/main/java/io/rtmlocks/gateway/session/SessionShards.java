@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.lock.model.Effect;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which shards a session uses, what each of them has confirmed, and whose reply the session awaits before it is resumed or logged out.
+ *
+ * <pre>
+ * shard      | input                                                     | next state
+ * -----------+-----------------------------------------------------------+-----------
+ * UNUSED     | the session sends it a request                            | REGISTERED
+ * any        | the session comes from another gateway                    | UNCERTAIN
+ * UNUSED     | a login or a move soon after an unconfirmed move          | UNCERTAIN
+ * UNCERTAIN  | that gateway or the shard says that the session uses it   | REGISTERED
+ * UNCERTAIN  | one of them says that it does not                         | UNUSED
+ * UNCERTAIN  | the session sends it a request                            | REGISTERED
+ * REGISTERED | the session goes offline, and has nothing there           | VACATED
+ * VACATED    | a move soon after an unconfirmed move                     | UNCERTAIN
+ * VACATED    | the session comes online, here or at another gateway      | UNUSED
+ * </pre>
+ *
+ * <p>Registered and vacated shards hear of each change of the session's presence. So a session that lives through many pages costs only
+ * the shards of the present one.
+ */
+public final class SessionShards {
+
+    /** Includes the vacated ones. */
+    private final BitSet registeredShards = new BitSet();
+
+    private final BitSet vacatedShards = new BitSet();
+    private final BitSet uncertainShards = new BitSet();
+    /** The shards that count the session as online in its epoch, and have said so in their present stream. */
+    private final BitSet onlineShards = new BitSet();
+
+    private final BitSet grantingShards = new BitSet();
+    /** The shards whose last report had waits. */
+    private final BitSet waitingShards = new BitSet();
+    /** The shards that were down at the last login, so that its reply says nothing of them. */
+    private final BitSet unreportedShards = new BitSet();
+    /** Those of them that have had no leader since. Heartbeats do not speak for them. */
+    private final BitSet absentShards = new BitSet();
+
+    private final BitSet awaitedShards = new BitSet();
+    private IntPredicate isDispensable = shard -> false;
+    private @Nullable Runnable onAllReplied;
+    private boolean hasLostState;
+
+    /** Until then a former gateway, which has not confirmed that the session has left it, may introduce it to any shard. */
+    private long unconfirmedUntilMillis = Long.MIN_VALUE;
+
+    /** @return false when the shard knows the session already */
+    public boolean register(int shard) {
+        boolean isNew = !registeredShards.get(shard);
+        registeredShards.set(shard);
+        uncertainShards.clear(shard);
+        vacatedShards.clear(shard);
+        return isNew;
+    }
+
+    public boolean isRegistered(int shard) {
+        return registeredShards.get(shard);
+    }
+
+    public List<Integer> registered() {
+        return registeredShards.stream().boxed().toList();
+    }
+
+    /** The registered shards that the session still needs. */
+    public List<Integer> used() {
+        return registeredShards.stream()
+                .filter(shard -> !vacatedShards.get(shard))
+                .boxed()
+                .toList();
+    }
+
+    /** The session comes from another gateway, which remembers it until that time. */
+    public void onMoved(long rememberedUntilMillis) {
+        unconfirmedUntilMillis = rememberedUntilMillis;
+    }
+
+    public void onMoveConfirmed() {
+        unconfirmedUntilMillis = Long.MIN_VALUE;
+    }
+
+    /** While a move is unconfirmed, any shard may know the session, even one that has denied it or has been vacated. */
+    public void markUncertain(int shardCount, long nowMillis) {
+        if (nowMillis <= unconfirmedUntilMillis) {
+            uncertainShards.set(0, shardCount);
+            uncertainShards.andNot(registeredShards);
+            uncertainShards.or(vacatedShards);
+        }
+    }
+
+    public boolean isUncertain(int shard) {
+        return uncertainShards.get(shard);
+    }
+
+    public List<Integer> uncertain() {
+        return uncertainShards.stream().boxed().toList();
+    }
+
+    /** The session does not use this uncertain shard. */
+    public void onUnused(int shard) {
+        uncertainShards.clear(shard);
+        unreportedShards.clear(shard);
+        onReply(shard);
+    }
+
+    /**
+     * The shard has taken the session offline, and the gateway knows of no grant, request or unreported loss there. That proves that
+     * there is none only if no report of the shard has been lost since it confirmed the session.
+     */
+    public void onOfflineWithNothing(int shard) {
+        if (onlineShards.get(shard) && !waitingShards.get(shard)) {
+            vacatedShards.set(shard);
+        }
+    }
+
+    /** A new epoch begins: every shard that the session uses has to confirm it. */
+    void onNewEpoch() {
+        onlineShards.clear();
+        registeredShards.andNot(vacatedShards);
+        grantingShards.andNot(vacatedShards);
+        vacatedShards.clear();
+    }
+
+    /** A new stream to this shard begins: it has to confirm the epoch again. */
+    public void onStreamStarted(int shard) {
+        onlineShards.clear(shard);
+        absentShards.clear(shard);
+    }
+
+    public boolean mayBeKnown(int shard) {
+        return registeredShards.get(shard) || uncertainShards.get(shard);
+    }
+
+    /** Whether the shard may have grants or losses of the session that it has not reported in this epoch and stream. */
+    public boolean isUnconfirmed(int shard) {
+        return mayBeKnown(shard) && !onlineShards.get(shard);
+    }
+
+    /** Whether each registered shard counts the session as online and meets the condition. Absent shards are left out. */
+    public boolean areAllOnline(IntPredicate condition) {
+        return registeredShards.stream()
+                .allMatch(shard -> absentShards.get(shard) || (onlineShards.get(shard) && condition.test(shard)));
+    }
+
+    /**
+     * Whether every shard that may know the session has seen it online in this epoch. If not, a later login with the same token can have a
+     * lower epoch, and a logout from here would end it.
+     */
+    public boolean haveAllConfirmed() {
+        return uncertainShards.isEmpty() && registeredShards.stream().allMatch(onlineShards::get);
+    }
+
+    public void onGranted(int shard) {
+        grantingShards.set(shard);
+    }
+
+    /**
+     * The shard reports what the session holds there, or that it does not know the session. Only the present epoch counts as online.
+     *
+     * @return whether the report has locks or waits that the last login reply lacked
+     */
+    public boolean onResumed(int shard, Effect.Resumed resumed, long presentEpoch) {
+        boolean wasUnreported = unreportedShards.get(shard);
+        if (resumed.epoch() == presentEpoch) {
+            onlineShards.set(shard);
+            unreportedShards.clear(shard);
+        }
+        hasLostState |= grantingShards.get(shard) && !resumed.wasKnown();
+        if (!resumed.heldLocks().isEmpty()) {
+            grantingShards.set(shard);
+        }
+        waitingShards.set(shard, !resumed.queuedRequests().isEmpty());
+        return wasUnreported
+                && (waitingShards.get(shard) || !resumed.heldLocks().isEmpty());
+    }
+
+    /** Whether the last login reply lacks a shard in which the session may have something. */
+    public boolean isPartlyReported() {
+        return !unreportedShards.isEmpty();
+    }
+
+    /**
+     * Whether the shard was down at the last login, and has not reported the session since. It may owe a {@code LOCK_LOST}, so the client
+     * must not learn of a grant there: it would count the ttl from that login.
+     */
+    public boolean isUnreported(int shard) {
+        return unreportedShards.get(shard);
+    }
+
+    public void onStateLost() {
+        hasLostState = true;
+    }
+
+    /** Whether a shard has lost its state, and with it a lock that it had granted the session. */
+    public boolean hasLostState() {
+        return hasLostState;
+    }
+
+    // Awaited replies
+
+    /** Waits for the reports of all shards that know the session or may know it. Those that are down then count as unreported. */
+    public void awaitReports(IntPredicate isDown, Runnable action) {
+        unreportedShards.clear();
+        absentShards.clear();
+        await(uncertainShards, isDown, () -> {
+            unreportedShards.or(awaitedShards);
+            absentShards.or(awaitedShards);
+            awaitedShards.clear();
+            action.run();
+        });
+    }
+
+    /** Waits until the registered shards have applied the logout. */
+    public void awaitLogout(Runnable action) {
+        await(new BitSet(), shard -> false, action);
+    }
+
+    /** Waits for the registered shards and these, and for no others any more. Runs the action at once when there are none. */
+    private void await(BitSet moreShards, IntPredicate newIsDispensable, Runnable action) {
+        awaitedShards.clear();
+        awaitedShards.or(registeredShards);
+        awaitedShards.or(moreShards);
+        isDispensable = newIsDispensable;
+        onAllReplied = action;
+        finishIfComplete();
+    }
+
+    public boolean isAwaiting() {
+        return onAllReplied != null;
+    }
+
+    public boolean isAwaited(int shard) {
+        return awaitedShards.get(shard);
+    }
+
+    public void onReply(int shard) {
+        awaitedShards.clear(shard);
+        finishIfComplete();
+    }
+
+    /** Stops waiting for shards that have not replied. */
+    public void stopAwaiting() {
+        awaitedShards.clear();
+        finishIfComplete();
+    }
+
+    /** Stops waiting, if that is still for this action. */
+    public void stopAwaiting(Runnable awaitingAction) {
+        if (awaitingAction == onAllReplied) {
+            stopAwaiting();
+        }
+    }
+
+    /** Runs the action if only dispensable shards are still awaited. */
+    public void finishIfComplete() {
+        Runnable action = onAllReplied;
+        if (action != null && awaitedShards.stream().allMatch(isDispensable)) {
+            onAllReplied = null;
+            action.run();
+        }
+    }
+}

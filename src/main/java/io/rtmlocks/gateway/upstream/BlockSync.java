@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.upstream;
+
+import io.rtmlocks.bus.BlockList;
+import io.rtmlocks.bus.LeaderAnnouncement;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.UserBlock;
+import io.rtmlocks.lock.model.UserBlocks;
+import java.util.BitSet;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the blocked users of a gateway equal to those of all shards, so that a login can be judged without asking one.
+ *
+ * <pre>
+ * input                                               | action
+ * ----------------------------------------------------+---------------------------------------------------------
+ * a leader sends blocks                               | the gateway takes those that it lacks
+ * a leader announces the gateway's own digest         | the gateway knows all blocks
+ * a leader announces another digest twice in a row,   | the gateway asks it for its whole list, one shard at a time
+ *   or once while the gateway has not had a list yet  |
+ * a whole list arrives                                | the gateway knows all blocks, and sends the shard those that it lacks
+ * </pre>
+ *
+ * <p>So a shard that was down during a sign-out makes up for it, and any one shard can tell a node that starts. Confined to the gateway's
+ * context.
+ */
+public final class BlockSync {
+
+    /** The rest follows in later rounds. */
+    private static final int BLOCKS_PER_REPAIR_MAX = 200;
+
+    private final ShardSender shardSender;
+    private final UserBlocks blocks;
+    private final Consumer<UserBlock> onNewBlock;
+    private final BitSet differingShards = new BitSet();
+    private final BitSet shardsToRead = new BitSet();
+    private int nextShard;
+    private boolean isLoaded;
+
+    /** @param onNewBlock gets each block that the gateway did not know */
+    public BlockSync(ShardSender shardSender, Consumer<UserBlock> onNewBlock) {
+        this.shardSender = shardSender;
+        this.blocks = shardSender.blocks();
+        this.onNewBlock = onNewBlock;
+    }
+
+    /** Whether the gateway has had the list of a shard since it started. */
+    public boolean isLoaded() {
+        return isLoaded;
+    }
+
+    /** Adds a block to those of the gateway. */
+    public void merge(UserBlock block) {
+        if (blocks.merge(block)) {
+            onNewBlock.accept(block);
+        }
+    }
+
+    /** One difference is normal: the announcement may have crossed the news of a sign-out. */
+    public void onAnnouncement(LeaderAnnouncement announcement) {
+        int shard = announcement.shard();
+        boolean isEqual = announcement.blocksDigest() == blocks.digest();
+        boolean differs = !isEqual && announcement.version() >= UserBlock.SINCE;
+        shardsToRead.set(shard, differs && (differingShards.get(shard) || !isLoaded));
+        differingShards.set(shard, differs);
+        isLoaded |= isEqual;
+    }
+
+    public void onBlocks(BlockList list) {
+        list.blocks().forEach(this::merge);
+        if (list.isWhole()) {
+            isLoaded = true;
+            UserBlocks ofShard = new UserBlocks();
+            list.blocks().forEach(ofShard::merge);
+            blocks.toList().stream()
+                    .filter(ofShard::lacks)
+                    .limit(BLOCKS_PER_REPAIR_MAX)
+                    .forEach(block -> shardSender.send(list.shard(), new Command.UserBlocked(block)));
+        }
+    }
+
+    /** Asks the next shard whose list differs. Called periodically. */
+    public void sweep() {
+        int later = shardsToRead.nextSetBit(nextShard);
+        int shard = later < 0 ? shardsToRead.nextSetBit(0) : later;
+        if (shard >= 0) {
+            nextShard = shard + 1;
+            shardsToRead.clear(shard);
+            shardSender.stream(shard).requestBlocks();
+        }
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.upstream;
+
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * Gives up the requests that get no reply in time, whichever transport has brought them. Confined to the gateway's context.
+ *
+ * <pre>
+ * the request                    | is given up                                      | as
+ * -------------------------------+--------------------------------------------------+-------------
+ * no shard has taken it          | after the delivery timeout; at once, while its   | undelivered
+ *                                |   shard has no leader                            |
+ * waits for a lock, in a session | never                                            |
+ * waits for a lease              | the reply timeout after its longest wait         | overdue
+ * any other                      | after the reply timeout                          | overdue
+ * </pre>
+ */
+public final class RequestTimeouts {
+
+    /** Tells the sender of one request. It is called at most once, and not after the reply. */
+    public interface Sender {
+        /** Nothing has changed. */
+        void onUndelivered(ShardStream stream);
+
+        /** The outcome is unknown. */
+        void onOverdue();
+    }
+
+    /** A wait that outlives its connection. */
+    public static final long UNLIMITED_WAIT = -1;
+
+    private final ShardSender shardSender;
+    private final long deliveryTimeoutMs;
+    private final long replyTimeoutMs;
+
+    /** In the order in which they came. */
+    private final Queue<Tracked> recent = new ArrayDeque<>();
+
+    /** The limited waits that have been delivered. */
+    private final List<Tracked> waits = new ArrayList<>();
+
+    private record Tracked(PendingRequest pending, long receivedMillis, long waitMillis, Sender sender) {}
+
+    public RequestTimeouts(ShardSender shardSender, long deliveryTimeoutMs, long replyTimeoutMs) {
+        this.shardSender = shardSender;
+        this.deliveryTimeoutMs = deliveryTimeoutMs;
+        this.replyTimeoutMs = replyTimeoutMs;
+    }
+
+    /**
+     * Starts the time of a request. Also drops those with a reply here, so that they do not pile up between two sweeps.
+     *
+     * @param waitMillis for how long it may wait for a lock
+     */
+    public void track(PendingRequest pending, long receivedMillis, long waitMillis, Sender sender) {
+        while (!recent.isEmpty() && recent.element().pending.hasReply()) {
+            recent.remove();
+        }
+        recent.add(new Tracked(pending, receivedMillis, waitMillis, sender));
+    }
+
+    public int size() {
+        return recent.size();
+    }
+
+    boolean isOverdue(long ageMillis, long waitMillis) {
+        return waitMillis != UNLIMITED_WAIT && ageMillis >= waitMillis + replyTimeoutMs;
+    }
+
+    /** Called periodically. */
+    public void sweep(long nowMillis) {
+        failUndelivered(nowMillis);
+        while (!recent.isEmpty()
+                && (recent.element().pending.hasReply() || isOverdue(nowMillis - recent.element().receivedMillis, 0))) {
+            failIfOverdue(recent.remove(), nowMillis);
+        }
+        waits.forEach(wait -> failIfOverdue(wait, nowMillis));
+        waits.removeIf(wait -> wait.pending.hasReply());
+    }
+
+    private void failUndelivered(long nowMillis) {
+        boolean isAnyLeaderLost = shardSender.isAnyLeaderLost(nowMillis);
+        for (Iterator<Tracked> each = recent.iterator(); each.hasNext(); ) {
+            Tracked next = each.next();
+            boolean isLate = nowMillis - next.receivedMillis >= deliveryTimeoutMs;
+            if (!isLate && !isAnyLeaderLost) {
+                return;
+            }
+            ShardStream stream = shardSender.streamOf(next.pending.request().channel());
+            boolean shouldFail = isLate || stream.isLeaderLost(nowMillis);
+            if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasReply()) {
+                each.remove();
+                next.sender.onUndelivered(stream);
+            } else if (isLate && next.waitMillis != 0) {
+                each.remove();
+                if (next.waitMillis != UNLIMITED_WAIT) {
+                    waits.add(next);
+                }
+            }
+        }
+    }
+
+    private void failIfOverdue(Tracked tracked, long nowMillis) {
+        if (!tracked.pending.hasReply() && isOverdue(nowMillis - tracked.receivedMillis, tracked.waitMillis)) {
+            tracked.sender.onOverdue();
+        }
+    }
+}

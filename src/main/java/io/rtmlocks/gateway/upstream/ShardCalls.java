@@ -1,0 +1,334 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.upstream;
+
+import io.rtmlocks.api.CallId;
+import io.rtmlocks.api.Problem;
+import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.gateway.session.Admitted;
+import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.wire.ErrorCode;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Call}s of this gateway that have no reply yet. Until it is overdue, each is sent again with every new stream to its shard.
+ *
+ * <pre>
+ * the call ends because                   | the caller learns          | the shard is told, if it is for a lease
+ * ----------------------------------------+----------------------------+-------------------------------------------
+ * the shard replies                       | the reply                  |
+ * another attempt has displaced it        | the outcome is unknown     |
+ * no shard takes it, or one refuses it    | nothing has changed        |
+ *   the same, after a copy was sent       | the outcome is unknown     | with a key: offline, so the wait is passed
+ * no reply comes, or the node stops       | the outcome is unknown     |   over. Without: logout, which also ends a
+ * the caller disconnects                  |                            |   lease that nobody will ever know of
+ * </pre>
+ *
+ * <p>Attempts with one key share their wait. A shard displaces one only if there are too many, or while it has format 15.
+ *
+ * <p>A reply does not say which attempt it answers, and one for an earlier attempt may promise a lease that has ended since. While such a
+ * reply can be under way, a retry is sent behind a barrier: a {@code SessionOffline} in its own epoch, which changes nothing and which the
+ * shard confirms. The retry accepts no lease before that confirmation.
+ *
+ * <p>Confined to the gateway's context.
+ */
+public final class ShardCalls {
+
+    private final ShardSender shardSender;
+    private final String address;
+    private final RequestTimeouts timeouts;
+    private final TimerWheel timers;
+    private final GatewayMeters meters;
+
+    /** Attempts with the same idempotency key have the same session. */
+    private final Map<String, List<Attempt>> attemptsBySession = new LinkedHashMap<>();
+
+    /** The ends of attempts that their shard has not confirmed, by session. Each new stream repeats them. */
+    private final Map<String, List<Departure>> departuresBySession = new LinkedHashMap<>();
+
+    private boolean isDraining;
+
+    private record Departure(int shard, long epoch, Command command) {}
+
+    private final class Attempt implements RequestTimeouts.Sender {
+        private final CallId id;
+        private final Call call;
+        private final String senderId;
+        private final PendingRequest pending;
+        private final long receivedMonotonicMillis = timers.monotonicMillis();
+        private final Promise<Reply> reply = Promise.promise();
+        private boolean isBehindBarrier;
+
+        Attempt(CallId id, Call call, String senderId, Request request) {
+            this.id = id;
+            this.call = call;
+            this.senderId = senderId;
+            this.pending = new PendingRequest(id.caller().requestId(), request, false, meters.nowNanos());
+        }
+
+        Request request() {
+            return pending.request();
+        }
+
+        int shard() {
+            return shardSender.shardOf(request().channel());
+        }
+
+        long waitMillis() {
+            return request() instanceof Request.AcquireLock acquire
+                    ? acquire.waiting().timeoutMillis()
+                    : 0;
+        }
+
+        /** Timeouts leave out the pauses of this process, but the shard goes on forgetting calls during them. */
+        long ageMillis() {
+            return timers.monotonicMillis() - receivedMonotonicMillis;
+        }
+
+        @Override
+        public void onUndelivered(ShardStream stream) {
+            giveUp(this, "no shard accepted the request");
+        }
+
+        @Override
+        public void onOverdue() {
+            giveUp(this, "the request timed out");
+        }
+    }
+
+    public ShardCalls(
+            ShardSender shardSender,
+            String address,
+            RequestTimeouts timeouts,
+            TimerWheel timers,
+            GatewayMeters meters) {
+        this.shardSender = shardSender;
+        this.address = address;
+        this.timeouts = timeouts;
+        this.timers = timers;
+        this.meters = meters;
+    }
+
+    /** See {@link io.rtmlocks.api.Backend#call}. */
+    public Future<Reply> call(CallId id, String userId, Request request, Admitted admitted) {
+        if (isDraining) {
+            return Future.failedFuture(
+                    new Problem(ErrorCode.UNAVAILABLE, "this node is stopping: send the request to another one"));
+        }
+        int shard = shardSender.shardOf(request.channel());
+        String sessionId = id.caller().sessionId();
+        long retentionMillis = id.hasKey() ? Call.WITH_KEY_MILLIS : Call.WITHOUT_KEY_MILLIS;
+        Call call = new Call(userId, address, retentionMillis, shardSender.sendBlockOf(userId, shard));
+        Attempt attempt = new Attempt(id, call, admitted.userId(), request);
+        if (promisesLease(request)
+                && (attemptsBySession.containsKey(sessionId) || departuresBySession.containsKey(sessionId))) {
+            attempt.isBehindBarrier = true;
+            shardSender.send(
+                    shard, new Command.SessionOffline(sessionId, id.caller().epoch()));
+        }
+        attempt.pending.onAdmitted(admitted);
+        attemptsBySession.computeIfAbsent(sessionId, any -> new ArrayList<>(1)).add(attempt);
+        timeouts.track(attempt.pending, timers.millis(), attempt.waitMillis(), attempt);
+        shardSender.send(id, call, attempt.pending);
+        return attempt.reply.future();
+    }
+
+    /** Whether the request takes a lease or extends one. */
+    private static boolean promisesLease(Request request) {
+        return request.operation() == Operation.ACQUIRE_LOCK;
+    }
+
+    private List<Attempt> find(String sessionId, Predicate<Caller> isMeant) {
+        List<Attempt> attempts = attemptsBySession.get(sessionId);
+        return attempts == null
+                ? List.of()
+                : attempts.stream()
+                        .filter(each -> isMeant.test(each.id.caller()))
+                        .toList();
+    }
+
+    private List<Attempt> findRequest(String sessionId, long requestId) {
+        return find(sessionId, caller -> Call.isSameRequest(caller.requestId(), requestId));
+    }
+
+    /** @return the user who has sent a call; empty if it has ended */
+    public String userOf(String sessionId) {
+        List<Attempt> attempts = attemptsBySession.get(sessionId);
+        return attempts == null ? "" : attempts.get(0).senderId;
+    }
+
+    private List<Attempt> all() {
+        return attemptsBySession.values().stream().flatMap(List::stream).toList();
+    }
+
+    private List<Attempt> allOf(int shard) {
+        return all().stream().filter(each -> each.shard() == shard).toList();
+    }
+
+    // Messages of shards
+
+    /** No reply of the former stream is accepted any more, so none needs a barrier. The shard might execute an overdue call again. */
+    public void onStreamStarted(int shard) {
+        departuresBySession.values().stream()
+                .flatMap(List::stream)
+                .filter(departure -> departure.shard == shard)
+                .forEach(departure -> shardSender.send(shard, departure.command));
+        for (Attempt attempt : allOf(shard)) {
+            attempt.isBehindBarrier = false;
+            if (timeouts.isOverdue(attempt.ageMillis(), attempt.waitMillis())) {
+                attempt.onOverdue();
+            } else {
+                shardSender.send(attempt.id, attempt.call, attempt.pending);
+            }
+        }
+    }
+
+    public void onOfflineApplied(Effect.OfflineApplied effect) {
+        find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())
+                .forEach(attempt -> attempt.isBehindBarrier = false);
+        departuresBySession.computeIfPresent(effect.sessionId(), (id, departures) -> {
+            departures.removeIf(departure -> departure.epoch == effect.epoch());
+            return departures.isEmpty() ? null : departures;
+        });
+    }
+
+    public void onRefused(CommandBatch.Refused refused) {
+        allOf(refused.shard())
+                .forEach(attempt -> attempt.pending.onRefused(refused.stream(), refused.sequenceNumber()));
+    }
+
+    public void onReplied(Effect.Replied effect) {
+        if (!attemptsBySession.containsKey(effect.sessionId())) {
+            return;
+        }
+        Reply reply = effect.stampedReply().reply();
+        Rejection rejection = reply.rejection();
+        if (rejection != null) {
+            meters.limits().onRejected(rejection, userOf(effect.sessionId()));
+        }
+        Rejection.Cause cause = rejection == null || rejection.detail() == null
+                ? null
+                : rejection.detail().cause();
+        if (rejection != null && (cause == Rejection.Cause.STATE_FULL || cause == Rejection.Cause.SHARE_FULL)) {
+            onNotApplied(effect.sessionId(), effect.requestId(), rejection.reason(), cause.name());
+            return;
+        }
+        for (Attempt attempt : findRequest(effect.sessionId(), effect.requestId())) {
+            if (rejection != null && mayHaveRunTwice(attempt)) {
+                attempt.onOverdue();
+            } else if (rejection != null || !attempt.isBehindBarrier) {
+                complete(attempt, reply);
+            }
+        }
+    }
+
+    /** A copy that was sent in time can arrive after the shard has forgotten the first one. Its refusal says nothing about that. */
+    private boolean mayHaveRunTwice(Attempt attempt) {
+        return attempt.pending.isPossiblyApplied()
+                && attempt.ageMillis() >= attempt.waitMillis() + Call.WITHOUT_KEY_MILLIS;
+    }
+
+    private void complete(Attempt attempt, Reply reply) {
+        if (!attempt.request().mayWait()) {
+            meters.recordLatency(attempt.request().operation(), meters.nowNanos() - attempt.pending.receivedNanos());
+        }
+        Rejection rejection = reply.rejection();
+        remove(attempt, rejection == null ? null : ErrorCode.of(rejection.kind()));
+        attempt.reply.complete(reply);
+    }
+
+    /** The other attempt may be an abandoned one that was delayed, so this caller must not take the call for failed. */
+    public void onTakenOver(Effect.SessionTakenOver effect) {
+        String reason =
+                "another request with the same Idempotency-Key waits in the place of this one: send it again to learn the outcome";
+        find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())
+                .forEach(attempt -> fail(attempt, new Problem(ErrorCode.OUTCOME_UNKNOWN, reason)));
+    }
+
+    /** The latest copy of a request was not applied. */
+    public void onNotApplied(String sessionId, long requestId, String reason, @Nullable String cause) {
+        List<Attempt> attempts = findRequest(sessionId, requestId);
+        attempts.forEach(
+                attempt -> giveUp(attempt, attempts.size() > 1 || attempt.pending.isPossiblyApplied(), reason, cause));
+    }
+
+    /** The shard cannot take the call yet, and has applied no earlier copy. */
+    public void onNotSent(Caller caller, String reason, @Nullable String cause) {
+        find(caller.sessionId(), each -> each.epoch() == caller.epoch())
+                .forEach(attempt -> giveUp(attempt, false, reason, cause));
+    }
+
+    // Ends without a reply
+
+    public void abandon(Caller abandoned) {
+        find(abandoned.sessionId(), abandoned::equals).forEach(attempt -> giveUp(attempt, "the connection is closed"));
+    }
+
+    /** Requests that do not wait still get their replies. */
+    public void drain() {
+        isDraining = true;
+        all().stream()
+                .filter(attempt -> attempt.request().mayWait())
+                .forEach(attempt -> giveUp(attempt, "this node is stopping"));
+    }
+
+    private void giveUp(Attempt attempt, String reason) {
+        boolean isUnknown = !attempt.pending.isSurelyNotApplied();
+        giveUp(attempt, isUnknown, reason + (isUnknown ? "" : ", and nothing changed: send it again"), null);
+    }
+
+    private void giveUp(Attempt attempt, boolean isPossiblyApplied, String reason, @Nullable String cause) {
+        boolean isUnknown = isPossiblyApplied && !attempt.request().isRead();
+        if (isUnknown) {
+            announceDeparture(attempt);
+        }
+        ErrorCode code = isUnknown ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAVAILABLE;
+        String detail =
+                isUnknown ? reason + ". It may have been applied: send it again with the same Idempotency-Key" : reason;
+        fail(attempt, cause == null ? new Problem(code, detail) : new Problem(code, detail, cause));
+    }
+
+    private void announceDeparture(Attempt attempt) {
+        boolean hasKey = attempt.id.hasKey();
+        if (hasKey ? promisesLease(attempt.request()) : attempt.request() instanceof Request.AcquireLock) {
+            Caller caller = attempt.id.caller();
+            Command command = hasKey
+                    ? new Command.SessionOffline(caller.sessionId(), caller.epoch())
+                    : new Command.SessionLogout(caller.sessionId(), caller.epoch());
+            departuresBySession
+                    .computeIfAbsent(caller.sessionId(), any -> new ArrayList<>(1))
+                    .add(new Departure(attempt.shard(), caller.epoch(), command));
+            shardSender.send(attempt.shard(), command);
+        }
+    }
+
+    private void fail(Attempt attempt, Problem problem) {
+        remove(attempt, problem.code());
+        attempt.reply.tryFail(problem);
+    }
+
+    private void remove(Attempt attempt, @Nullable ErrorCode error) {
+        attempt.pending.onReply();
+        attemptsBySession.computeIfPresent(attempt.id.caller().sessionId(), (id, attempts) -> {
+            attempts.remove(attempt);
+            return attempts.isEmpty() ? null : attempts;
+        });
+        meters.countReply(attempt.request().operation(), error);
+    }
+}

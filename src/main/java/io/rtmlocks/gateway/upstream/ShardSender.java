@@ -1,0 +1,347 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.upstream;
+
+import io.rtmlocks.api.CallId;
+import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.bus.LeaderAnnouncement;
+import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.bus.ShardMap;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.lock.model.UserBlock;
+import io.rtmlocks.lock.model.UserBlocks;
+import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.version.FormatVersion;
+import io.vertx.core.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends commands to the leaders of the shards. The commands that a shard gets in one turn of the event loop travel in one message.
+ *
+ * <p>Announces a session to a shard before its first command there.
+ */
+public final class ShardSender {
+
+    /** Nodes that know only earlier versions would count the sessions of a node's second gateway as offline. */
+    private static final int SEVERAL_GATEWAYS_SINCE = 13;
+
+    private static final long NOT_CONNECTED = Long.MAX_VALUE;
+
+    private final NodeBus bus;
+    private final ShardMap shardMap;
+    private final Context context;
+    private final NodeClocks clocks;
+    private final List<ShardStream> streams = new ArrayList<>();
+    private final UserBlocks blocks = new UserBlocks();
+    private boolean isFlushScheduled;
+    /** Since when this gateway has reached at least half of the shards. */
+    private long connectedSinceMillis = NOT_CONNECTED;
+
+    /**
+     * @param onStreamStarted sends a shard, whose number it gets, all that its leader has to know of this gateway
+     * @param onRefused gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
+     */
+    public ShardSender(
+            NodeBus bus,
+            ShardMap shardMap,
+            Context context,
+            NodeClocks clocks,
+            IntConsumer onStreamStarted,
+            Consumer<Command.ClientRequest> onRefused) {
+        this.bus = bus;
+        this.shardMap = shardMap;
+        this.context = context;
+        this.clocks = clocks;
+        for (int i = 0; i < shardMap.shards(); i++) {
+            int shard = i;
+            streams.add(new ShardStream(
+                    shard, bus, clocks::monotonicMillis, () -> onStreamStarted.accept(shard), onRefused));
+        }
+    }
+
+    public int shardOf(ChannelKey channel) {
+        return shardMap.shardOf(channel);
+    }
+
+    public int shardCount() {
+        return streams.size();
+    }
+
+    /** Whether a message names a shard that exists. */
+    public boolean hasShard(int shard) {
+        return shard >= 0 && shard < streams.size();
+    }
+
+    public ShardStream stream(int shard) {
+        return streams.get(shard);
+    }
+
+    public ShardStream streamOf(ChannelKey channel) {
+        return stream(shardOf(channel));
+    }
+
+    /** Sends or repeats a client's request, unless it is withheld. */
+    public void send(ClientSession session, PendingRequest pending) {
+        Request request = pending.forShard();
+        if (request != null) {
+            send(session, request, pending);
+        }
+    }
+
+    /**
+     * Sends a request in the session's present epoch.
+     *
+     * @param pending notes what becomes of the request; null for a command that no client waits for
+     */
+    public void send(ClientSession session, Request request, @Nullable PendingRequest pending) {
+        int shard = shardOf(request.channel());
+        if (session.shards().register(shard)) {
+            announceOnline(session, shard);
+        }
+        Caller caller = session.caller(pending == null ? 0 : pending.id());
+        int version = stream(shard).version();
+        long outputBytesMax = pending == null ? 0 : pending.outputBytesMax(version);
+        add(shard, new Command.ClientRequest(caller, request.forVersion(version), null, outputBytesMax), pending);
+    }
+
+    /** Sends or repeats a call. */
+    void send(CallId id, Call call, PendingRequest pending) {
+        int shard = shardOf(pending.request().channel());
+        int version = stream(shard).version();
+        Caller caller = version >= FormatVersion.CALL_RECORDS
+                ? id.caller()
+                : new Caller(id.caller().sessionId(), id.caller().epoch(), id.format15RequestId());
+        add(
+                shard,
+                new Command.ClientRequest(caller, pending.request(), call, pending.outputBytesMax(version)),
+                pending);
+    }
+
+    /** Sends a command that belongs to no session. It is lost with its stream. */
+    public void send(int shard, Command command) {
+        add(shard, command, null);
+    }
+
+    /** Tells all shards that know the session that it is online in its present epoch. */
+    public void announceOnline(ClientSession session) {
+        session.shards().registered().forEach(shard -> announceOnline(session, shard));
+    }
+
+    /**
+     * A shard that may lack the user's block gets it first: if it came later, it would also evict what the next command creates.
+     *
+     * @return the stamp of the block, 0 for none
+     */
+    long sendBlockOf(String userId, int shard) {
+        UserBlock block = stream(shard).version() < UserBlock.SINCE ? null : blocks.of(userId);
+        if (block != null && stream(shard).blocksDigest() != blocks.digest()) {
+            sendBlock(shard, block);
+        }
+        return block == null ? 0 : block.stampMillis();
+    }
+
+    public void announceOnline(ClientSession session, int shard) {
+        long blockMillis = sendBlockOf(session.userId(), shard);
+        // The sessions that a block has ended are offline, and stay so.
+        long stampMillis = session.isOnline() ? blockMillis : 0;
+        addRights(shard, session);
+        add(
+                shard,
+                new Command.SessionOnline(
+                        session.id(), session.epoch(), session.userId(), bus.address(), List.of(), stampMillis),
+                null);
+    }
+
+    /** The blocked users, as this gateway knows them. Only {@link BlockSync} changes them. */
+    public UserBlocks blocks() {
+        return blocks;
+    }
+
+    public void sendBlock(int shard, UserBlock block) {
+        if (stream(shard).version() >= UserBlock.SINCE) {
+            send(shard, new Command.UserBlocked(block));
+        }
+    }
+
+    /** @param returnMillis for how long the session's locks and waits stay at least; 0 for their ttl */
+    public void announceOffline(ClientSession session, long returnMillis) {
+        Command.SessionOffline offline = new Command.SessionOffline(session.id(), session.epoch(), returnMillis);
+        announceDeparture(session, offline::forVersion);
+    }
+
+    public void announceLogout(ClientSession session) {
+        announceLogout(session, null);
+    }
+
+    /**
+     * Shards begin to use a new version one by one, so a sign-out can meet a shard that cannot evict yet. A logout would release the locks
+     * there without a {@code LOCK_LOST}. The session goes offline instead, and the shard evicts it when it gets the user's block.
+     *
+     * @param eviction null unless an operator ends the session
+     */
+    public void announceLogout(ClientSession session, @Nullable Revocation eviction) {
+        Command.SessionLogout logout = new Command.SessionLogout(session.id(), session.epoch(), eviction);
+        Command offline = new Command.SessionOffline(session.id(), session.epoch());
+        boolean isSignOut = eviction != null && blocks.of(session.userId()) != null;
+        announceDeparture(
+                session, version -> isSignOut && version < UserBlock.SINCE ? offline : logout.forVersion(version));
+    }
+
+    /** @param commandFor gives the command for a shard of a version */
+    private void announceDeparture(ClientSession session, IntFunction<Command> commandFor) {
+        for (int shard : session.shards().registered()) {
+            stream(shard).addDeparture(session.id(), session.epoch(), commandFor);
+            add(shard, commandFor.apply(stream(shard).version()), null);
+        }
+    }
+
+    /** Repeats the session's pending requests to this shard, except those it has no right to any more. A shard judges waits itself. */
+    public void resendPending(ClientSession session, int shard) {
+        for (PendingRequest pending : session.requests().all()) {
+            if (shardOf(pending.request().channel()) != shard) {
+                continue;
+            }
+            if (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants()) {
+                if (session.rights().allowsRequest(pending.request())) {
+                    // A cancel from before the shard's version was known may never have arrived.
+                    pending.restoreRight();
+                }
+                send(session, pending);
+            } else if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
+                cancelWait(session, pending.request());
+            } else if (session.rights().allowsRequest(pending.request())) {
+                send(session, pending);
+            }
+        }
+    }
+
+    /** Ends the wait of this request. */
+    public void cancelWait(ClientSession session, Request acquire) {
+        send(session, new Request.CancelAcquire(acquire.channel(), acquire.lockName()), null);
+    }
+
+    /** Tells all shards that know the session its present rights. The commands before this were sent under the former ones. */
+    public void announceRights(ClientSession session) {
+        flush();
+        session.shards().registered().forEach(shard -> addRights(shard, session));
+        scheduleFlush();
+    }
+
+    private void addRights(int shard, ClientSession session) {
+        stream(shard)
+                .addRights(new CommandBatch.GrantedRights(
+                        session.id(), session.epoch(), session.rights().forShards()));
+    }
+
+    /** Tells the channel's shard that no session of this gateway is subscribed. A lost message is repeated at the next event. */
+    public void announceNoSubscribers(ChannelKey channel) {
+        streamOf(channel).announceNoSubscribers(channel);
+    }
+
+    private void add(int shard, Command command, @Nullable PendingRequest pending) {
+        if (stream(shard).add(command, pending)) {
+            scheduleFlush();
+        }
+    }
+
+    private void scheduleFlush() {
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
+            context.runOnContext(v -> flush());
+        }
+    }
+
+    private void flush() {
+        isFlushScheduled = false;
+        streams.forEach(ShardStream::flush);
+    }
+
+    public void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
+        bus.onVersionUsed(announcement.version());
+        boolean isKnownToLeader = bus.isFirstGateway() || announcement.version() >= SEVERAL_GATEWAYS_SINCE;
+        if (hasShard(announcement.shard()) && isKnownToLeader) {
+            stream(announcement.shard()).onLeaderAnnouncement(announcement, nowMillis);
+        }
+    }
+
+    public void onTick(long nowMillis) {
+        streams.forEach(stream -> stream.onTick(nowMillis));
+        boolean isConnected = bus.liveNodes().hasQuorum() && 2 * unreachableCount() <= streams.size();
+        connectedSinceMillis = isConnected ? Math.min(connectedSinceMillis, nowMillis) : NOT_CONNECTED;
+    }
+
+    /**
+     * Whether the shard is down while the cluster works, so that waiting for it is pointless. After an outage of the cluster, or of this
+     * node's network, shards return one by one, and those that are late get some time.
+     */
+    public boolean isDownAlone(int shard, long nowMillis) {
+        return connectedSinceMillis <= nowMillis - Times.FAILURE_DETECTION_MILLIS
+                && stream(shard).isDown(nowMillis);
+    }
+
+    /** Whether this node reaches so few of the others that clients are better off at another node. */
+    public boolean isCutOff(long nowMillis) {
+        long lost = streams.stream()
+                .filter(stream -> stream.isLeaderLost(nowMillis))
+                .count();
+        return !bus.liveNodes().hasQuorum() || 2 * lost > streams.size();
+    }
+
+    /** Whether every shard may use what is new in this {@link io.rtmlocks.version.FormatVersion}. */
+    public boolean isKnownEverywhere(int version) {
+        return streams.stream().allMatch(stream -> stream.version() >= version);
+    }
+
+    /** Whether a shard uses this version, so that all nodes know it. */
+    public boolean isKnownAnywhere(int version) {
+        return bus.usedVersion() >= version;
+    }
+
+    /** Whether all shards that know the session report each change of its grants. */
+    public boolean reportsGrants(ClientSession session) {
+        return session.shards().registered().stream()
+                .allMatch(shard -> stream(shard).hasExplicitGrants());
+    }
+
+    boolean isAnyLeaderLost(long nowMillis) {
+        return streams.stream().anyMatch(stream -> stream.isLeaderLost(nowMillis));
+    }
+
+    public ShardHealth health() {
+        return new ShardHealth(unreachableCount(), count(ShardStream::isDiskFull), count(ShardStream::isStateFull));
+    }
+
+    private int count(Predicate<ShardStream> condition) {
+        return (int) streams.stream().filter(condition).count();
+    }
+
+    /** The number of shards without a leader that this gateway can reach. */
+    private int unreachableCount() {
+        return count(stream -> !stream.hasLeader());
+    }
+
+    /**
+     * Whether all shards that know the session count it as online, and will for some time: each leader has acknowledged a recent message of
+     * this gateway, and waits much longer before it counts a gateway as lost. For a session that no shard knows: whether one could.
+     */
+    public boolean isConfirmedOnline(ClientSession session) {
+        long nowMillis = clocks.monotonicMillis();
+        return bus.liveNodes().hasQuorum()
+                && session.isOnline()
+                && !(session.shards().registered().isEmpty() && isCutOff(nowMillis))
+                && session.shards().areAllOnline(shard -> stream(shard).isAcknowledged(nowMillis));
+    }
+}

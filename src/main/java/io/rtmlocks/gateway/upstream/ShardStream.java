@@ -1,0 +1,390 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.upstream;
+
+import io.rtmlocks.bus.BlockList;
+import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.bus.EffectBatch;
+import io.rtmlocks.bus.LeaderAnnouncement;
+import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.version.FormatVersion;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's end of the stream between it and the leader of one shard, see {@link CommandBatch}.
+ *
+ * <p>A new stream begins with a resync: the gateway sends the leader its online sessions, their pending requests, and the
+ * departures that no leader has confirmed.
+ *
+ * <pre>
+ * state     | input                                               | next state | action
+ * ----------+-----------------------------------------------------+------------+--------------------------------------
+ * NO LEADER | a leader announces itself                           | CONNECTED  | new stream
+ * NO LEADER | a command                                           | NO LEADER  | dropped: the resync will contain it
+ * CONNECTED | a command                                           | CONNECTED  | sent at the end of the turn
+ * CONNECTED | another leader announces itself in a later term     | CONNECTED  | new stream
+ * CONNECTED | a leader announces itself after a new bootstrap     | CONNECTED  | new stream
+ * CONNECTED | the shard begins to state grants and to judge waits | CONNECTED  | new stream
+ * CONNECTED | a message of the leader is lost                     | CONNECTED  | new stream
+ * CONNECTED | the leader has not received all messages yet        | CONNECTED  | an empty one, which reveals a gap
+ * CONNECTED | the node refuses: it does not lead, or found a gap  | NO LEADER  |
+ * CONNECTED | no announcement for too long, see {@link #onTick}   | NO LEADER  |
+ * </pre>
+ *
+ * <p>A message that is merely late never starts a new stream. That would add a resync and new snapshots to the load that made it late.
+ *
+ * <p>Ignores leaders of another bootstrap than this node belongs to: terms are comparable within one bootstrap only.
+ */
+public final class ShardStream {
+
+    private static final long UNKNOWN = -1;
+
+    /** Shorter than the time after which a leader counts a gateway as lost, and longer than two {@link LeaderAnnouncement} periods. */
+    static final long ACKNOWLEDGED_WITHIN_MILLIS = 4_000;
+
+    private final int shard;
+    private final NodeBus bus;
+    private final LongSupplier monotonicMillis;
+    private final Runnable resync;
+    private final Consumer<Command.ClientRequest> onRefused;
+
+    /** Commands that say that a session is offline or logged out, by session, until the shard confirms them. */
+    private final Map<String, Departure> unconfirmedDepartures = new LinkedHashMap<>();
+
+    private List<Command> commands = new ArrayList<>();
+    private List<PendingRequest> pendingRequests = new ArrayList<>();
+    private List<CommandBatch.GrantedRights> rights = new ArrayList<>();
+    private @Nullable String leader;
+
+    /** The bootstrap of the last leader; {@link #term} counts within it. */
+    private String bootstrapId = "";
+
+    private int term;
+
+    /** The format version of the shard, see {@link LeaderAnnouncement}. */
+    private int version;
+
+    private boolean isDiskFull;
+    private boolean isStateFull;
+    private long blocksDigest;
+    private long stream;
+    private long sentMessages;
+    private long receivedMessages;
+
+    /** How many messages the leader had sent by its last announcement; unknown until it has listed the stream. */
+    private long announcedMessages = UNKNOWN;
+
+    private long lastAnnouncementMillis = UNKNOWN;
+
+    /** The message by which the gateway measures how recently the leader has received one. */
+    private long probeNumber = UNKNOWN;
+
+    private long probeSentMillis;
+    private long acknowledgedSentMillis = UNKNOWN;
+
+    /**
+     * @param monotonicMillis goes on while the process is paused
+     * @param resync adds to the stream what a new leader has to know of this gateway
+     * @param onRefused gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
+     */
+    ShardStream(
+            int shard,
+            NodeBus bus,
+            LongSupplier monotonicMillis,
+            Runnable resync,
+            Consumer<Command.ClientRequest> onRefused) {
+        this.shard = shard;
+        this.bus = bus;
+        this.monotonicMillis = monotonicMillis;
+        this.resync = resync;
+        this.onRefused = onRefused;
+    }
+
+    public boolean hasLeader() {
+        return leader != null;
+    }
+
+    /** Whether the leader refuses what needs space on its disk. */
+    boolean isDiskFull() {
+        return leader != null && isDiskFull;
+    }
+
+    boolean isStateFull() {
+        return leader != null && isStateFull;
+    }
+
+    /** The format version of the shard, 0 before its first leader. */
+    int version() {
+        return version;
+    }
+
+    /** See {@link FormatVersion#EXPLICIT_GRANTS}. */
+    public boolean hasExplicitGrants() {
+        return version >= FormatVersion.EXPLICIT_GRANTS;
+    }
+
+    /** See {@link FormatVersion#READS}. */
+    public boolean answersReads() {
+        return version >= FormatVersion.READS;
+    }
+
+    /** Whether the leader has acknowledged a message that was sent a short time ago, and all that it has announced has arrived. */
+    boolean isAcknowledged(long nowMillis) {
+        return leader != null
+                && receivedMessages >= announcedMessages
+                && acknowledgedSentMillis != UNKNOWN
+                && nowMillis - acknowledgedSentMillis < ACKNOWLEDGED_WITHIN_MILLIS;
+    }
+
+    /** @return whether this is the first command since the last flush */
+    boolean add(Command command, @Nullable PendingRequest request) {
+        commands.add(command);
+        if (request != null) {
+            pendingRequests.add(request);
+            request.setQueued(true);
+        }
+        return commands.size() == 1;
+    }
+
+    /** The request depends on a command of the next message, and has the timeouts of one that is sent. */
+    public void markSent(PendingRequest request) {
+        request.onSent(stream, sentMessages);
+    }
+
+    /** May overtake a read of the channel that is not sent yet. The gateway then repeats this when it gets the answer. */
+    void announceNoSubscribers(ChannelKey channel) {
+        if (leader != null) {
+            bus.send(leader, new CommandBatch.NoSubscribers(shard, bus.address(), channel));
+        }
+    }
+
+    /** As the leader last announced it, see {@link BlockSync}. */
+    long blocksDigest() {
+        return blocksDigest;
+    }
+
+    void requestBlocks() {
+        if (leader != null) {
+            bus.send(leader, new BlockList.Wanted(shard, bus.address()));
+        }
+    }
+
+    /** The leader checks requests against these rights as well. */
+    void addRights(CommandBatch.GrantedRights change) {
+        rights.add(change);
+    }
+
+    /**
+     * Repeats a command in each new stream until the shard confirms it.
+     *
+     * @param commandFor gives the command for the version that the shard has then; before its first leader, that is not known
+     */
+    void addDeparture(String sessionId, long epoch, IntFunction<Command> commandFor) {
+        unconfirmedDepartures.merge(
+                sessionId, new Departure(epoch, commandFor), (known, added) -> known.epoch > epoch ? known : added);
+    }
+
+    public void onDepartureConfirmed(String sessionId, long epoch) {
+        Departure departure = unconfirmedDepartures.get(sessionId);
+        if (departure != null && departure.epoch <= epoch) {
+            unconfirmedDepartures.remove(sessionId);
+        }
+    }
+
+    /** Sends the commands since the last flush as one message. */
+    void flush() {
+        boolean mayRefuse = leader != null && (version < FormatVersion.CURRENT || bus.holdsGrants(shard));
+        List<Command.ClientRequest> refused = mayRefuse ? removeRefused() : List.of();
+        if (leader != null && !(commands.isEmpty() && rights.isEmpty())) {
+            for (PendingRequest request : pendingRequests) {
+                request.onSent(stream, sentMessages);
+            }
+            send(leader, rights, commands);
+        }
+        startBatch();
+        refused.forEach(onRefused);
+    }
+
+    /** The former lists belong to the message that was sent. */
+    private void startBatch() {
+        pendingRequests.forEach(request -> request.setQueued(false));
+        commands = new ArrayList<>();
+        pendingRequests = new ArrayList<>();
+        rights = new ArrayList<>();
+    }
+
+    /**
+     * Removes the requests that the shard does not know yet, and those for locks while it grants none. It has not applied an earlier copy
+     * of them: a shard never knows less than before, and what it has granted before it holds grants is gone.
+     */
+    private List<Command.ClientRequest> removeRefused() {
+        List<Command.ClientRequest> refused = new ArrayList<>();
+        commands.removeIf(command -> {
+            boolean isRefused = command instanceof Command.ClientRequest request
+                    && (!CommandBatch.isKnown(command, version) || holdsGrants(request.request()));
+            if (isRefused) {
+                refused.add((Command.ClientRequest) command);
+            }
+            return isRefused;
+        });
+        return refused;
+    }
+
+    /** Whether the request is for a lock, and the shard grants none yet. */
+    public boolean holdsGrants(Request request) {
+        return request instanceof Request.AcquireLock && bus.holdsGrants(shard);
+    }
+
+    private void send(String receiver, List<CommandBatch.GrantedRights> batchRights, List<Command> batchCommands) {
+        if (probeNumber == UNKNOWN) {
+            probeNumber = sentMessages;
+            probeSentMillis = monotonicMillis.getAsLong();
+        }
+        TableLimits limits = sentMessages == 0 ? bus.limits() : null;
+        bus.send(
+                receiver,
+                new CommandBatch(
+                        shard,
+                        bus.address(),
+                        stream,
+                        sentMessages++,
+                        batchRights,
+                        batchCommands,
+                        limits,
+                        bus.stateBudget().freeBytes()));
+    }
+
+    void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
+        boolean isSameBootstrap = announcement.bootstrapId().equals(bootstrapId);
+        boolean isOutdated = isSameBootstrap && announcement.term() < term;
+        if (isOutdated || !announcement.bootstrapId().equals(bus.bootstrapIdOf(shard))) {
+            return;
+        }
+        lastAnnouncementMillis = nowMillis;
+        boolean isNew = !isSameBootstrap
+                || announcement.term() > term
+                || !announcement.leader().equals(leader)
+                || (!hasExplicitGrants() && announcement.version() >= FormatVersion.EXPLICIT_GRANTS);
+        bootstrapId = announcement.bootstrapId();
+        term = announcement.term();
+        leader = announcement.leader();
+        version = announcement.version();
+        blocksDigest = announcement.blocksDigest();
+        isDiskFull = announcement.isDiskFull();
+        isStateFull = announcement.isStateFull();
+        LeaderAnnouncement.StreamPosition position = announcement.positionOf(bus.address(), stream);
+        // An announcement can overtake the messages for a node's further gateways, so they count as lost only at the
+        // next one.
+        boolean isLost = position == null ? announcedMessages != UNKNOWN : receivedMessages < announcedMessages;
+        if (isNew || isLost) {
+            startStream();
+            return;
+        }
+        if (position != null) {
+            announcedMessages = position.sentMessages();
+            onAcknowledged(position.receivedMessages());
+        }
+        if (position == null || position.receivedMessages() < sentMessages) {
+            send(announcement.leader(), List.of(), List.of());
+        }
+    }
+
+    public String bootstrapId() {
+        return bootstrapId;
+    }
+
+    private void onAcknowledged(long acknowledgedMessages) {
+        if (probeNumber != UNKNOWN && acknowledgedMessages > probeNumber) {
+            acknowledgedSentMillis = probeSentMillis;
+            probeNumber = UNKNOWN;
+        }
+    }
+
+    /** Repeats pending requests under the same ids. */
+    private void startStream() {
+        stream++;
+        sentMessages = 0;
+        receivedMessages = 0;
+        announcedMessages = UNKNOWN;
+        probeNumber = UNKNOWN;
+        acknowledgedSentMillis = UNKNOWN;
+        startBatch();
+        unconfirmedDepartures.values().forEach(departure -> add(departure.commandFor.apply(version), null));
+        resync.run();
+        sendProbe();
+        flush();
+    }
+
+    /** Sends an empty message when no other is under way, so that the leader has something to acknowledge. */
+    private void sendProbe() {
+        if (leader != null && commands.isEmpty() && probeNumber == UNKNOWN) {
+            send(leader, List.of(), List.of());
+        }
+    }
+
+    /** @return false when the batch is not the next one, and must be ignored */
+    public boolean acceptNext(EffectBatch batch) {
+        if (batch.stream() != stream) {
+            return false;
+        }
+        if (batch.sequenceNumber() != receivedMessages) {
+            startStream();
+            return false;
+        }
+        receivedMessages++;
+        return true;
+    }
+
+    /** The clients have been sent the {@code LOCK_LOST} events of the batch. */
+    public void acknowledge(EffectBatch batch) {
+        if (leader != null) {
+            bus.send(leader, new EffectBatch.LockLostAck(shard, bus.address(), batch.stream(), batch.sequenceNumber()));
+        }
+    }
+
+    /** @return false when the refusal is of an earlier stream */
+    public boolean onRefused(CommandBatch.Refused refused) {
+        if (refused.stream() != stream) {
+            return false;
+        }
+        leader = null;
+        return true;
+    }
+
+    /** Whether the shard had a leader, and has had none for so long that none is expected soon. */
+    boolean isLeaderLost(long nowMillis) {
+        return leader == null && lastAnnouncementMillis != UNKNOWN && isLeaderTimedOut(nowMillis);
+    }
+
+    /** Whether the shard has had no leader for that long, or never. */
+    boolean isDown(long nowMillis) {
+        return leader == null && (lastAnnouncementMillis == UNKNOWN || isLeaderTimedOut(nowMillis));
+    }
+
+    private boolean isLeaderTimedOut(long nowMillis) {
+        return nowMillis - lastAnnouncementMillis > Times.LEADER_LOST_MILLIS;
+    }
+
+    /** Gives up a leader that has not announced itself for too long. One whose node runs may be busy, and has more time. */
+    void onTick(long nowMillis) {
+        boolean isBusy = leader != null && bus.pulses().isRunning(leader);
+        if (isLeaderTimedOut(nowMillis - (isBusy ? Times.BUSY_REPLICA_MILLIS : 0))) {
+            leader = null;
+        }
+        sendProbe();
+    }
+
+    private record Departure(long epoch, IntFunction<Command> commandFor) {}
+}

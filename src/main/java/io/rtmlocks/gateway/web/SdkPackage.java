@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.web;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * The SDK as a package that npm, pnpm and yarn install from a URL. Their lock files keep its checksum, so equal sources give equal bytes.
+ * The build makes the tar file; this puts it into the format gzip without compressing it, because the result of that differs between
+ * machines.
+ *
+ * @param path names the version and the content: what is there never changes
+ */
+record SdkPackage(String path, Buffer tarball) {
+    /** Where the package of this node is, whatever its version. */
+    static final String LATEST = "/sdk/rtm-locks.tgz";
+
+    private static final int HASH_BYTES = 6;
+
+    static SdkPackage read() throws IOException {
+        ByteArrayOutputStream tarball = new ByteArrayOutputStream();
+        try (OutputStream gzip = new StoredGzip(tarball)) {
+            gzip.write(resource("/sdk/rtm-locks.tar"));
+        }
+        String version = new JsonObject(Buffer.buffer(resource("/sdk/package.json"))).getString("version");
+        String path = "/sdk/rtm-locks-%s-%s.tgz".formatted(version, hash(tarball.toByteArray()));
+        return new SdkPackage(path, Buffer.buffer(tarball.toByteArray()));
+    }
+
+    private static byte[] resource(String name) throws IOException {
+        try (InputStream file = Objects.requireNonNull(SdkPackage.class.getResourceAsStream(name), name)) {
+            return file.readAllBytes();
+        }
+    }
+
+    private static String hash(byte[] content) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
+            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static final class StoredGzip extends GZIPOutputStream {
+        StoredGzip(OutputStream output) throws IOException {
+            super(output);
+            def.setLevel(Deflater.NO_COMPRESSION);
+        }
+    }
+}

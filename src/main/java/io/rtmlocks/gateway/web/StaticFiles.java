@@ -1,0 +1,306 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.web;
+
+import io.rtmlocks.telemetry.ServiceState;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.zip.CRC32;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * Serves files from the jar: the demo at {@code /}, the manual under {@code /manual}, and the SDK under {@code /sdk} (protocol.md §7).
+ * Also serves the keys that verify tickets, and whether the node is ready. Reads each file once and keeps it: they are few and small.
+ */
+public final class StaticFiles {
+
+    private static final String CONTENT_SECURITY_POLICY =
+            "default-src 'self'; connect-src 'self' ws: wss: http: https:; frame-ancestors 'none'";
+
+    private static final String DEMO_ROOT = "/web-demo";
+    private static final String MANUAL_ROOT = DEMO_ROOT + "/manual/";
+
+    /** A new release reaches browsers after that many seconds; until then, a reload does not wait for the SDK. */
+    private static final String SDK_CACHE_CONTROL = "max-age=300, stale-while-revalidate=86400";
+
+    private static final String TICKET_KEYS = "/.well-known/jwks.json";
+    private static final String READINESS = "/health/ready";
+
+    private static final int OK = 200;
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
+    private static final int SERVER_ERROR = 500;
+    private static final int UNAVAILABLE = 503;
+
+    /** Serves only files with these endings, so never a directory. */
+    private static final Map<String, String> CONTENT_TYPES = Map.ofEntries(
+            Map.entry("html", "text/html; charset=utf-8"),
+            Map.entry("md", "text/html; charset=utf-8"),
+            Map.entry("css", "text/css; charset=utf-8"),
+            Map.entry("js", "text/javascript; charset=utf-8"),
+            Map.entry("mjs", "text/javascript; charset=utf-8"),
+            Map.entry("ts", "text/plain; charset=utf-8"),
+            Map.entry("jsx", "text/plain; charset=utf-8"),
+            Map.entry("vue", "text/plain; charset=utf-8"),
+            Map.entry("json", "application/json"),
+            Map.entry("map", "application/json"),
+            Map.entry("tgz", "application/gzip"),
+            Map.entry("svg", "image/svg+xml"));
+
+    private final Vertx vertx;
+    private final Map<String, StaticFile> files = new ConcurrentHashMap<>();
+
+    private StaticFiles(Vertx vertx) {
+        this.vertx = vertx;
+    }
+
+    /**
+     * @param nodesJson see {@link DemoNodes}
+     * @param ticketKeys the present keys, as a JSON Web Key Set
+     * @param service tells a load balancer whether it may send clients to this node
+     */
+    public static Router router(
+            Vertx vertx, Buffer nodesJson, Supplier<JsonObject> ticketKeys, Supplier<ServiceState> service) {
+        StaticFiles files = new StaticFiles(vertx);
+        files.files.put(DEMO_ROOT + "/nodes.json", new StaticFile(nodesJson));
+        Router router = Router.router(vertx);
+        router.errorHandler(SERVER_ERROR, StaticFiles::sendBadRequest);
+        readRoute(router, "/*").handler(StaticFiles::addSecurityHeaders);
+        readRoute(router, "/sdk/*").handler(StaticFiles::allowAnyOrigin).handler(routing -> {
+            routing.response().putHeader(HttpHeaders.CACHE_CONTROL, SDK_CACHE_CONTROL);
+            files.serve(routing, "");
+        });
+        readRoute(router, TICKET_KEYS).handler(StaticFiles::allowAnyOrigin).handler(routing -> {
+            routing.response().putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"));
+            new StaticFile(ticketKeys.get().toBuffer()).send(routing.request());
+        });
+        readRoute(router, READINESS).handler(routing -> sendReadiness(routing.response(), service.get()));
+        readRoute(router, "/*").handler(routing -> files.serve(routing, DEMO_ROOT));
+        return router;
+    }
+
+    private static Route readRoute(Router router, String path) {
+        return router.route(path).method(HttpMethod.GET).method(HttpMethod.HEAD);
+    }
+
+    private static void addSecurityHeaders(RoutingContext routing) {
+        routing.response()
+                .putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY)
+                .putHeader("X-Content-Type-Options", "nosniff")
+                .putHeader("Referrer-Policy", "no-referrer")
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
+        routing.next();
+    }
+
+    /** Only a malformed request fails before a handler reads a file. */
+    private static void sendBadRequest(RoutingContext routing) {
+        routing.response().setStatusCode(BAD_REQUEST).end();
+    }
+
+    /** Without the reason, which names other nodes: the management port has it. */
+    private static void sendReadiness(HttpServerResponse response, ServiceState state) {
+        response.setStatusCode(state.isServing() ? OK : UNAVAILABLE)
+                .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"))
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
+                .end(new JsonObject().put("status", state.status().text()).toBuffer());
+    }
+
+    /** Pages of any origin may import the SDK and read the keys. */
+    private static void allowAnyOrigin(RoutingContext routing) {
+        routing.response().putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, "*");
+        routing.next();
+    }
+
+    private void serve(RoutingContext routing, String root) {
+        String path = root + routing.normalizedPath();
+        String name = path.endsWith("/") ? path + "index.html" : path;
+        String type = CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+        if (type == null || name.contains("..")) {
+            routing.fail(NOT_FOUND);
+            return;
+        }
+        routing.response().putHeader(HttpHeaders.CONTENT_TYPE, type);
+        content(name)
+                .onSuccess(found ->
+                        found.ifPresentOrElse(file -> file.send(routing.request()), () -> sendNotFound(routing, name)))
+                .onFailure(e -> routing.fail(UNAVAILABLE, e));
+    }
+
+    /** A lock file may name the package of a release that this node does not have. npm shows the field {@code error}. */
+    private void sendNotFound(RoutingContext routing, String name) {
+        StaticFile latest = files.get(SdkPackage.LATEST);
+        if (latest == null || !name.matches("/sdk/.*[.]tgz")) {
+            routing.fail(NOT_FOUND);
+            return;
+        }
+        String error = "this node has the release " + latest.location
+                + ". Keep the package in your project to install it without a node: npm install $(npm pack URL)";
+        routing.response()
+                .setStatusCode(NOT_FOUND)
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
+                .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"))
+                .end(new JsonObject().put("error", error).toBuffer());
+    }
+
+    private Future<Optional<StaticFile>> content(String name) {
+        StaticFile cached = files.get(name);
+        return cached != null ? Future.succeededFuture(Optional.of(cached)) : vertx.executeBlocking(() -> load(name));
+    }
+
+    private Optional<StaticFile> load(String name) throws IOException {
+        if (name.endsWith(".tgz")) {
+            if (!files.containsKey(SdkPackage.LATEST)) {
+                SdkPackage sdk = SdkPackage.read();
+                StaticFile file = new StaticFile(sdk.tarball(), sdk.path());
+                files.put(sdk.path(), file);
+                files.put(SdkPackage.LATEST, file);
+            }
+            return Optional.ofNullable(files.get(name));
+        }
+        Optional<StaticFile> file = read(name).map(StaticFile::new);
+        file.ifPresent(found -> files.put(name, found));
+        return file;
+    }
+
+    private static Optional<Buffer> read(String name) throws IOException {
+        SdkModule module = SdkModule.ALL.get(name);
+        if (module != null) {
+            return read(module.path()).map(script -> Buffer.buffer(module.wrap(script.toString())));
+        }
+        if (name.endsWith(".md")) {
+            return name.startsWith(MANUAL_ROOT)
+                    ? readResource(name)
+                            .map(text -> ManualPage.render(name.substring(MANUAL_ROOT.length()), text.toString()))
+                            .map(Buffer::buffer)
+                    : Optional.empty();
+        }
+        return readResource(name);
+    }
+
+    private static Optional<Buffer> readResource(String name) throws IOException {
+        try (InputStream file = StaticFiles.class.getResourceAsStream(name)) {
+            return file == null ? Optional.empty() : Optional.of(Buffer.buffer(file.readAllBytes()));
+        }
+    }
+
+    /** A file as a browser gets it: compressed if that makes it smaller, and only if the browser does not have the same bytes already. */
+    private static final class StaticFile {
+        private static final int NOT_MODIFIED = 304;
+
+        private final Buffer content;
+        private final Buffer gzip;
+        private final String entityTag;
+        private final String location;
+
+        StaticFile(Buffer content) {
+            this(content, "");
+        }
+
+        /** @param location where exactly this content stays; empty if nowhere */
+        StaticFile(Buffer content, String location) {
+            this.location = location;
+            this.content = content;
+            this.gzip = gzip(content);
+            CRC32 checksum = new CRC32();
+            checksum.update(content.getBytes());
+            this.entityTag =
+                    "\"%s-%x\"".formatted(HexFormat.of().toHexDigits(checksum.getValue(), 8), content.length());
+        }
+
+        private static Buffer gzip(Buffer content) {
+            ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+            try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
+                gzip.write(content.getBytes());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return Buffer.buffer(compressed.toByteArray());
+        }
+
+        /** The reply to HEAD has the length as well. */
+        void send(HttpServerRequest request) {
+            HttpServerResponse response = request.response()
+                    .putHeader(HttpHeaders.ETAG, entityTag)
+                    .putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT_ENCODING);
+            if (!location.isEmpty()) {
+                response.putHeader(HttpHeaders.CONTENT_LOCATION, location);
+            }
+            // A proxy that compresses marks the tag as weak.
+            String known = request.getHeader(HttpHeaders.IF_NONE_MATCH);
+            if (known != null && List.of(known.replace("W/", "").split(", *")).contains(entityTag)) {
+                response.setStatusCode(NOT_MODIFIED).end();
+                return;
+            }
+            boolean isCompressed = gzip.length() < content.length() && acceptsGzip(request);
+            if (isCompressed) {
+                response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip");
+            }
+            Buffer body = isCompressed ? gzip : content;
+            response.putHeader(HttpHeaders.CONTENT_LENGTH, String.valueOf(body.length()))
+                    .end(body);
+        }
+
+        private static boolean acceptsGzip(HttpServerRequest request) {
+            String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
+            return accepted != null && accepted.contains("gzip") && !accepted.matches(".*gzip *; *q=0(\\.0*)?( *,.*)?");
+        }
+    }
+
+    /**
+     * A part of the SDK for {@code import} from a node, as one file: a page on a slow line would load its modules one after the other. It
+     * is made from the file for {@code require}, so all parts have the same classes.
+     *
+     * @param folder of the file for {@code require} and its source map, as seen from the module
+     * @param bundle the name of that file
+     * @param head what it takes for granted; in its first line, so that the source map stays true
+     * @param tail its exports
+     */
+    private record SdkModule(String folder, String bundle, String head, String tail) {
+
+        /** By path. */
+        static final Map<String, SdkModule> ALL = Map.of(
+                "/sdk/rtm-locks.js",
+                new SdkModule("dist/", "rtm-locks.min.js", "const module = { exports: {} }; ", """
+
+                        const { exports: RTM } = module;
+                        export { RTM as default, RTM };
+                        export const { LockLostError, RtmError } = RTM;
+                        """),
+                "/sdk/testing/index.js",
+                new SdkModule("../dist/", "testing.min.js", """
+                        import RTM from "../rtm-locks.js"; const require = () => RTM, exports = {}; \
+                        """, """
+
+                        export const { LockService } = exports;
+                        """));
+
+        String path() {
+            return "/sdk/dist/" + bundle;
+        }
+
+        String wrap(String script) {
+            return head
+                    + script.replace("sourceMappingURL=", "sourceMappingURL=" + folder)
+                            .replace("import(\"./", "import(\"./" + folder)
+                    + tail;
+        }
+    }
+}

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.lock;
-
-/** The two kinds of channel. Channels of different type are different channels, whatever their name (protocol.md §3). */
-public enum ChannelType {
-    MESSAGE,
-    STREAM
-}

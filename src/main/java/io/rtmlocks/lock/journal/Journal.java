@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.journal;
+
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.StateQuota;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The starts and ends of the {@link Hold}s in the channels that the operator has named, and how far each webhook has got them. It is part
+ * of the replicated state of a table.
+ *
+ * <pre>
+ * input                                | the entries                  | each webhook that wants them
+ * -------------------------------------+------------------------------+-------------------------------------------
+ * a hold starts or ends                | one more                     | one more in its backlog
+ * any command, while too large or old  | the oldest are dropped       | has a gap, if they were in its backlog
+ * WebhookDelivered                     |                              | loses them from its backlog, and its gap
+ * WebhookSkipped                       |                              | passes over that entry, and has a gap
+ * settings with a new pattern          | are complete from now on     |
+ * settings with a new webhook          |                              | has a gap until now
+ * the first settings after a restore   | are complete from now on     | has a gap until now
+ * no settings                          | are gone                     | is gone
+ * </pre>
+ *
+ * <p>Age needs no deadline, so an idle shard writes nothing: {@link JournalReader} hides what the next command will drop.
+ */
+public final class Journal {
+
+    /** Beyond what the command has added. Lower bounds thus take effect over several commands, and none of them takes long. */
+    private static final int DROPS_PER_COMMAND_MAX = 1_000;
+
+    private final LongConsumer onBytesChanged;
+    private final Map<String, WebhookBacklog> backlogs = new TreeMap<>();
+    private JournalEntries entries = new JournalEntries();
+    private @Nullable JournalSettings settings;
+    private List<Coverage> coverages = List.of();
+    private Position last = Position.NONE;
+    private Position dropped = Position.NONE;
+    private int addedInCommand;
+
+    /** The number and the time of an entry. */
+    public record Position(long seq, long utcMillis) {
+        private static final Position NONE = new Position(0, 0);
+    }
+
+    /** The journal has recorded the channels of a pattern without a break since the command with this index. */
+    public record Coverage(Glob pattern, long index, long utcMillis) {}
+
+    /**
+     * The journal in a snapshot, apart from its entries and its settings.
+     *
+     * @param coverages the oldest first
+     * @param dropped the last entry that was dropped
+     */
+    public record State(
+            List<Coverage> coverages, Position last, Position dropped, List<WebhookBacklog.State> backlogs) {
+
+        /** What has happened since the backup is not known. */
+        public State afterRestore() {
+            return new State(List.of(), last, dropped, backlogs);
+        }
+    }
+
+    /**
+     * The size of a journal.
+     *
+     * @param backlog the undelivered entries of all webhooks
+     * @param delayMillis for how long the oldest undelivered entry or gap has waited
+     */
+    public record Counts(long bytes, long backlog, long delayMillis) {
+        public static final Counts NONE = new Counts(0, 0, 0);
+    }
+
+    /** @param onBytesChanged gets each change of {@link #bytes} */
+    public Journal(LongConsumer onBytesChanged) {
+        this.onBytesChanged = onBytesChanged;
+    }
+
+    /** @return null while the table keeps no journal */
+    public @Nullable JournalSettings settings() {
+        return settings;
+    }
+
+    /** An estimate of the heap that the entries take. It is the same on all replicas. */
+    public long bytes() {
+        return entries.bytes();
+    }
+
+    /** @return null unless the settings have a webhook of this name */
+    public @Nullable WebhookBacklog backlogOf(String webhook) {
+        return backlogs.get(webhook);
+    }
+
+    public Counts counts(long nowUtcMillis) {
+        long backlog = 0;
+        long oldestUtcMillis = nowUtcMillis;
+        for (WebhookBacklog each : backlogs.values()) {
+            backlog += each.size();
+            oldestUtcMillis = Math.min(oldestUtcMillis, each.waitingSinceUtcMillis());
+        }
+        return new Counts(bytes(), backlog, nowUtcMillis - oldestUtcMillis);
+    }
+
+    public boolean covers(ChannelKey channel) {
+        return settings != null && settings.covers(channel);
+    }
+
+    /** @return the oldest first */
+    List<Coverage> coveragesOf(ChannelKey channel) {
+        return coverages.stream()
+                .filter(each -> each.pattern.matches(channel.name()))
+                .toList();
+    }
+
+    public JournalEntries entries() {
+        return entries;
+    }
+
+    Position last() {
+        return last;
+    }
+
+    Position dropped() {
+        return dropped;
+    }
+
+    public void configure(@Nullable JournalSettings next, long index, long utcMillis) {
+        settings = next;
+        if (next == null) {
+            onBytesChanged.accept(-bytes());
+            entries = new JournalEntries();
+            coverages = List.of();
+            dropped = last = Position.NONE;
+            backlogs.clear();
+            return;
+        }
+        boolean isStarting = coverages.isEmpty();
+        Map<Glob, Coverage> byPattern = new LinkedHashMap<>();
+        coverages.forEach(coverage -> byPattern.put(coverage.pattern, coverage));
+        byPattern.keySet().retainAll(next.channels());
+        next.channels().forEach(pattern -> byPattern.putIfAbsent(pattern, new Coverage(pattern, index, utcMillis)));
+        coverages = List.copyOf(byPattern.values());
+        backlogs.keySet()
+                .retainAll(next.webhooks().stream()
+                        .map(JournalSettings.Webhook::name)
+                        .toList());
+        next.webhooks().forEach(webhook -> configure(webhook, isStarting, utcMillis));
+    }
+
+    private void configure(JournalSettings.Webhook webhook, boolean isStarting, long utcMillis) {
+        WebhookBacklog former = backlogs.get(webhook.name());
+        WebhookBacklog backlog = former;
+        if (backlog == null) {
+            backlog = new WebhookBacklog(
+                    webhook, new WebhookBacklog.State(webhook.name(), last.seq, null, List.of()), List.of());
+        } else if (!backlog.webhook().equals(webhook)) {
+            backlog = new WebhookBacklog(webhook, backlog.state(last.seq), entries);
+        }
+        if (former == null || isStarting) {
+            backlog.onStarted(advance(utcMillis).seq, utcMillis);
+        }
+        backlogs.put(webhook.name(), backlog);
+    }
+
+    private Position advance(long utcMillis) {
+        last = new Position(last.seq + 1, Math.max(last.utcMillis, utcMillis));
+        return last;
+    }
+
+    /** Records the start or the end of a hold, if its channel has a journal. */
+    public void add(Hold hold) {
+        if (covers(hold.channel())) {
+            Position position = advance(hold.changedUtcMillis());
+            JournalEntry entry = new JournalEntry(position.seq, position.utcMillis, hold);
+            keep(entry);
+            addedInCommand++;
+            backlogs.values().forEach(backlog -> backlog.onAdded(entry));
+        }
+    }
+
+    private void keep(JournalEntry entry) {
+        entries.add(entry);
+        onBytesChanged.accept(entry.bytes());
+    }
+
+    public void onDelivered(Command.WebhookDelivered command) {
+        WebhookBacklog backlog = backlogs.get(command.webhook());
+        if (backlog != null) {
+            backlog.onDelivered(command);
+        }
+    }
+
+    public void onSkipped(Command.WebhookSkipped command) {
+        WebhookBacklog backlog = backlogs.get(command.webhook());
+        if (backlog != null) {
+            backlog.onSkipped(command.seq());
+        }
+    }
+
+    /** Visits all entries before it, which only an operator's request may do. */
+    public @Nullable JournalEntry find(long seq) {
+        for (JournalEntry entry : entries) {
+            if (entry.seq() >= seq) {
+                return entry.seq() == seq ? entry : null;
+            }
+        }
+        return null;
+    }
+
+    public boolean isOverBudget(@Nullable StateQuota quota) {
+        return settings != null
+                && (bytes() > settings.bytesMax() || (quota != null && bytes() > quota.roomOfJournal()));
+    }
+
+    /** The last step of each command. */
+    public void dropExcess(long nowUtcMillis, @Nullable StateQuota quota) {
+        if (settings == null) {
+            return;
+        }
+
+        long keptFromMillis = nowUtcMillis - settings.keepMillis();
+        for (int left = addedInCommand + DROPS_PER_COMMAND_MAX; left > 0; left--) {
+            JournalEntry oldest = entries.oldest();
+            if (oldest == null || (!isOverBudget(quota) && oldest.utcMillis() >= keptFromMillis)) {
+                break;
+            }
+            entries.removeOldest();
+            onBytesChanged.accept(-oldest.bytes());
+            dropped = new Position(oldest.seq(), oldest.utcMillis());
+            backlogs.values().forEach(backlog -> backlog.onDropped(oldest));
+        }
+        addedInCommand = 0;
+    }
+
+    /** @return null while the table keeps no journal */
+    public @Nullable State state() {
+        if (settings == null) {
+            return null;
+        }
+        return new State(
+                coverages,
+                last,
+                dropped,
+                backlogs.values().stream().map(each -> each.state(last.seq)).toList());
+    }
+
+    public void restore(State state, JournalSettings storedSettings, List<JournalEntry> storedEntries) {
+        settings = storedSettings;
+        coverages = state.coverages;
+        last = state.last;
+        dropped = state.dropped;
+        storedEntries.forEach(this::keep);
+        Iterator<WebhookBacklog.State> states = state.backlogs.iterator();
+        for (JournalSettings.Webhook webhook : settings.webhooks()) {
+            backlogs.put(webhook.name(), new WebhookBacklog(webhook, states.next(), entries));
+        }
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.journal;
+
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.JournalPage;
+import io.rtmlocks.lock.model.JournalQuery;
+import io.rtmlocks.lock.model.JournalSettings;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers one {@link JournalQuery}. It visits only entries of the channel or lock in question, and a bounded number of them.
+ *
+ * <p>The holds of a period are those that the journal has the end of, in the order of their ends, and then those that last, which the table
+ * has. So a hold is found however long ago it began. One that ends between two pages may be on both.
+ */
+public final class JournalReader {
+
+    private static final int VISITS_MAX = 10_000;
+    private static final int TEXT_BYTES_MAX = 1 << 20;
+    private static final long ORIGIN_FACTOR = 0x9E3779B97F4A7C15L;
+
+    private final Journal journal;
+    private final Supplier<Stream<Hold>> lastingHolds;
+    private final JournalQuery query;
+    private final EntryQueue entries;
+    private final List<Hold> found = new ArrayList<>();
+    private long textBytes;
+    private long seq;
+    private long holdId;
+
+    /** @param lastingHolds gives the holds of the channel or lock in question that have not ended */
+    public JournalReader(Journal journal, JournalQuery query, Supplier<Stream<Hold>> lastingHolds) {
+        this.journal = journal;
+        this.lastingHolds = lastingHolds;
+        this.query = query;
+        this.entries = journal.entries().of(query.channel(), query.lockName());
+    }
+
+    public JournalPage read(long nowUtcMillis) {
+        JournalSettings settings = journal.settings();
+        List<Journal.Coverage> coverages = journal.coveragesOf(query.channel());
+        if (settings == null || coverages.isEmpty()) {
+            return JournalPage.refused(query, JournalPage.Outcome.NO_JOURNAL);
+        }
+        long keptFromMillis = nowUtcMillis - settings.keepMillis();
+        int firstKept = entries.positionAt(keptFromMillis);
+        seq = firstKept == 0
+                ? journal.dropped().seq()
+                : entries.get(firstKept - 1).seq();
+        JournalQuery.Cursor after = query.after();
+        if (after != null) {
+            if (after.seq() > journal.last().seq()
+                    || coverages.stream().noneMatch(each -> originOf(each) == after.origin())) {
+                return JournalPage.refused(query, JournalPage.Outcome.STARTED_OVER);
+            }
+            if (after.seq() < seq) {
+                return JournalPage.refused(query, JournalPage.Outcome.CURSOR_EXPIRED);
+            }
+            seq = after.seq();
+            holdId = after.holdId();
+        }
+        JournalQuery.Period period = query.period();
+        boolean hasMore = readEntries(period) || (period != null && readLasting(period));
+        Journal.Coverage oldest = coverages.get(0);
+        return new JournalPage(
+                query.channel(),
+                period,
+                JournalPage.Outcome.FOUND,
+                List.copyOf(found),
+                new JournalQuery.Cursor(originOf(oldest), seq, holdId),
+                hasMore,
+                Math.max(
+                        oldest.utcMillis(),
+                        Math.max(keptFromMillis, journal.dropped().utcMillis() + 1)));
+    }
+
+    private void add(Hold hold) {
+        found.add(hold);
+        textBytes += hold.textBytes();
+    }
+
+    private boolean isFull() {
+        return found.size() >= query.limit() || textBytes >= TEXT_BYTES_MAX;
+    }
+
+    private long originOf(Journal.Coverage coverage) {
+        return (coverage.utcMillis() * ORIGIN_FACTOR + coverage.index()) * ORIGIN_FACTOR
+                + query.channel().hashCode();
+    }
+
+    /** @return whether entries are left */
+    private boolean readEntries(JournalQuery.@Nullable Period period) {
+        int first =
+                Math.max(entries.positionAfter(seq), period == null ? 0 : entries.positionAt(period.fromUtcMillis()));
+        for (int position = first; position < entries.size(); position++) {
+            JournalEntry entry = entries.get(position);
+            boolean isWanted = period == null
+                    || (entry.hold().end() != null && entry.hold().overlaps(period));
+            if (position - first == VISITS_MAX || (isWanted && isFull())) {
+                seq = entry.seq() - 1;
+                return true;
+            }
+            if (isWanted) {
+                add(entry.hold());
+            }
+        }
+        seq = journal.last().seq();
+        return false;
+    }
+
+    /** @return whether holds are left */
+    private boolean readLasting(JournalQuery.Period period) {
+        Iterator<Hold> lasting = lastingHolds
+                .get()
+                .filter(hold -> hold.start().id() > holdId && hold.overlaps(period))
+                .sorted(Comparator.comparingLong(hold -> hold.start().id()))
+                .iterator();
+        while (lasting.hasNext() && !isFull()) {
+            Hold hold = lasting.next();
+            add(hold);
+            holdId = hold.start().id();
+        }
+        return lasting.hasNext();
+    }
+}

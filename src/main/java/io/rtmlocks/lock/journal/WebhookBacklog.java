@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.journal;
+
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.version.Since;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a webhook has yet to get from a {@link Journal}: its undelivered entries, and the notice of a gap. It is replicated, so the next
+ * leader goes on where the last {@link Command.WebhookDelivered} left it.
+ */
+public final class WebhookBacklog {
+
+    private final JournalSettings.Webhook webhook;
+    private final EntryQueue entries = new EntryQueue();
+    /** The entries that an operator has skipped. They stay in the queue until those before them are delivered. */
+    private final NavigableSet<Long> skippedSeqs = new TreeSet<>();
+
+    private @Nullable Gap gap;
+
+    /**
+     * A period whose events the receiver may lack. It grows until the receiver has been told of all of it.
+     *
+     * @param seq differs between any two gaps of a journal
+     * @param dropped how many undelivered entries the journal has dropped, or an operator has skipped
+     * @param fromUtcMillis 0 if it includes the time before the journal, or this webhook, began
+     */
+    public record Gap(long seq, long dropped, long fromUtcMillis, long untilUtcMillis) {
+
+        public Described asEvent(int shard) {
+            return Hold.event(
+                    dropped == 0 ? "journal.started" : "journal.gap",
+                    untilUtcMillis,
+                    out -> out.number("shard", shard)
+                            .optionalNumber("dropped", dropped)
+                            .optionalNumber("from", fromUtcMillis)
+                            .number("until", untilUtcMillis));
+        }
+    }
+
+    /** @param deliveredSeq the webhook needs no entry up to this one */
+    public record State(
+            String name,
+            long deliveredSeq,
+            @Nullable Gap gap,
+            @Since(16) List<Long> skippedSeqs) {}
+
+    WebhookBacklog(JournalSettings.Webhook webhook, State state, Iterable<JournalEntry> journal) {
+        this.webhook = webhook;
+        this.gap = state.gap;
+        skippedSeqs.addAll(state.skippedSeqs);
+        for (JournalEntry entry : journal) {
+            if (entry.seq() > state.deliveredSeq) {
+                onAdded(entry);
+            }
+        }
+    }
+
+    public JournalSettings.Webhook webhook() {
+        return webhook;
+    }
+
+    State state(long lastSeq) {
+        return new State(
+                webhook.name(), size() == 0 ? lastSeq : entries.get(0).seq() - 1, gap, List.copyOf(skippedSeqs));
+    }
+
+    /** How many entries are not known to be delivered. */
+    public int size() {
+        return entries.size();
+    }
+
+    /** @return the first undelivered entry after this one, null for none */
+    public @Nullable JournalEntry entryAfter(long seq) {
+        int position = entries.positionAfter(seq);
+        return position < size() ? entries.get(position) : null;
+    }
+
+    /** Whether the receiver has yet to get this entry. */
+    public boolean needs(long seq) {
+        JournalEntry entry = entryAfter(seq - 1);
+        return entry != null && entry.seq() == seq && !skippedSeqs.contains(seq);
+    }
+
+    /** @return null if the receiver knows of everything that it has missed */
+    public @Nullable Gap gap() {
+        return gap;
+    }
+
+    /** @return {@code Long.MAX_VALUE} if nothing waits */
+    long waitingSinceUtcMillis() {
+        return Math.min(
+                size() == 0 ? Long.MAX_VALUE : entries.get(0).utcMillis(),
+                gap == null ? Long.MAX_VALUE : gap.untilUtcMillis);
+    }
+
+    /** The receiver gets no event from before this moment, other than those in the backlog. */
+    void onStarted(long seq, long utcMillis) {
+        gap = gap == null
+                ? new Gap(seq, 0, 0, utcMillis)
+                : new Gap(seq, gap.dropped, 0, Math.max(gap.untilUtcMillis, utcMillis));
+    }
+
+    void onAdded(JournalEntry entry) {
+        if (webhook.wants(entry.hold())) {
+            entries.add(entry);
+        }
+    }
+
+    void onDropped(JournalEntry entry) {
+        boolean wasSkipped = skippedSeqs.remove(entry.seq());
+        if (entries.removeThrough(entry.seq()) && !wasSkipped) {
+            addToGap(entry);
+        }
+    }
+
+    void onSkipped(long seq) {
+        if (needs(seq)) {
+            skippedSeqs.add(seq);
+            addToGap(Objects.requireNonNull(entryAfter(seq - 1)));
+        }
+    }
+
+    private void addToGap(JournalEntry entry) {
+        long utcMillis = entry.hold().changedUtcMillis();
+        gap = gap == null
+                ? new Gap(entry.seq(), 1, utcMillis, utcMillis)
+                : new Gap(
+                        entry.seq(),
+                        gap.dropped + 1,
+                        Math.min(gap.fromUtcMillis, utcMillis),
+                        Math.max(gap.untilUtcMillis, utcMillis));
+    }
+
+    void onDelivered(Command.WebhookDelivered command) {
+        entries.removeThrough(command.seq());
+        skippedSeqs.headSet(command.seq(), true).clear();
+        if (gap != null && gap.seq == command.gapSeq()) {
+            gap = null;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import java.util.List;
+
+/**
+ * A write to the storage and the end of some exclusive grants, in one step: all of it happens, or nothing (protocol.md §6).
+ *
+ * @param items to set; may be empty
+ * @param majorRevision as in {@link Request.WriteMetadata}
+ * @param removes whether the locks are removed; else they are released
+ */
+@Since(15)
+public record Commit(List<Metadata.Change> items, long majorRevision, boolean removes) {
+
+    /** The part of the commit that concerns the storage. */
+    public Request.WriteMetadata toWrite(ChannelKey channel) {
+        Request.LockGuard none = new Request.LockGuard("", 0, false, "");
+        return new Request.WriteMetadata(channel, Operation.SET_METADATA, items, majorRevision, none);
+    }
+}

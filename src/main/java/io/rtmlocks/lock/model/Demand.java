@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import java.util.List;
+
+/**
+ * What a request asks of the service. This is the one place that says which requests the guards must let through.
+ *
+ * <pre>
+ * demand | rates and allowance | overloaded shard | full disk | full state
+ * -------+---------------------+------------------+-----------+--------------------------------------
+ * FREES  | passes              | passes           | passes    | passes, unless it adds storage
+ * KEEPS  | passes              | passes           | passes    | passes, unless its note grows
+ * OTHER  | can be refused      | refused: reads   | passes    | passes, unless it adds text
+ * GROWTH | can be refused      | refused          | refused   | refused, unless it only replaces data
+ * </pre>
+ */
+public enum Demand {
+    /** Ends a grant or a wait of its sender. That can succeed only once. */
+    FREES,
+    /** Renews, extends or confirms a grant of its sender, or must pass for another reason. It can be repeated. */
+    KEEPS,
+    /** Reads or removes something, or names a lock that its sender does not have. */
+    OTHER,
+    /** May add a lock, an owner, a waiter or storage. */
+    GROWTH;
+
+    /** What the sender of a request has, as far as the one who asks knows. */
+    public interface Holdings {
+
+        /** Those of a sender without locks, waits and leases. */
+        Holdings NONE = new Holdings() {};
+
+        default boolean owns(ChannelKey channel, String lockName) {
+            return false;
+        }
+
+        default boolean ownsAnyIn(ChannelKey channel) {
+            return false;
+        }
+
+        /** Whether it has asked for the lock, and has no answer yet. */
+        default boolean awaits(ChannelKey channel, String lockName) {
+            return false;
+        }
+
+        default boolean hasLease(Request.OfLease request) {
+            return false;
+        }
+    }
+
+    public static Demand of(Request request, Holdings sender) {
+        if (request instanceof Request.OfLease ofLease) {
+            boolean ends = request instanceof Lease.End || request instanceof Lease.Finish;
+            return !sender.hasLease(ofLease) ? OTHER : ends ? FREES : KEEPS;
+        }
+        ChannelKey channel = request.channel();
+        return switch (request.operation()) {
+            case RELEASE_LOCK, COMMIT_LOCK, CANCEL_ACQUIRE -> namesAnyOf(sender, request) ? FREES : OTHER;
+            // A list is either renewed whole or refused, so its first lock decides.
+            case ACQUIRE_LOCK -> sender.owns(channel, request.lockName()) ? KEEPS : GROWTH;
+            // By reading its own lock, a client proves that it still has it.
+            case GET_LOCK ->
+                request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
+            // A retry could undo a later subscribe. Without a subscription, it costs no more than a refusal would.
+            case UNSUBSCRIBE -> KEEPS;
+            // It stops the ttl that an unsubscribe has started.
+            case SUBSCRIBE -> sender.ownsAnyIn(channel) ? KEEPS : OTHER;
+            default -> request.operation().needsSpace() ? GROWTH : OTHER;
+        };
+    }
+
+    private static boolean namesAnyOf(Holdings sender, Request request) {
+        ChannelKey channel = request.channel();
+        return (request.hasList() ? request.lockNames() : List.of(request.lockName()))
+                .stream().anyMatch(name -> sender.owns(channel, name) || sender.awaits(channel, name));
+    }
+
+    public boolean keepsOrFrees() {
+        return this == KEEPS || this == FREES;
+    }
+}

@@ -1,0 +1,391 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An output of a {@code LockTable}. The shard's leader carries out the effects of each command in their order.
+ *
+ * <p>Effects for one session name the gateway that has its connection.
+ */
+public sealed interface Effect {
+
+    void accept(EffectVisitor visitor);
+
+    /** The one session that the effect is for, or an empty string. */
+    default String sessionId() {
+        return "";
+    }
+
+    /** An event as the subscribers of its channel and kind get it. */
+    interface Published extends Described {
+
+        ChannelKey channel();
+
+        EventKind kind();
+
+        /** The user who has caused it, else empty. */
+        default String publisher() {
+            return "";
+        }
+
+        /** The number of a lock event, else 0. */
+        default long seq() {
+            return 0;
+        }
+    }
+
+    /** An event for the subscribers of a channel. */
+    sealed interface ChannelEvent extends Effect {
+
+        Published event();
+
+        @Override
+        default void accept(EffectVisitor visitor) {
+            visitor.eventPublished(this);
+        }
+    }
+
+    /** An event that the client of one session sees. */
+    sealed interface SessionEvent extends Effect, Described {
+
+        String gateway();
+
+        ChannelKey channel();
+
+        @Override
+        default void accept(EffectVisitor visitor) {
+            visitor.sessionEvent(this);
+        }
+    }
+
+    private static Described.FieldWriter writeGrant(
+            Described.FieldWriter out, ChannelKey channel, String lockName, long fencingToken) {
+        return out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
+    }
+
+    /**
+     * The reply to a request.
+     *
+     * @param isDeferred whether another command than the request caused it, for example the release of the lock
+     */
+    record Replied(String gateway, String sessionId, long requestId, boolean isDeferred, StampedReply stampedReply)
+            implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.replied(this);
+        }
+    }
+
+    /** A session no longer owns a lock; comes before the lock's next {@code ACQUIRED}. */
+    record LockLost(String gateway, String sessionId, Loss loss) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.lockLost(this);
+        }
+    }
+
+    /**
+     * An online session has got a grant, or has it no longer, whatever the reason. With {@link Resumed} its gateway thus knows all its
+     * grants. Replies cannot tell that, because they are repeated.
+     */
+    @Since(14)
+    record GrantChanged(String gateway, String sessionId, GrantRef grant, boolean isHeld) implements Effect {
+
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.grantChanged(this);
+        }
+    }
+
+    /**
+     * A snapshot of a channel for a new subscription, or for one that missed events. The session sees every event after it.
+     *
+     * @param requestId of the request to subscribe, 0 for a subscription that missed events
+     * @param seq the number of the last lock event that the snapshot contains
+     * @param locks null if the subscription does not include the kind {@link EventKind#LOCK}
+     * @param storage null if it does not include {@link EventKind#STORAGE}
+     * @param queues null if it does not include {@link EventKind#QUEUE}
+     */
+    record SubscriptionStarted(
+            String gateway,
+            String sessionId,
+            ChannelKey channel,
+            long requestId,
+            long seq,
+            @Nullable List<LockView> locks,
+            @Nullable StorageEvent storage,
+            @Nullable List<QueueView> queues,
+            long utcMillis)
+            implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.subscriptionStarted(this);
+        }
+    }
+
+    /** The answer to a read. If it is partial, its snapshot lacks the locks that the gateway's copy has, see {@code LockListSync}. */
+    @Since(15)
+    record ChannelRead(
+            Command.ReadChannel read,
+            SubscriptionStarted snapshot,
+            long monotonicMillis,
+            long revision,
+            boolean isPartial)
+            implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.channelRead(this);
+        }
+    }
+
+    /**
+     * The session is online in this epoch, with these locks and waits.
+     *
+     * @param highestCachedRequestId of the cached replies, 0 for none
+     */
+    record Resumed(
+            String gateway,
+            String sessionId,
+            long epoch,
+            boolean wasKnown,
+            long highestCachedRequestId,
+            List<LockView.HeldLock> heldLocks,
+            List<LockView.QueuedRequest> queuedRequests)
+            implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.resumed(this);
+        }
+    }
+
+    /** The answer to {@link Command.FindSessions}: those of its sessions that the shard knows. */
+    @Since(15)
+    record SessionsFound(long search, List<String> sessionIds) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.sessionsFound(this);
+        }
+    }
+
+    /** The session has logged out, and has neither locks nor waits in this shard. */
+    record SessionLoggedOut(String gateway, String sessionId, long epoch) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.sessionLoggedOut(this);
+        }
+    }
+
+    /**
+     * The end of a connection was applied: the session is offline in this epoch, or known in a later one.
+     *
+     * @param gateway the last gateway of the session, which may not be the one that reported the end; empty if the session is unknown
+     */
+    record OfflineApplied(String gateway, String sessionId, long epoch) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.offlineApplied(this);
+        }
+    }
+
+    /**
+     * The session is not online here in the caller's epoch: nothing happened. The gateway may announce the session again and retry.
+     *
+     * @param caller with request id 0 for an announcement that came too late
+     * @param knownEpoch the epoch of the session in the table, 0 for an unknown session
+     * @param knownGateway its gateway, empty for an unknown session
+     */
+    record SessionNotOnline(Caller caller, long knownEpoch, String knownGateway) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.sessionNotOnline(this);
+        }
+    }
+
+    /** The session has no right to send this request. The shard's leader rejects it without a look at the table. */
+    record RequestForbidden(String sessionId, long requestId) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.requestForbidden(this);
+        }
+    }
+
+    /**
+     * The shard's leader refuses a request without applying it.
+     *
+     * @param isOverloaded whether it has too much work under way; if not, its disk is full
+     * @param isStateFull whether the table has no room for the session instead
+     */
+    record NotAccepted(
+            String sessionId,
+            long requestId,
+            @Since(15) boolean isOverloaded,
+            @Since(15) boolean isStateFull) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.notAccepted(this);
+        }
+    }
+
+    /** Tells the former gateway of a session that the session goes on at another gateway, in a new epoch. */
+    record SessionTakenOver(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.sessionTakenOver(this);
+        }
+    }
+
+    /** A lock of the channel changed. */
+    record LockEventPublished(LockEvent event) implements ChannelEvent {}
+
+    /** The storage of the channel changed. */
+    record StorageEventPublished(StorageEvent event) implements ChannelEvent {}
+
+    /** The queue of a lock as it is now. The shard's leader sends it some time after {@link QueueChanged}. */
+    record QueuePublished(QueueView event) implements ChannelEvent {}
+
+    /** The position of a waiter that asked for it; later changes follow some time after {@link QueueChanged}. */
+    record PositionReported(QueueView.WaiterPosition position) implements Effect {
+        @Override
+        public String sessionId() {
+            return position.sessionId();
+        }
+
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.positionReported(this);
+        }
+    }
+
+    /**
+     * Tells an owner when it will lose its lock: the longest time to hold it ends soon, or somebody takes it over.
+     *
+     * @param endsInMillis 0 when it does not lose it soon any more
+     * @param holdLeftMillis what is left of the longest time to hold then; 0 without one
+     * @param revocation null unless somebody takes it over
+     */
+    record LockEnding(
+            String gateway,
+            String sessionId,
+            ChannelKey channel,
+            String lockName,
+            long fencingToken,
+            long endsInMillis,
+            long utcMillis,
+            @Since(13) @Nullable Revocation revocation,
+            @Since(14) long holdLeftMillis)
+            implements SessionEvent {
+
+        @Override
+        public void describe(FieldWriter out) {
+            out.text("event", "session");
+            if (endsInMillis == 0) {
+                out.text("type", "LOCK_KEPT");
+            } else {
+                out.text("type", "LOCK_ENDING");
+            }
+            writeGrant(out, channel, lockName, fencingToken)
+                    .optionalNumber("endsInMs", endsInMillis == 0 ? holdLeftMillis : endsInMillis)
+                    .fieldsOf(revocation)
+                    .number("timestamp", utcMillis);
+        }
+    }
+
+    /**
+     * The waiters of a lock, for an owner that asked for them. The shard's leader sends it some time after {@link QueueChanged}.
+     *
+     * @param next the user who gets the lock next, or an empty text
+     */
+    record LockWanted(String gateway, String sessionId, long fencingToken, String next, QueueView queue)
+            implements SessionEvent {
+        @Override
+        public ChannelKey channel() {
+            return queue.channel();
+        }
+
+        @Override
+        public void describe(FieldWriter out) {
+            out.text("event", "session").text("type", "LOCK_WANTED");
+            writeGrant(out, queue.channel(), queue.lockName(), fencingToken)
+                    .text("next", next)
+                    .number("waiters", queue.waiters())
+                    .list("queue", queue.firstWaiters());
+        }
+    }
+
+    /**
+     * A session waits for a lock whose owner waits in a circle for what this session owns: the wait cannot end by itself.
+     *
+     * @param requestId of the request that waits
+     * @param owner the user who owns the lock
+     */
+    @Since(13)
+    record Deadlocked(
+            String gateway,
+            String sessionId,
+            ChannelKey channel,
+            String lockName,
+            long requestId,
+            String owner,
+            long utcMillis)
+            implements SessionEvent {
+
+        @Override
+        public void describe(FieldWriter out) {
+            out.text("event", "session")
+                    .text("type", "DEADLOCK")
+                    .channel(channel)
+                    .text("lockName", lockName)
+                    .number("requestId", requestId)
+                    .text("owner", owner)
+                    .number("timestamp", utcMillis);
+        }
+    }
+
+    /**
+     * The queue of a lock changed, or an owner went offline, came back or changed its note. Stays in the shard, which limits how often
+     * owners, subscribers and waiters are notified.
+     *
+     * @param isOwnerNotified whether an owner asked for {@link LockWanted}
+     */
+    record QueueChanged(ChannelKey channel, String lockName, boolean isOwnerNotified) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.queueChanged(this);
+        }
+    }
+
+    /** A user does not have a lock any more. Stays in the shard, for its history and its metrics. Comes after all other effects. */
+    @Since(15)
+    record HoldEnded(Hold hold) implements Effect {
+        @Override
+        public void accept(EffectVisitor visitor) {
+            visitor.holdEnded(this);
+        }
+    }
+
+    /**
+     * A lock that its owner lost other than by its own release.
+     *
+     * @param revocation null if the lock was not revoked
+     */
+    record Loss(
+            ChannelKey channel,
+            String lockName,
+            long fencingToken,
+            LockEvent.Cause cause,
+            long utcMillis,
+            @Nullable Revocation revocation)
+            implements Described {
+        @Override
+        public void describe(FieldWriter out) {
+            out.text("event", "session").text("type", "LOCK_LOST");
+            writeGrant(out, channel, lockName, fencingToken)
+                    .text("cause", cause.name())
+                    .fieldsOf(revocation)
+                    .number("timestamp", utcMillis);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+/**
+ * A pattern for names. {@code *} stands for any number of characters; a backslash makes the next character stand for itself.
+ * Matching takes time in proportion to the product of both lengths at worst.
+ *
+ * @param pattern with {@link #ANY_TEXT} in the place of each unescaped star
+ */
+public record Glob(String pattern) {
+
+    /** No legal name contains it. */
+    private static final char ANY_TEXT = '\0';
+
+    public static final Glob ANY = parse("*");
+
+    public static Glob parse(String text) {
+        StringBuilder pattern = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '\\' && i + 1 < text.length()) {
+                pattern.append(text.charAt(++i));
+            } else {
+                pattern.append(c == '*' ? ANY_TEXT : c);
+            }
+        }
+        return new Glob(pattern.toString());
+    }
+
+    public boolean matchesAll() {
+        return !pattern.isEmpty() && pattern.chars().allMatch(c -> c == ANY_TEXT);
+    }
+
+    public boolean matches(String name) {
+        int p = 0;
+        int n = 0;
+        int afterStar = -1;
+        int retryFrom = 0;
+        while (n < name.length()) {
+            if (p < pattern.length() && pattern.charAt(p) == ANY_TEXT) {
+                afterStar = ++p;
+                retryFrom = n;
+            } else if (p < pattern.length() && pattern.charAt(p) == name.charAt(n)) {
+                p++;
+                n++;
+            } else if (afterStar >= 0) {
+                p = afterStar;
+                n = ++retryFrom;
+            } else {
+                return false;
+            }
+        }
+        while (p < pattern.length() && pattern.charAt(p) == ANY_TEXT) {
+            p++;
+        }
+        return p == pattern.length();
+    }
+
+    /** As {@link #parse} reads it. */
+    @Override
+    public String toString() {
+        return pattern.replaceAll("[*/\\\\]", "\\\\$0").replace(ANY_TEXT, '*');
+    }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to a {@link JournalQuery}.
+ *
+ * @param period that of the query
+ * @param holds for events, each as it was when it started or ended
+ * @param cursor null unless the outcome is {@code FOUND}
+ * @param hasMore whether the next page can be read at once
+ * @param completeSinceUtcMillis the journal has every start and end of the channel since then
+ */
+@Since(15)
+public record JournalPage(
+        ChannelKey channel,
+        JournalQuery.@Nullable Period period,
+        Outcome outcome,
+        List<Hold> holds,
+        JournalQuery.@Nullable Cursor cursor,
+        boolean hasMore,
+        long completeSinceUtcMillis)
+        implements Reply.OfJournal {
+
+    public enum Outcome {
+        FOUND,
+        /** The settings do not name the channel. */
+        NO_JOURNAL,
+        /** Entries after the cursor have been dropped. */
+        CURSOR_EXPIRED,
+        /** The cursor is not from the present journal of this channel. */
+        STARTED_OVER
+    }
+
+    public static JournalPage refused(JournalQuery query, Outcome outcome) {
+        return new JournalPage(query.channel(), query.period(), outcome, List.of(), null, false, 0);
+    }
+
+    @Override
+    public void describeResult(FieldWriter out) {
+        if (cursor == null) {
+            out.text("cause", outcome.name());
+            return;
+        }
+        if (period == null) {
+            out.list("events", holds.stream().map(Hold::asEvent).toList());
+        } else {
+            out.list("holds", holds).flag("complete", period.fromUtcMillis() >= completeSinceUtcMillis);
+        }
+        out.text("cursor", cursor.text()).flag("hasMore", hasMore).number("completeSince", completeSinceUtcMillis);
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks for a page of a channel's {@code Journal}: its events, or the holds of a period.
+ *
+ * @param lockName empty for all locks
+ * @param period null for events
+ * @param after null for the first page
+ * @param limit the most events or holds on the page
+ */
+@Since(15)
+public record JournalQuery(
+        ChannelKey channel,
+        String lockName,
+        @Nullable Period period,
+        @Nullable Cursor after,
+        int limit) implements Request.OfJournal {
+
+    @Override
+    public Operation operation() {
+        return Operation.GET_LOCK;
+    }
+
+    /** Both ends are included. */
+    public record Period(long fromUtcMillis, long toUtcMillis) {}
+
+    /**
+     * Where a page ended.
+     *
+     * @param origin identifies the channel, and the {@code Journal.Coverage} under which the page was read
+     * @param seq the reader needs no entry up to this one
+     * @param holdId nor a lasting hold up to this one
+     */
+    public record Cursor(long origin, long seq, long holdId) {
+
+        private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,16})-([0-9a-f]{1,15})-([0-9a-f]{1,15})");
+        private static final int RADIX = 16;
+
+        /** @return null unless {@link #text} wrote it */
+        public static @Nullable Cursor parse(String text) {
+            Matcher parts = TEXT.matcher(text);
+            return parts.matches()
+                    ? new Cursor(
+                            Long.parseUnsignedLong(parts.group(1), RADIX),
+                            Long.parseLong(parts.group(2), RADIX),
+                            Long.parseLong(parts.group(3), RADIX))
+                    : null;
+        }
+
+        public String text() {
+            return "%x-%x-%x".formatted(origin, seq, holdId);
+        }
+    }
+}

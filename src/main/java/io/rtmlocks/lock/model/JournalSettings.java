@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the {@code Journal} of a shard records, for how long, and for which webhooks. Settings with the same meaning are equal.
+ *
+ * @param channels the names of the channels, of either type
+ * @param bytesMax see {@code Journal.bytes}
+ */
+public record JournalSettings(List<Glob> channels, long keepMillis, long bytesMax, List<Webhook> webhooks) {
+
+    public JournalSettings {
+        channels = sorted(channels.stream());
+        webhooks = webhooks.stream().sorted(Comparator.comparing(Webhook::name)).toList();
+    }
+
+    /** Which entries a webhook gets. Its URL and its secrets are not replicated. */
+    public record Webhook(String name, List<Glob> channels, boolean withStarts, boolean withEnds) {
+
+        public Webhook {
+            channels = sorted(channels.stream());
+        }
+
+        public boolean wants(Hold hold) {
+            return (hold.end() == null ? withStarts : withEnds) && matches(channels, hold.channel());
+        }
+
+        private Webhook union(Webhook other) {
+            return new Webhook(
+                    name, concat(channels, other.channels), withStarts || other.withStarts, withEnds || other.withEnds);
+        }
+    }
+
+    /**
+     * Everything that either of them records, keeps or delivers. It applies while nodes differ, so that a change of leader drops nothing.
+     *
+     * @return null if both are null
+     */
+    public static @Nullable JournalSettings union(@Nullable JournalSettings one, @Nullable JournalSettings other) {
+        if (one == null || other == null) {
+            return one == null ? other : one;
+        }
+        Map<String, Webhook> webhooks = new HashMap<>();
+        concat(one.webhooks, other.webhooks).forEach(webhook -> webhooks.merge(webhook.name, webhook, Webhook::union));
+        return new JournalSettings(
+                concat(one.channels, other.channels),
+                Math.max(one.keepMillis, other.keepMillis),
+                Math.max(one.bytesMax, other.bytesMax),
+                List.copyOf(webhooks.values()));
+    }
+
+    public boolean covers(ChannelKey channel) {
+        return matches(channels, channel);
+    }
+
+    private static boolean matches(List<Glob> patterns, ChannelKey channel) {
+        for (Glob pattern : patterns) {
+            if (pattern.matches(channel.name())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<Glob> sorted(Stream<Glob> patterns) {
+        return patterns.distinct().sorted(Comparator.comparing(Glob::pattern)).toList();
+    }
+
+    private static <T> List<T> concat(List<T> one, List<T> other) {
+        return Stream.concat(one.stream(), other.stream()).toList();
+    }
+}

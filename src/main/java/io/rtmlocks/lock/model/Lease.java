@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import java.util.List;
+
+/**
+ * Marks the grants of a {@link Call} as a lease: they do not depend on the presence of their session, and last for the time in their
+ * {@link GrantTerms}. {@code Leases} has the rules.
+ *
+ * @param id see {@link #idOf}
+ * @param takenBy the user of the backend; the user of the session may be another one
+ * @param ref a text by which the backend recognizes the lease, or an empty text
+ * @param lockCount how many locks the lease began with
+ */
+@Since(15)
+public record Lease(String id, String takenBy, String ref, int lockCount) {
+
+    private static final char SEPARATOR = '.';
+
+    /** The id names the session, and differs from that of an earlier lease whose idempotency key is used again. */
+    public static String idOf(Caller caller) {
+        return caller.sessionId() + SEPARATOR + Long.toString(caller.epoch(), Character.MAX_RADIX);
+    }
+
+    public static String sessionIdOf(String leaseId) {
+        return leaseId.substring(0, Math.max(0, leaseId.lastIndexOf(SEPARATOR)));
+    }
+
+    /** Reads a lease. */
+    @Since(15)
+    public record Get(ChannelKey channel, String leaseId) implements Request.OfLease {
+        @Override
+        public Operation operation() {
+            return Operation.GET_LOCK;
+        }
+    }
+
+    /** @param seconds for how long from now the lease lasts at least */
+    @Since(15)
+    public record Extend(ChannelKey channel, String leaseId, long seconds) implements Request.OfLease {
+        @Override
+        public Operation operation() {
+            return Operation.ACQUIRE_LOCK;
+        }
+    }
+
+    /**
+     * Releases the locks that a lease still has.
+     *
+     * @param keepSeconds for how long they are kept for the user, see {@code Handover}; 0 to free them
+     */
+    @Since(15)
+    public record End(
+            ChannelKey channel, String leaseId, @Since(16) long keepSeconds) implements Request.OfLease {
+        @Override
+        public Operation operation() {
+            return Operation.RELEASE_LOCK;
+        }
+    }
+
+    /** Commits a lease that has all its locks. */
+    @Since(15)
+    public record Finish(ChannelKey channel, String leaseId, Commit commit) implements Request.OfLease {
+        @Override
+        public Operation operation() {
+            return Operation.COMMIT_LOCK;
+        }
+    }
+
+    /**
+     * A lease as its backend sees it.
+     *
+     * @param endUtcMillis the earliest end of its grants
+     * @param locks those that it still has
+     */
+    @Since(15)
+    public record View(ChannelKey channel, String owner, Lease lease, long endUtcMillis, List<Member> locks)
+            implements Reply.OfLease {
+
+        @Override
+        public int cacheWeight() {
+            return locks.size();
+        }
+
+        @Override
+        public void describeResult(FieldWriter out) {
+            out.text("id", lease.id)
+                    .text("owner", owner)
+                    .text("takenBy", lease.takenBy)
+                    .optionalText("ref", lease.ref)
+                    .flag("intact", locks.size() == lease.lockCount)
+                    .number("expiresAt", endUtcMillis)
+                    .list("locks", locks);
+        }
+    }
+
+    /** One grant of a lease. */
+    @Since(15)
+    public record Member(String lockName, long fencingToken) implements Described {
+        @Override
+        public void describe(FieldWriter out) {
+            out.text("lockName", lockName).number("fencingToken", fencingToken);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a session has a lock alone, or with others. */
+public enum Mode {
+    EXCLUSIVE,
+    SHARED;
+
+    private final String text = name().toLowerCase(Locale.ROOT);
+
+    /** @param mode null while nodes of an earlier release are in the cluster: then the field is left out */
+    static Described.FieldWriter write(Described.FieldWriter out, @Nullable Mode mode) {
+        return mode == null ? out : out.text("mode", mode.text);
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Every operation of the protocol: its {@code op}, and the {@code operation} that a failure names (protocol.md §4). */
+public enum Operation {
+    LOGIN("login", "RTMLoginOperation"),
+    LOGOUT("logout", "RTMLogoutOperation"),
+    RENEW_TOKEN("renewToken", "RTMRenewTokenOperation"),
+    PING("ping", "RTMPingOperation"),
+    HEARTBEAT("heartbeat", "RTMHeartbeatOperation"),
+    SUBSCRIBE("subscribe", "RTMSubscribeOperation"),
+    UNSUBSCRIBE("unsubscribe", "RTMUnsubscribeOperation"),
+    SET_LOCK("setLock", "RTMSetLockOperation"),
+    ACQUIRE_LOCK("acquireLock", "RTMAcquireOperation"),
+    CANCEL_ACQUIRE("cancelAcquire", "RTMCancelAcquireOperation"),
+    RELEASE_LOCK("releaseLock", "RTMReleaseLockOperation"),
+    REVOKE_LOCK("revokeLock", "RTMRevokeLockOperation"),
+    GET_LOCK("getLock", "RTMGetLockOperation"),
+    REMOVE_LOCK("removeLock", "RTMRemoveLockOperation"),
+    SET_METADATA("setChannelMetadata", "RTMSetChannelMetadataOperation"),
+    UPDATE_METADATA("updateChannelMetadata", "RTMUpdateChannelMetadataOperation"),
+    REMOVE_METADATA("removeChannelMetadata", "RTMRemoveChannelMetadataOperation"),
+    GET_METADATA("getChannelMetadata", "RTMGetChannelMetadataOperation"),
+    GET_TICKET("getTicket", "RTMGetTicketOperation"),
+    ASK_FOR_LOCK("askForLock", "RTMAskForLockOperation"),
+    @Since(14)
+    CHANGE_WAIT("changeWait", "RTMChangeWaitOperation"),
+    @Since(15)
+    COMMIT_LOCK("commitLock", "RTMCommitLockOperation");
+
+    private static final Map<String, Operation> BY_OP =
+            Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Operation::op, operation -> operation));
+
+    private final String op;
+    private final String failureName;
+
+    Operation(String op, String failureName) {
+        this.op = op;
+        this.failureName = failureName;
+    }
+
+    public static @Nullable Operation ofOp(String op) {
+        return BY_OP.get(op);
+    }
+
+    public String op() {
+        return op;
+    }
+
+    public String failureName() {
+        return failureName;
+    }
+
+    /** Whether it makes a {@link Request}. The others concern only the session. */
+    public boolean concernsChannel() {
+        return compareTo(SUBSCRIBE) >= 0;
+    }
+
+    /** Whether the operation works on channel storage, which has error codes of its own (protocol.md §6). */
+    public boolean isStorage() {
+        return compareTo(SET_METADATA) >= 0 && compareTo(GET_METADATA) <= 0;
+    }
+
+    /** Whether the reply is kept, so that a request that is sent again takes effect once (protocol.md §4, rule 6). */
+    public boolean isReplyKept() {
+        return switch (this) {
+            case SUBSCRIBE, UNSUBSCRIBE, GET_LOCK, GET_TICKET, ASK_FOR_LOCK, GET_METADATA -> false;
+            default -> true;
+        };
+    }
+
+    /** Whether the operation can add something; {@link Demand} says whether a request does. */
+    public boolean needsSpace() {
+        return switch (this) {
+            case SET_LOCK, ACQUIRE_LOCK, ASK_FOR_LOCK, SET_METADATA, UPDATE_METADATA -> true;
+            default -> false;
+        };
+    }
+
+    /** Whether the operation counts towards the rate limits of lock operations (protocol.md §4). */
+    public boolean isLock() {
+        return (compareTo(SET_LOCK) >= 0 && compareTo(REMOVE_LOCK) <= 0) || compareTo(GET_TICKET) >= 0;
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How other users see an owner or a waiter, from the user's login token. Both parts are plain text, and at least one is not empty.
+ *
+ * @param name a display name, or an empty text
+ * @param picture the URL of an avatar, or an empty text
+ */
+public record Profile(String name, String picture) implements Described {
+
+    /** How many entries of a list of owners or waiters have their profiles, so that the events of a popular lock stay small. */
+    public static final int LISTED_MAX = 20;
+
+    @Override
+    public void describe(FieldWriter out) {
+        out.optionalText("name", name).optionalText("picture", picture);
+    }
+
+    static FieldWriter write(FieldWriter out, @Nullable Profile profile) {
+        return profile == null ? out : out.object("profile", profile);
+    }
+}

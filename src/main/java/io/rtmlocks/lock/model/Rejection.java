@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a request was rejected. A rejected request changed nothing.
+ *
+ * @param reason a sentence for people that names who or what stood in the way
+ * @param detail the same for programs, or null
+ */
+public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
+
+    /** The kind of rejection; each has an error code of its own on the wire. */
+    public enum Kind {
+        FAILED,
+        ALREADY_WAITING,
+        LOCK_EXISTS,
+        NOT_OWNER,
+        NOT_ACQUIRED,
+        NO_SUCH_LOCK,
+        ID_REUSED,
+        LOCK_GUARD,
+        KEY_NOT_LEGAL,
+        METADATA_TOO_LARGE,
+        DUPLICATE_KEY,
+        OUTDATED_REVISION,
+        @Since(14)
+        FORBIDDEN,
+
+        /** The one kind that may have changed something: the request is a retry, and its reply is no longer cached. */
+        @Since(15)
+        OUTCOME_UNKNOWN
+    }
+
+    /** The cause, sent as {@code detail.cause}. */
+    public enum Cause {
+        BUSY,
+        TIMEOUT,
+        CANCELLED,
+        UNSUBSCRIBED,
+        LOGOUT,
+        OFFLINE,
+        REMOVED,
+        QUEUE_FULL,
+        TOO_MANY_LOCKS,
+        TOO_MANY_CHANNELS,
+        NO_SUCH_KEY,
+        TOO_MANY_HELD,
+        TOO_MANY_WAITS,
+        OTHER_MODE,
+        PARTLY_OWNED,
+        NOT_WAITING,
+        @Since(13)
+        TOO_MANY_IN_CHANNEL,
+        @Since(14)
+        INTERNAL_ERROR,
+        @Since(15)
+        DEADLINE,
+
+        @Since(15)
+        STATE_FULL,
+
+        @Since(15)
+        SHARE_FULL,
+
+        @Since(15)
+        TOO_MANY_PLACES,
+        @Since(16)
+        COMMITTED
+    }
+
+    /**
+     * Details for programs; fields that do not apply are left out.
+     *
+     * @param leaseId of a lease that has lost some of its locks and still has others, else empty
+     */
+    public record Detail(
+            @Nullable Cause cause,
+            @Nullable CurrentOwner currentOwner,
+            @Nullable String key,
+            @Since(16) String leaseId) implements Described {
+
+        public Detail(@Nullable Cause cause, @Nullable CurrentOwner currentOwner, @Nullable String key) {
+            this(cause, currentOwner, key, "");
+        }
+
+        @Override
+        public void describe(FieldWriter out) {
+            if (cause != null) {
+                out.text("cause", cause.name());
+            }
+            out.fieldsOf(currentOwner);
+            if (key != null) {
+                out.text("key", key);
+            }
+            out.optionalText("id", leaseId);
+        }
+    }
+
+    /** The owner of the lock that the request could not get; {@code owner} is empty when the lock is free. */
+    public record CurrentOwner(
+            String owner,
+            long sinceUtcMillis,
+            int waiters,
+            @Since(15) @Nullable Profile profile) implements Described {
+        @Override
+        public void describe(FieldWriter out) {
+            Profile.write(
+                    out.text("owner", owner).number("since", sinceUtcMillis).number("waiters", waiters), profile);
+        }
+    }
+
+    public static Rejection of(Kind kind, String reason) {
+        return new Rejection(kind, reason, null);
+    }
+
+    public static Rejection of(Kind kind, Cause cause, String reason) {
+        return new Rejection(kind, reason, new Detail(cause, null, null));
+    }
+
+    /** @param isCauseKnown whether all nodes can read the cause */
+    public static Rejection internalError(boolean isCauseKnown) {
+        String reason = "internal error: the request had no effect. See the service's log for details";
+        return isCauseKnown ? of(Kind.FAILED, Cause.INTERNAL_ERROR, reason) : of(Kind.FAILED, reason);
+    }
+
+    public static Rejection alreadyWaiting() {
+        return of(Kind.ALREADY_WAITING, "you are already waiting for this lock");
+    }
+
+    public static Rejection noSuchLock(String name) {
+        return of(Kind.NO_SUCH_LOCK, "there is no lock '" + name + "' in the channel");
+    }
+
+    public static Rejection forbidden() {
+        return of(Kind.FORBIDDEN, "your token no longer grants the rights that this request needs");
+    }
+
+    // Calls and leases
+
+    public static Rejection keyReused() {
+        return of(Kind.ID_REUSED, "this idempotency key was already used for a different request: use a new key");
+    }
+
+    public static Rejection signedOut(String userId) {
+        return of(Kind.FORBIDDEN, "the user '" + userId + "' has been signed out");
+    }
+
+    /** @param heldId the id of the lease if it still has locks, else empty */
+    public static Rejection leaseEnded(String heldId) {
+        return leaseGone("the lease has ended, or the channel never had it", heldId);
+    }
+
+    public static Rejection leaseHasLost(String lockName, LockEvent.Cause cause, String heldId) {
+        return leaseGone("the lease has lost the lock '" + lockName + "' (" + cause + ")", heldId);
+    }
+
+    private static Rejection leaseGone(String reason, String heldId) {
+        return new Rejection(Kind.NOT_OWNER, reason, heldId.isEmpty() ? null : new Detail(null, null, null, heldId));
+    }
+
+    public static Rejection leaseCommitted() {
+        return of(Kind.NOT_OWNER, Cause.COMMITTED, "the lease has already been committed");
+    }
+
+    // Limits
+
+    public static Rejection stateFull() {
+        String reason =
+                "the service has no memory for more state (limits.stateBytes): releases and removals still work, and make room";
+        return of(Kind.FAILED, Cause.STATE_FULL, reason);
+    }
+
+    public static Rejection shareFull() {
+        String reason = "your locks, storage and sessions take all the memory that one user may have at present"
+                + " (limits.statePercentPerUser and limits.stateBytes): remove some first";
+        return of(Kind.FAILED, Cause.SHARE_FULL, reason);
+    }
+
+    public static Rejection replyForgotten() {
+        return of(
+                Kind.OUTCOME_UNKNOWN,
+                "the reply to this id may have been dropped to save memory: check the state, and use a new id");
+    }
+
+    public static Rejection tooManyChannels() {
+        return of(
+                Kind.FAILED,
+                Cause.TOO_MANY_CHANNELS,
+                "the shard has reached its channel limit (limits.channelsPerShard)");
+    }
+
+    public static Rejection tooManyInChannel(long locksMax, int others) {
+        String reason = "your login token allows " + locksMax
+                + " locks in this channel at a time, and your sessions already own or are waiting for " + others
+                + " others: release some first";
+        return of(Kind.FAILED, Cause.TOO_MANY_IN_CHANNEL, reason);
+    }
+}

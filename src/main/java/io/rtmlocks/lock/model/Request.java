@@ -1,0 +1,409 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.version.Since;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A request of a client to the shard of a channel. It travels as a {@link Command.ClientRequest}, beside its caller, and gets a reply. */
+public sealed interface Request {
+
+    ChannelKey channel();
+
+    /** Each operation has one record, so a {@code switch} over the operation may cast the request, unless only a call sends it. */
+    Operation operation();
+
+    /** @return the lock that the request names, or an empty string */
+    default String lockName() {
+        return "";
+    }
+
+    /** @return all locks of a request that names a list, {@link #lockName} being the first; else empty */
+    default List<String> lockNames() {
+        return List.of();
+    }
+
+    /** Whether the request names a list of locks, which may be one lock long. */
+    default boolean hasList() {
+        return !lockNames().isEmpty();
+    }
+
+    /** Whether the request may wait for a lock. It then outlives its connection. */
+    default boolean mayWait() {
+        return false;
+    }
+
+    /** Whether the request changes nothing. */
+    default boolean isRead() {
+        return this instanceof GetLock
+                || this instanceof GetMetadata
+                || this instanceof Lease.Get
+                || this instanceof JournalQuery;
+    }
+
+    /** @return null unless the request takes a lock from its owner */
+    default @Nullable TakeOverTerms takeOver() {
+        return null;
+    }
+
+    /** @return null unless the request is a commit */
+    default @Nullable Commit commit() {
+        return null;
+    }
+
+    /** Whether the request may take the lock from another user. */
+    default boolean revokes() {
+        TakeOverTerms terms = takeOver();
+        return terms != null && !terms.isOwn();
+    }
+
+    /** Whether the reply, or an event, has all locks or the whole storage of the channel. */
+    default boolean copiesChannel() {
+        return this instanceof GetLock read
+                ? read.lockName.isEmpty() && read.only.isEmpty()
+                : operation().isStorage();
+    }
+
+    /** The request without the fields that a table of this version would have to ignore. */
+    default Request forVersion(int version) {
+        return this;
+    }
+
+    /**
+     * Whether an acquire came after the one that a release, a cancel or a change of a wait means. Such a request may be delayed or
+     * repeated, and must not end what the session has asked for since.
+     *
+     * @param meantId the {@code acquireId} of that request, 0 when it names none
+     */
+    static boolean isLater(long acquireId, long meantId) {
+        return meantId != 0 && acquireId > meantId;
+    }
+
+    default boolean names(String lock) {
+        return lockName().equals(lock) || lockNames().contains(lock);
+    }
+
+    /** A request of a {@link Call} for an existing lease. It has the operation whose right it needs. */
+    sealed interface OfLease extends Request permits Lease.Get, Lease.Extend, Lease.End, Lease.Finish {
+        String leaseId();
+    }
+
+    /** A read of the journal by a {@link Call}. */
+    sealed interface OfJournal extends Request permits JournalQuery {}
+
+    /**
+     * @param ttlSeconds as requested, 0 for the default, or to leave that of an existing lock
+     * @param keepExisting accept an existing lock as it is
+     * @param updateExisting change an existing lock
+     * @param maxHoldSeconds how long an owner may keep the lock; -1 for no limit, 0 to leave that of an existing lock
+     * @param maxHolders how many sessions may share the lock; -1 and 0 as above
+     * @param fixedHold 1 if no owner can restart the maximum hold time; -1 and 0 as above
+     */
+    record SetLock(
+            ChannelKey channel,
+            String lockName,
+            long ttlSeconds,
+            boolean keepExisting,
+            boolean updateExisting,
+            long maxHoldSeconds,
+            long maxHolders,
+            @Since(15) long fixedHold)
+            implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.SET_LOCK;
+        }
+    }
+
+    /**
+     * @param lockNames the locks that the session gets in one step, or an empty list for {@code lockName} alone
+     * @param takeOver takes the lock from its owner, before all waiters; null to leave it. Only for one lock that is not shared,
+     *     or for a {@code Handover}
+     * @param locksMax how many locks of the channel the user may have or wait for, these included; 0 for no limit. From the login token
+     */
+    record AcquireLock(
+            ChannelKey channel,
+            String lockName,
+            List<String> lockNames,
+            GrantTerms terms,
+            WaitTerms waiting,
+            NewLock newLock,
+            @Since(13) @Nullable TakeOverTerms takeOver,
+            @Since(13) long locksMax)
+            implements Request {
+
+        /** A request of a user without such a limit. */
+        public AcquireLock(
+                ChannelKey channel,
+                String lockName,
+                List<String> lockNames,
+                GrantTerms terms,
+                WaitTerms waiting,
+                NewLock newLock,
+                @Nullable TakeOverTerms takeOver) {
+            this(channel, lockName, lockNames, terms, waiting, newLock, takeOver, 0);
+        }
+
+        public AcquireLock withLocksMax(long max) {
+            return new AcquireLock(channel, lockName, lockNames, terms, waiting, newLock, takeOver, max);
+        }
+
+        public AcquireLock withTerms(GrantTerms newTerms) {
+            return new AcquireLock(channel, lockName, lockNames, newTerms, waiting, newLock, takeOver, locksMax);
+        }
+
+        /** A gateway that has not heard from the shard yet leaves the request whole: it is refused if need be, and sent again. */
+        @Override
+        public Request forVersion(int version) {
+            return version == 0 || version >= FormatVersion.GRANT_HISTORY ? this : withTerms(terms.forEarlierFormat());
+        }
+
+        @Override
+        public boolean mayWait() {
+            return waiting.retry();
+        }
+
+        /** Whether the request needs no place in the queue, because the owner loses the lock without a notice. */
+        public boolean takesOverAtOnce() {
+            return takeOver != null && takeOver.noticeSeconds() == 0;
+        }
+
+        @Override
+        public Operation operation() {
+            return Operation.ACQUIRE_LOCK;
+        }
+    }
+
+    /**
+     * The terms for a lock that is busy.
+     *
+     * @param retry wait in the queue
+     * @param timeoutMillis the longest wait, 0 for no limit
+     * @param withPosition send the waiter its position in the queue
+     */
+    record WaitTerms(boolean retry, long timeoutMillis, boolean withPosition) {}
+
+    /**
+     * The terms for a lock that does not exist.
+     *
+     * @param create make a temporary lock
+     * @param ttlSeconds as for {@link SetLock}
+     * @param maxHolders how many sessions may share it, 0 for no limit
+     */
+    record NewLock(boolean create, long ttlSeconds, long maxHolders) {}
+
+    /**
+     * A request takes the lock from its owner.
+     *
+     * @param noticeSeconds how long the owner keeps the lock, 0 to take it at once
+     * @param reason a sentence for the owner, or an empty text
+     * @param isOwn whether it only moves the lock from another session of the same user, which needs no right
+     */
+    record TakeOverTerms(
+            long noticeSeconds, String reason, @Since(15) boolean isOwn) {
+
+        public TakeOverTerms(long noticeSeconds, String reason) {
+            this(noticeSeconds, reason, false);
+        }
+    }
+
+    /** @param message a text of the waiter for the owner of the lock and for all who see the queue */
+    record AskForLock(ChannelKey channel, String lockName, String message) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.ASK_FOR_LOCK;
+        }
+    }
+
+    /**
+     * Promotes a wait to a take-over, or demotes it.
+     *
+     * @param acquireId see {@link #isLater}
+     * @param takeOver null to demote the wait
+     */
+    @Since(14)
+    record ChangeWait(
+            ChannelKey channel,
+            String lockName,
+            long acquireId,
+            @Nullable TakeOverTerms takeOver) implements Request {
+
+        @Override
+        public Operation operation() {
+            return Operation.CHANGE_WAIT;
+        }
+    }
+
+    /** @param acquireId see {@link #isLater} */
+    record CancelAcquire(
+            ChannelKey channel, String lockName, @Since(14) long acquireId) implements Request {
+
+        /** Ends whichever wait the session has for the lock. */
+        public CancelAcquire(ChannelKey channel, String lockName) {
+            this(channel, lockName, 0);
+        }
+
+        @Override
+        public Request forVersion(int version) {
+            return version >= FormatVersion.EXPLICIT_GRANTS ? this : new CancelAcquire(channel, lockName);
+        }
+
+        @Override
+        public Operation operation() {
+            return Operation.CANCEL_ACQUIRE;
+        }
+    }
+
+    /**
+     * @param fencingToken the token of the grant, 0 when the client does not name it
+     * @param lockNames the locks that are released in one step, or an empty list for {@code lockName} alone
+     * @param to the waiting user who gets the lock, or an empty text for the first in the queue
+     * @param keep leave a lock with {@code keepSeconds} to the next session of the user
+     * @param acquireId see {@link #isLater}
+     */
+    record ReleaseLock(
+            ChannelKey channel,
+            String lockName,
+            long fencingToken,
+            List<String> lockNames,
+            String to,
+            @Since(13) boolean keep,
+            @Since(14) long acquireId)
+            implements Request {
+
+        @Override
+        public Request forVersion(int version) {
+            return version >= FormatVersion.EXPLICIT_GRANTS
+                    ? this
+                    : new ReleaseLock(channel, lockName, fencingToken, lockNames, to, keep, 0);
+        }
+
+        @Override
+        public Operation operation() {
+            return Operation.RELEASE_LOCK;
+        }
+    }
+
+    /** Commits grants of the session. The other components are as in {@link ReleaseLock}. */
+    @Since(15)
+    record CommitLock(ChannelKey channel, String lockName, long fencingToken, List<String> lockNames, Commit commit)
+            implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.COMMIT_LOCK;
+        }
+    }
+
+    /**
+     * @param owner the user who must own the lock, null for any
+     * @param revocation its {@code by} is empty for the user of the session
+     */
+    record RevokeLock(
+            ChannelKey channel, String lockName, @Nullable String owner, Revocation revocation) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.REVOKE_LOCK;
+        }
+    }
+
+    /** @param onlyIfFree reject the request while the lock has an owner */
+    record RemoveLock(ChannelKey channel, String lockName, boolean onlyIfFree) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.REMOVE_LOCK;
+        }
+    }
+
+    /**
+     * Reads all locks of the channel; with a lock name that lock alone, for a ticket. The caller must own it, with this token if not 0.
+     *
+     * @param only the one lock to list, whoever owns it; empty for all
+     */
+    record GetLock(
+            ChannelKey channel,
+            boolean withQueue,
+            String lockName,
+            long fencingToken,
+            @Since(15) String only) implements Request {
+
+        public GetLock(ChannelKey channel, boolean withQueue, String lockName, long fencingToken) {
+            this(channel, withQueue, lockName, fencingToken, "");
+        }
+
+        @Override
+        public Request forVersion(int version) {
+            return version >= FormatVersion.READS ? this : new GetLock(channel, withQueue, lockName, fencingToken);
+        }
+
+        @Override
+        public Operation operation() {
+            return lockName.isEmpty() ? Operation.GET_LOCK : Operation.GET_TICKET;
+        }
+    }
+
+    /**
+     * A write to the channel's storage; writes all items or none.
+     *
+     * @param operation SET_METADATA, UPDATE_METADATA or REMOVE_METADATA
+     * @param items the items to write; for a removal the keys, null for all
+     * @param majorRevision the major revision that the storage must have, see {@link Metadata}
+     */
+    record WriteMetadata(
+            ChannelKey channel,
+            Operation operation,
+            @Nullable List<Metadata.Change> items,
+            long majorRevision,
+            LockGuard guard)
+            implements Request {
+
+        /** The same write in the name of the owner whose ticket the caller has. */
+        public WriteMetadata inNameOf(String userId, String lockName, long fencingToken) {
+            LockGuard ticket = new LockGuard(lockName, fencingToken, false, userId);
+            return new WriteMetadata(channel, operation, items, majorRevision, ticket);
+        }
+
+        /** @return the user in whose name the items are written */
+        public String authorFor(String senderId) {
+            return guard.ticketUserId().isEmpty() ? senderId : guard.ticketUserId();
+        }
+
+        @Override
+        public String lockName() {
+            return guard.lockName();
+        }
+    }
+
+    /**
+     * The lock that the author of a write must own.
+     *
+     * @param lockName an empty string for none
+     * @param fencingToken the token of the owner, 0 for any
+     * @param isShared whether the caller may share the lock with others
+     * @param ticketUserId the user who must own the lock instead of the caller, and who is the author; empty for the caller itself
+     */
+    record LockGuard(String lockName, long fencingToken, boolean isShared, String ticketUserId) {}
+
+    record GetMetadata(ChannelKey channel) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.GET_METADATA;
+        }
+    }
+
+    /** Subscribes the session to events of the channel. The session counts as online in the channel again. */
+    record Subscribe(ChannelKey channel, boolean withLock, boolean withStorage, boolean withQueue) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.SUBSCRIBE;
+        }
+    }
+
+    /** Ends a subscription: the waits of the session in the channel end, and the ttl of its locks there runs. */
+    record Unsubscribe(ChannelKey channel) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.UNSUBSCRIBE;
+        }
+    }
+}

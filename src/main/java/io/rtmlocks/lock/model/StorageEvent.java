@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import java.util.Map;
+
+/** The whole storage of a channel after a change, or at a subscription. */
+public record StorageEvent(
+        boolean isSnapshot,
+        ChannelKey channel,
+        long majorRevision,
+        Map<String, Metadata.Item> items,
+        String publisher,
+        long utcMillis)
+        implements Effect.Published {
+    @Override
+    public EventKind kind() {
+        return EventKind.STORAGE;
+    }
+
+    @Override
+    public void describe(FieldWriter out) {
+        out.text("event", "storage")
+                .text("eventType", isSnapshot ? "SNAPSHOT" : "UPDATE")
+                .channel(channel)
+                .number("majorRevision", majorRevision)
+                .map("metadata", items)
+                .text("publisher", publisher)
+                .number("timestamp", utcMillis);
+    }
+}

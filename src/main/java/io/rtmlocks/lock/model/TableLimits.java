@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.version.Since;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits of a {@code LockTable}. They are replicated state: all replicas use the same.
+ *
+ * @param ttlDefaultSeconds the ttl of a lock that is set without one
+ * @param locksPerUserMax locks that all sessions of a user may own together in this table
+ * @param waitersPerUserMax places in queues that all sessions of a user may have together in this table
+ * @param cachedRepliesPerSessionMax cached replies of one session; the oldest is dropped first
+ * @param replyRetentionMillis how long a reply is cached at least
+ * @param sessionRetentionMillis how long a session is known after it went offline
+ * @param deadlinesPerTickMax deadlines that one {@link Command.Tick} handles at most
+ * @param journal null for no journal
+ * @param placesPerUserMax see {@code Places}; 0 for no limit
+ * @param keepSecondsMax the longest time for which a lock outlives its session, see {@code Keep}; 0 for no limit
+ */
+public record TableLimits(
+        int ttlMinSeconds,
+        int ttlMaxSeconds,
+        int ttlDefaultSeconds,
+        int locksPerChannelMax,
+        int waitersPerLockMax,
+        int locksPerUserMax,
+        int waitersPerUserMax,
+        int channelsMax,
+        int metadataBytesMax,
+        int cachedRepliesPerSessionMax,
+        long replyRetentionMillis,
+        long sessionRetentionMillis,
+        int deadlinesPerTickMax,
+        @Since(15) @Nullable JournalSettings journal,
+        @Since(15) int placesPerUserMax,
+        @Since(15) int keepSecondsMax) {
+
+    private static final int CHANNELS_PER_EMPTY_CHANNEL = 25;
+
+    /** The defaults of protocol.md §4 and §6. */
+    public static final TableLimits STANDARD = new TableLimits(
+            Times.TTL_SECONDS,
+            300,
+            Times.TTL_SECONDS,
+            2_000,
+            1_000,
+            2_000,
+            2_000,
+            250_000,
+            16 * 1024,
+            4_000,
+            60_000,
+            300_000,
+            1_000,
+            null,
+            200,
+            86_400);
+
+    /** The limits that earlier formats have. */
+    public TableLimits(
+            int ttlMinSeconds,
+            int ttlMaxSeconds,
+            int ttlDefaultSeconds,
+            int locksPerChannelMax,
+            int waitersPerLockMax,
+            int locksPerUserMax,
+            int waitersPerUserMax,
+            int channelsMax,
+            int metadataBytesMax,
+            int cachedRepliesPerSessionMax,
+            long replyRetentionMillis,
+            long sessionRetentionMillis,
+            int deadlinesPerTickMax) {
+        this(
+                ttlMinSeconds,
+                ttlMaxSeconds,
+                ttlDefaultSeconds,
+                locksPerChannelMax,
+                waitersPerLockMax,
+                locksPerUserMax,
+                waitersPerUserMax,
+                channelsMax,
+                metadataBytesMax,
+                cachedRepliesPerSessionMax,
+                replyRetentionMillis,
+                sessionRetentionMillis,
+                deadlinesPerTickMax,
+                null,
+                0,
+                0);
+    }
+
+    public TableLimits withJournal(@Nullable JournalSettings newJournal) {
+        return with(newJournal, placesPerUserMax, keepSecondsMax);
+    }
+
+    public TableLimits withUserLimits(int newPlacesMax, int newKeepSecondsMax) {
+        return with(journal, newPlacesMax, newKeepSecondsMax);
+    }
+
+    private TableLimits with(@Nullable JournalSettings newJournal, int newPlacesMax, int newKeepSecondsMax) {
+        return new TableLimits(
+                ttlMinSeconds,
+                ttlMaxSeconds,
+                ttlDefaultSeconds,
+                locksPerChannelMax,
+                waitersPerLockMax,
+                locksPerUserMax,
+                waitersPerUserMax,
+                channelsMax,
+                metadataBytesMax,
+                cachedRepliesPerSessionMax,
+                replyRetentionMillis,
+                sessionRetentionMillis,
+                deadlinesPerTickMax,
+                newJournal,
+                newPlacesMax,
+                newKeepSecondsMax);
+    }
+
+    /** The limits without what a table of this version does not know, so that all replicas apply the same ones. */
+    public TableLimits forVersion(int version) {
+        return version >= FormatVersion.JOURNAL ? this : with(null, 0, 0);
+    }
+
+    /** The stricter value of each limit: it refuses earlier, deduplicates retries for longer, or records more. */
+    public static TableLimits strictest(TableLimits one, TableLimits other) {
+        int ttlMinSeconds = Math.max(one.ttlMinSeconds, other.ttlMinSeconds);
+        return new TableLimits(
+                ttlMinSeconds,
+                Math.max(ttlMinSeconds, Math.min(one.ttlMaxSeconds, other.ttlMaxSeconds)),
+                Math.min(one.ttlDefaultSeconds, other.ttlDefaultSeconds),
+                Math.min(one.locksPerChannelMax, other.locksPerChannelMax),
+                Math.min(one.waitersPerLockMax, other.waitersPerLockMax),
+                Math.min(one.locksPerUserMax, other.locksPerUserMax),
+                Math.min(one.waitersPerUserMax, other.waitersPerUserMax),
+                Math.min(one.channelsMax, other.channelsMax),
+                Math.min(one.metadataBytesMax, other.metadataBytesMax),
+                Math.max(one.cachedRepliesPerSessionMax, other.cachedRepliesPerSessionMax),
+                Math.max(one.replyRetentionMillis, other.replyRetentionMillis),
+                Math.max(one.sessionRetentionMillis, other.sessionRetentionMillis),
+                Math.min(one.deadlinesPerTickMax, other.deadlinesPerTickMax),
+                JournalSettings.union(one.journal, other.journal),
+                lowerLimit(one.placesPerUserMax, other.placesPerUserMax),
+                lowerLimit(one.keepSecondsMax, other.keepSecondsMax));
+    }
+
+    /** 0 stands for no limit. */
+    private static int lowerLimit(int one, int other) {
+        return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
+    }
+
+    /** @return for how long a lock with these terms outlives its session */
+    public long keepSecondsOf(GrantTerms terms) {
+        long seconds = Math.max(terms.keepSeconds(), terms.minHoldSeconds());
+        return keepSecondsMax == 0 ? seconds : Math.min(seconds, keepSecondsMax);
+    }
+
+    /** The longest time for which a lock is held without a connection. */
+    public long keepMillisMax() {
+        return keepSecondsMax == 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toMillis(keepSecondsMax);
+    }
+
+    /** How many empty channels keep event number and fencing token of their own. */
+    public int emptyChannelsMax() {
+        return Math.max(1, channelsMax / CHANNELS_PER_EMPTY_CHANNEL);
+    }
+
+    /**
+     * @param requestedSeconds 0 for the default
+     * @return the ttl within the configured range
+     */
+    public int effectiveTtlSeconds(long requestedSeconds) {
+        long seconds = requestedSeconds == 0 ? ttlDefaultSeconds : requestedSeconds;
+        return (int) Math.max(ttlMinSeconds, Math.min(ttlMaxSeconds, seconds));
+    }
+}

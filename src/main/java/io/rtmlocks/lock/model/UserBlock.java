@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import io.rtmlocks.version.Since;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest sign-out of a user, with the logins that it refuses; or the lifting of one. All times are UTC.
+ *
+ * @param stampMillis when the user was signed out. Of two blocks of a user, that with the later stamp counts
+ * @param endMillis when the block has no effect any more, because all tokens that it refuses have expired
+ * @param tokens null for a block that was lifted
+ * @param revocation what the owners and subscribers of the user's locks are told
+ */
+@Since(UserBlock.SINCE)
+public record UserBlock(
+        String userId,
+        long stampMillis,
+        long endMillis,
+        @Nullable RefusedTokens tokens,
+        Revocation revocation) implements Described {
+
+    /** The {@link io.rtmlocks.version.FormatVersion} since which users can be blocked. */
+    public static final int SINCE = 15;
+
+    private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
+    private static final int BYTES_WITHOUT_TEXTS = 200;
+
+    /**
+     * Which tokens a block refuses.
+     *
+     * @param issuedUntilMillis those with an {@code iat} up to this time
+     * @param lifeMillis one without {@code iat} counts as issued this long before it expires; {@link #UNKNOWN_LIFE} to refuse them all
+     * @param allUntilMillis until this time every login is refused, with any token or none; 0 for never
+     */
+    @Since(SINCE)
+    public record RefusedTokens(long issuedUntilMillis, long lifeMillis, long allUntilMillis) {
+
+        public static final long UNKNOWN_LIFE = -1;
+    }
+
+    /** Whether the block refuses anything at this time. */
+    public boolean isInForce(long nowMillis) {
+        return tokens != null && nowMillis < endMillis;
+    }
+
+    /** Whether this block takes the place of another one of the same user. Two nodes may stamp theirs in the same millisecond. */
+    public boolean replaces(@Nullable UserBlock other) {
+        return other == null
+                || stampMillis > other.stampMillis
+                || (stampMillis == other.stampMillis && digest() > other.digest());
+    }
+
+    /** The same in every process and release, which {@code hashCode} need not be. */
+    long digest() {
+        long digest = mix(mix(mix(userId.hashCode()) + stampMillis) + endMillis);
+        return tokens == null
+                ? digest
+                : mix(mix(mix(digest + tokens.issuedUntilMillis) + tokens.lifeMillis) + tokens.allUntilMillis);
+    }
+
+    private static long mix(long value) {
+        long product = value * HASH_FACTOR;
+        return product ^ (product >>> Integer.SIZE);
+    }
+
+    /** An estimate of the heap that the block takes in one table. */
+    public int bytes() {
+        int characters =
+                userId.length() + revocation.by().length() + revocation.reason().length();
+        return BYTES_WITHOUT_TEXTS + Character.BYTES * characters;
+    }
+
+    @Override
+    public void describe(FieldWriter out) {
+        out.text("userId", userId).number("since", stampMillis).number("until", endMillis);
+        if (tokens != null) {
+            out.number("issuedUntil", tokens.issuedUntilMillis)
+                    .flag("requiresIat", tokens.lifeMillis == RefusedTokens.UNKNOWN_LIFE)
+                    .optionalNumber("bannedUntil", tokens.allUntilMillis);
+        }
+        out.fieldsOf(revocation);
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.auth.Authenticator;
+import io.rtmlocks.gateway.session.SessionRegistry.Claims;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** A gateway finds each of its sessions, also one that left for another gateway and came back. */
+class SessionRegistryTest {
+    private final NodeSessions nodeSessions = new NodeSessions();
+    private final SessionRegistry sessions = registryOf("node.n0");
+
+    /** As when the timeout of a logout comes after the session has returned. */
+    @Test
+    void formerSessionRemovedLate_returnedOneStays() {
+        ClientSession former = addSession();
+        sessions.moveAway(former, "node.other");
+        ClientSession returned = addSession();
+
+        sessions.remove(former);
+
+        assertThat(sessions.byId("s")).isSameAs(returned);
+        assertThat(sessions.resume(returned.logins().resumeToken(), "alice", 0)).isSameAs(returned);
+    }
+
+    @Test
+    void lateLoginRefusedAtAnotherGatewayOfTheNode_tokenStillLeadsToTheSession() {
+        SessionRegistry other = registryOf("1.node.n0");
+        String token = addSession().logins().resumeToken();
+        ClientSession resumed = requireNonNull(sessions.resume(token, "alice", 2));
+        ClientSession late = newSession();
+        other.addTakenOver(late, requireNonNull(other.findElsewhere(token, "alice")), token, 1);
+
+        other.moveAway(late, "node.n0");
+
+        assertThat(other.findElsewhere(token, "alice")).isEqualTo(new Claims("s", "alice", 1, "node.n0", false));
+        sessions.remove(resumed);
+        assertThat(other.findElsewhere(token, "alice")).as("after a logout").isNull();
+    }
+
+    @Test
+    void lateLoginAfterTheSessionLeftTheNode_tokenStaysValid() {
+        SessionRegistry other = registryOf("1.node.n0");
+        String firstToken = addSession().logins().resumeToken();
+        ClientSession resumed = requireNonNull(sessions.resume(firstToken, "alice", 2));
+        sessions.moveAway(resumed, "node.n1");
+        ClientSession late = newSession();
+        other.addTakenOver(late, requireNonNull(other.findElsewhere(firstToken, "alice")), firstToken, 1);
+
+        other.moveAway(late, "node.n0");
+
+        assertThat(sessions.findElsewhere(resumed.logins().resumeToken(), "alice"))
+                .isNotNull();
+    }
+
+    private SessionRegistry registryOf(String gateway) {
+        return new SessionRegistry(List.of("a secret"), nodeSessions, gateway, new Random(1));
+    }
+
+    private ClientSession addSession() {
+        ClientSession session = newSession();
+        sessions.add(session);
+        return session;
+    }
+
+    private static ClientSession newSession() {
+        return new ClientSession(
+                "s",
+                "alice",
+                Authenticator.ANONYMOUS.authenticate("alice", null).result());
+    }
+}
