@@ -14,6 +14,9 @@
  * | locks/     | the state machine of each lock, the claims that drive it, and which grants are valid            |
  * | transport/ | one connection at a time, over a WebSocket or HTTP, and the requests that have no reply yet     |
  * | base/      | the clock, errors, events, promises, names and shared types                                     |
+ *
+ * The client is one class with all its methods, so a bundler cannot leave out `keepLock`, `locks()` or the positional calls. Loading them
+ * on demand would make them fail while the page is offline.
  */
 import { HANDLE_PORT } from "./api/handle-port.js";
 import { createKeepLock } from "./api/keep-lock.js";

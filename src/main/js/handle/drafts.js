@@ -4,6 +4,9 @@
  *
  * An editor *backs up* its edits after each change. The backup becomes *drafts* when the editor gives it up, or when its page goes. A
  * draft stays until it is removed. What the storage does not take is kept in memory, for as long as the client lives.
+ *
+ * In `localStorage`, drafts would outlive the tab. But they would also stay on the disk of a shared computer, and one tab could not tell
+ * another's unsaved edits from abandoned ones.
  */
 import { keyOf } from "../base/lock-ref.js";
 

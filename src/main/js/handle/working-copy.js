@@ -17,6 +17,8 @@
  *
  * With `touch`, the app keeps the text, and its `load` replaces it. There is then nothing to compare and no draft: a refresh reports a
  * conflict before it loads, unless `isCurrent` vouches for the edits.
+ *
+ * Each handle has its own copy, because two handles of one lock may show different data. They share only the drafts and writers.js.
  */
 import { startTimer } from "../base/clock.js";
 import { FAILED } from "../base/errors.js";

@@ -12,6 +12,11 @@
  * | any other | when the claims before it and those under way have left or share the lock with it, and no request is in flight |
  *
  * A claim for several locks joins all their queues in one step, so no two claims wait for each other.
+ *
+ * Three kinds of claim do not wait for the request in flight. The service does not acknowledge a wait, so the client cannot tell an acquire
+ * that is about to be answered from one that stays in the queue for hours. Basic calls promise the service's own answer and keep their
+ * order among other requests, and a release in a `pagehide` listener is sent at once or never. A steal has to end the page's own grant or
+ * wait. A reader that does not wait may find the lock free for both readers. releases.js makes these crossings safe.
  */
 /** @import { Grant, LockRef, TakeOver } from "../rtm-locks.js" */
 

@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The keys in a file: public ones in PEM or a JSON Web Key Set, or private ones that sign tickets in PEM. A watched file is read again
  * within seconds after a change. If the new content is invalid, the previous keys stay in use and the reason is logged. Thread-safe.
+ *
+ * <p>Secrets are not reloaded in this way, because a changed secret cannot be told from a typo. Two secrets can be valid at once instead.
  */
 public final class KeyFile {
     private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);

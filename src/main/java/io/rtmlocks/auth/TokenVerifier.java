@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * A refusal names the failed check. Thread-safe.
+ *
+ * <p>It uses the JDK's cryptography instead of nimbus-jose-jwt, which would replace neither the rules for claims and issuers nor
+ * {@link ProviderKeys}, because its cache of keys blocks the calling thread. That library would also bring a second JSON parser, need
+ * another library for EdDSA, and be slower on a cold JVM, which is when all clients of a restarted node log in.
  */
 public final class TokenVerifier {
     /**

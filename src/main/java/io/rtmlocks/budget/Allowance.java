@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
  * at a fixed rate and saves up for a burst. Whether a user who has spent it is refused depends on the {@link GatewayLoad}.
  *
  * <p>Thread-safe.
+ *
+ * <p>Nodes do not share allowances, which would cost a message for each request. A user who connects to every node gets one at each.
  */
 public final class Allowance {
 

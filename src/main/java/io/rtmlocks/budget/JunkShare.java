@@ -6,6 +6,9 @@ import java.util.function.LongSupplier;
 /**
  * How much junk the connections of one user, or those of one address without a login, may send together before each is held to the rate
  * of its {@link JunkBrake}. In units of {@link Cost}. Thread-safe.
+ *
+ * <p>An address is charged only for what has no login, because an office has thousands of honest users behind one address, and they all
+ * return at once when a node is lost.
  */
 public final class JunkShare {
 

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.budget;
 
-/** A token bucket: it fills at a rate per second, and holds the tokens of at least one second. */
+/**
+ * A token bucket: it fills at a rate per second, and holds the tokens of at least one second.
+ *
+ * <p>Unlike a library's rate limiter, it takes the time as a parameter.
+ */
 public final class RateLimit {
 
     private static final double MILLIS_PER_SECOND = 1_000;

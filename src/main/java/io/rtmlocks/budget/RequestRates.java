@@ -5,7 +5,11 @@ import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.lock.model.Operation;
 import java.util.function.LongSupplier;
 
-/** The rate limits of one session: one for acquires, and one for all other lock operations. Confined to one thread. */
+/**
+ * The rate limits of one session: one for acquires, and one for all other lock operations. Confined to one thread.
+ *
+ * <p>They apply in addition to the user's {@link Allowance}, so that one tab that polls cannot use up the allowance of the others.
+ */
 public final class RequestRates {
 
     private final RateLimit acquires;

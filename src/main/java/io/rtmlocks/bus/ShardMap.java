@@ -7,6 +7,8 @@ import io.rtmlocks.lock.model.ChannelType;
 /**
  * Maps channels to shards. The result depends only on the channel and on the number of shards, on every node and in every release.
  *
+ * <p>The hash function is FNV-1a, and must never change.
+ *
  * @param shards the number of shards
  */
 public record ShardMap(int shards) {

@@ -13,6 +13,9 @@ import java.util.function.Supplier;
 /**
  * Reports that the lock of a command is lost, or will be soon because the service is silent or the time of the grant is over: early enough
  * to terminate the command. Polls the grant until it ends.
+ *
+ * <p>With a short ttl it also asks the service about the lock, although heartbeats alone would keep the grant valid. The command must be
+ * terminated a grace period before the grant ends, so getting through a failover takes a fresher proof.
  */
 final class GrantWatch {
     /**

@@ -261,6 +261,9 @@ public final class LocksClient implements AutoCloseable {
      *
      * <p>A lock that {@linkplain AcquireOptions#usedBy another thread is using} is released only when that thread is done with it, and the
      * session lasts until then. This method waits for at most 10 seconds, after which the client finishes in the background.
+     *
+     * <p>The wait is limited so that a shutdown cannot hang. The locks are kept without a limit, so that none passes on while work runs
+     * under it. If the JVM exits first, the ttl frees them.
      */
     @Override
     public void close() {

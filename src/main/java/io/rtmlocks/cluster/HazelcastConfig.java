@@ -12,7 +12,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/** The configuration of Hazelcast. The project uses it only for membership and failure detection, not for data. */
+/**
+ * The configuration of Hazelcast. The project uses it only for membership and failure detection, not for data.
+ *
+ * <p>There is no configuration file for it, because the guarantee about lost nodes depends on its timeouts. Its settings are derived from
+ * {@code cluster.*}.
+ */
 final class HazelcastConfig {
 
     /** The member attribute in which Vert.x expects its node id. */

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Neither this nor a limit of the session refuses what keeps or frees a lock, see {@link Excuses}, and no admitted request is delayed.
  * Confined to the gateway's context.
+ *
+ * <p>A request carries a limit for the size of its reply, because only the shard knows that size. An estimate at the gateway would have to
+ * assume the largest channel, and would refuse a page that lists a hundred small ones.
  */
 final class Admission {
 

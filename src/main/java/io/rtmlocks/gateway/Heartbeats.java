@@ -123,7 +123,11 @@ final class Heartbeats {
                 isConfirmed, isListed ? session.grants().listed() : null, spreadMillis(nodeClients.getAsInt()));
     }
 
-    /** Over what time idle clients should reconnect if a node with so many is lost, so that owners and waiters get through first. */
+    /**
+     * Over what time idle clients should reconnect if a node with so many is lost, so that owners and waiters get through first.
+     *
+     * <p>The {@code LoginQueue} cannot do that alone: it comes after the handshakes, which take most of the time when a node is lost.
+     */
     static int spreadMillis(int clients) {
         return 1_000 * Math.min(SPREAD_SECONDS_MAX, Math.round((float) clients / RECONNECTS_PER_SECOND));
     }

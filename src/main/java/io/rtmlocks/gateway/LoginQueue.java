@@ -15,6 +15,9 @@ import java.util.Set;
  *
  * <p>Urgent logins go first. A login whose connection has ended is dropped, and one that has waited too long is refused. Confined to the
  * gateway's context.
+ *
+ * <p>The client says whether its login is urgent, because the gateway could find that out only by asking the shards, which is the work
+ * being queued. A false claim gains only a place in the queue.
  */
 final class LoginQueue {
 

@@ -103,6 +103,8 @@ final class Acquisition {
                     .filter(lock -> !isHandedOver(lock) && lock.owners.keptFor(session, false) == null)
                     .count();
         }
+        // Counted per shard, because a global count would need several Raft groups to decide each acquire. It is not checked again when a
+        // waiter gets the lock: a queue that skipped users would no longer be first come, first served.
         if (added > 0 && session.usage.locks + added > context.limits.locksPerUserMax()) {
             return Rejections.tooManyHeld(session, context.limits);
         }

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>So a user who floods the service shortens only the life of their own keys.
+ *
+ * <p>Evicting a record does less harm than a refusal: a key is rarely needed again after minutes, while a refused commit always hurts.
  */
 public final class CallRecords {
 

@@ -24,6 +24,8 @@ import io.rtmlocks.version.FormatVersion;
  * </pre>
  *
  * <p>RELEASED names the user as the owner while the lock is kept. The lease gets all locks of its list at once, or none, and never waits.
+ *
+ * <p>A lease that waited would take a lock from the user's page in the same step in which that page gets it.
  */
 final class Handover {
 

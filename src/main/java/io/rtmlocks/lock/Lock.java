@@ -77,7 +77,11 @@ final class Lock implements Deadline.Subject {
     /** The user for whom the lock counts in the {@link StateLedger}. */
     String creator = StateLedger.NOBODY;
 
-    /** Whether the lock is removed some time after it became free. */
+    /**
+     * Whether the lock is removed some time after it became free.
+     *
+     * <p>A release does not remove it, because apps often acquire it again without {@code create}.
+     */
     private boolean isTemporary;
 
     final WaitQueue queue = new WaitQueue();

@@ -41,7 +41,12 @@ final class Owner {
     /** The session has had no answer to a release of this lock with a higher id; 0 before {@link FormatVersion#RELEASES_ONCE}. */
     long answeredUpToId;
 
-    /** No earlier grant of the lock had a higher token; 0 if that is not known. */
+    /**
+     * No earlier grant of the lock had a higher token; 0 if that is not known.
+     *
+     * <p>A grant names this token instead of saying whether the lock changed hands, because only the client knows which grant its data is
+     * based on. That may be one of an earlier page or session.
+     */
     long previousToken;
 
     /** Null if the {@link Hold} began with this grant. */

@@ -50,7 +50,11 @@ final class Rejections {
         return notAcquired(lock, Cause.PARTLY_OWNED, reason);
     }
 
-    /** @param own the grant that the session has */
+    /**
+     * An owner cannot change its mode: two readers that both asked for the exclusive mode would wait for each other forever.
+     *
+     * @param own the grant that the session has
+     */
     static Rejection otherMode(Owner own) {
         String mode = own.terms.isShared() ? "shared" : "exclusive";
         return notAcquired(own.lock, Cause.OTHER_MODE, "you own the lock in '" + mode + "' mode: release it first");

@@ -9,7 +9,12 @@ import io.rtmlocks.lock.model.Revocation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checks and replies of the requests that end grants. {@link Lock} has the transitions. */
+/**
+ * The checks and replies of the requests that end grants. {@link Lock} has the transitions.
+ *
+ * <p>{@code acquireId} means "this acquire or an earlier one", so that a client can release a lock by name without knowing which of its
+ * requests led to the grant. Such a client must use increasing request ids.
+ */
 final class Releases {
 
     private Releases() {}

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * A <em>move</em> is a take over from another session of the same user. It needs no right, so it must cost the other users nothing: the
  * caller goes on with the times of the grant, and has its former place again as soon as the grant does not pass straight to it.
+ *
+ * <p>The notice applies to the lock, not to the owner that was notified. Otherwise that owner could hand the lock to somebody else, and the
+ * caller would have to start over.
  */
 final class TakeOver {
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * before the snapshot for followers that are slightly behind, and goes on while the snapshot is written.
  *
  * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size, see {@link LogCapacity}.
+ *
+ * <p>The log is kept in memory, where the garbage collector has to copy it, so it should be short. But each snapshot takes time in
+ * proportion to the table.
  */
 final class LogCompaction {
 

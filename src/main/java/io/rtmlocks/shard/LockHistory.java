@@ -26,6 +26,8 @@ import java.util.function.ToLongFunction;
  * <p>Keeping records is expensive, because the garbage collector copies each. When they come so fast that the history would last less than
  * {@value #SPAN_MILLIS_MIN} ms, nobody could read them anyway. Ordinary grants and releases are then left out, until the oldest records
  * have reached that age. Confined to the shard's context.
+ *
+ * <p>Keeping the records as bytes in a ring would not help: encoding them costs as much as the garbage collector saves.
  */
 public final class LockHistory {
 

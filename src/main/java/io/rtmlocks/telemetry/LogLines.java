@@ -15,6 +15,8 @@ import org.slf4j.event.KeyValuePair;
 /**
  * The Logback encoder: writes text for people, or JSON for programs with one object per line. The system property
  * {@value #FORMAT_PROPERTY} selects the format and can change at any time. {@link LogEscaper} escapes all values.
+ *
+ * <p>Do not rename or move this class: users name it in their own {@code logback.xml}.
  */
 public final class LogLines extends EncoderBase<ILoggingEvent> {
 

@@ -15,7 +15,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Signs messages and posts them to the URL of a webhook. It has connections of its own, so that a slow receiver delays no other. */
+/**
+ * Signs messages and posts them to the URL of a webhook. It has connections of its own, so that a slow receiver delays no other.
+ *
+ * <p>Only the configuration decides where requests go. So no token can name a webhook, redirects are not followed, and a receiver's 410
+ * does not turn the webhook off, although the specification suggests that.
+ */
 final class HttpEndpoint implements WebhookEndpoint {
 
     static final Duration TIMEOUT = Duration.ofSeconds(15);

@@ -10,6 +10,7 @@ public enum CloseCode {
     OVERLOADED(1013, "overloaded: reconnect later"),
     TOO_MANY_BAD_FRAMES(4400, "too many malformed frames: fix the client"),
     TOKEN_REFUSED(4401, "the token was refused or has expired: get a new one"),
+    /** Sent after the upgrade, because browsers do not show a page the HTTP status of a failed upgrade. */
     ORIGIN_REFUSED(4403, "this origin is not allowed to connect: see http.allowedOrigins"),
     NO_LOGIN(4408, "login timed out"),
     TAKEN_OVER(4409, "the session was resumed on another connection"),

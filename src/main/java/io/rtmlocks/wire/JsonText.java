@@ -10,7 +10,7 @@ import java.util.Map;
  * Fields as members of a JSON object, in ASCII: what is not is escaped. Strings are written
  * {@linkplain UnicodeText#wellFormed well-formed}, which stored ones need not be.
  *
- * <p>A general JSON generator takes twice as long for these small ones, see performance.md.
+ * <p>A general JSON generator takes twice as long for these small ones.
  */
 final class JsonText implements Described.FieldWriter {
 

@@ -13,6 +13,9 @@ import java.util.StringJoiner;
  * Writes a list of similar objects by columns, in about a tenth of their ordinary size (protocol.md §5, "Compact events").
  *
  * <p>It knows no field by name, so a new field needs no code here or in a client's decoder.
+ *
+ * <p>The columns are JSON rather than compressed bytes, because they also travel over HTTP, which carries text, and because the decoder
+ * must be synchronous and run where {@code DecompressionStream} is missing.
  */
 final class PackedList {
 

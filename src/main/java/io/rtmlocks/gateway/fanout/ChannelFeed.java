@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * commands, so the snapshot has every change that was complete before the subscriber asked, and the events after it follow in the stream.
  * One read is under way at a time, and serves all who waited when it was sent. Reads of a large channel are spaced out, and carry only what
  * the gateway's {@linkplain LockListSync copy} lacks.
+ *
+ * <p>The copy alone cannot serve a snapshot, because waiters, notes and absent owners change without a numbered event.
  */
 final class ChannelFeed {
 

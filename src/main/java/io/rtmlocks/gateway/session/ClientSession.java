@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The shards know which locks it holds and waits for. The gateway knows its logins, its requests without a reply, the frames that its
  * client has not received, and whether it is online.
+ *
+ * <p>A connection cannot move to another event loop. When the client reconnects to another gateway of the same node, that gateway therefore
+ * takes the session over just as another node would.
  */
 public final class ClientSession {
 

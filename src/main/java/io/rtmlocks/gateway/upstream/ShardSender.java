@@ -336,6 +336,9 @@ public final class ShardSender {
     /**
      * Whether all shards that know the session count it as online, and will for some time: each leader has acknowledged a recent message of
      * this gateway, and waits much longer before it counts a gateway as lost. For a session that no shard knows: whether one could.
+     *
+     * <p>The failure detector cannot tell this: a partitioned node may still see a majority of the nodes while the leaders already count
+     * its sessions as offline.
      */
     public boolean isConfirmedOnline(ClientSession session) {
         long nowMillis = clocks.monotonicMillis();

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * The time for which one user has a lock. It outlasts a grant when the lock is kept or moved, and
  * then goes on with the grant of the user's next session.
  *
+ * <p>The journal records holds instead of grants, because a reload gives a kept seat a new grant. A shop that was told of an end then would
+ * sell the seat twice.
+ *
  * @param fencingToken of the latest grant
  * @param lease null unless the latest grant is part of one
  * @param end null while the hold lasts

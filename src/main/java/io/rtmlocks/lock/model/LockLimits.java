@@ -6,6 +6,9 @@ import io.rtmlocks.version.Since;
 /**
  * The limits of one lock, which {@code setLock} sets.
  *
+ * <p>A deadline is a setting of the lock, because a flag in the acquire would be under the control of the user whom it is meant to limit.
+ * An ordinary maximum hold time stays renewable, since jobs rely on that.
+ *
  * @param maxHoldSeconds how long an owner may keep the lock, 0 for no limit
  * @param maxHolders how many sessions may share the lock, 0 for no limit
  * @param isFixed whether the maximum hold time is a deadline that no owner can restart; see {@code HoldRemainder}

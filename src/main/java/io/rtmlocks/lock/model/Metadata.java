@@ -26,6 +26,8 @@ public final class Metadata {
      * Rejects, before a command is sent to the shard, a write that no state of the storage could accept: one that {@link #checkKeys}
      * rejects, or whose items alone are too large or too many (-12012).
      *
+     * <p>Such a write would otherwise take up space in the log of every replica.
+     *
      * @param bytesMax of the items of a channel
      * @return the rejection, null for none
      */

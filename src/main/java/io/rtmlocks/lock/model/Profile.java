@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * How other users see an owner or a waiter, from the user's login token. Both parts are plain text, and at least one is not empty.
  *
+ * <p>Profiles are off by default, because the tokens of an identity provider often have a name and a picture that the operator has not
+ * chosen to show to every subscriber.
+ *
  * @param name a display name, or an empty text
  * @param picture the URL of an avatar, or an empty text
  */

@@ -167,6 +167,10 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
     // Limits
 
+    /**
+     * Not retryable, unlike a full disk: the reply is cached, and the shortage lasts until somebody removes something. Automatic retries
+     * would only hide that.
+     */
     public static Rejection stateFull() {
         String reason =
                 "the service has no memory for more state (limits.stateBytes): releases and removals still work, and make room";

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * become equal.
  *
  * <p>That is why no clock removes a block: it goes when another one is stamped after its end.
+ *
+ * <p>A login must not wait for a shard, and if one shard owned a block, a node that starts while that shard is down would let the user in.
+ * The price of the copies is a small limit on the number of blocks.
  */
 public final class UserBlocks {
 
