@@ -4,6 +4,7 @@
  * time in a microtask of its own, so it may run code of the app.
  */
 import { BUSY, refusal } from "../base/errors.js";
+import { PAGE } from "../locks/claim-policies.js";
 import { isHolding } from "../locks/lock-turns.js";
 /** @import { ClaimListener, ClaimOptions } from "../base/internal.js" */
 /** @import { RtmError, TakeOver } from "../rtm-locks.js" */
@@ -21,7 +22,7 @@ export function createKeeper(session, options, listener) {
     if (error !== reported && !isHolding(claim)) onRefusal((reported = error));
   };
 
-  const claim = claims.create({ create: true, ...options }, { kind: "page" }, {
+  const claim = claims.create({ create: true, ...options }, { policy: PAGE }, {
     onAsk: later(listener.onAsk),
     onGrant: later(listener.onGrant),
     onLoss: later(listener.onLoss),

@@ -6,14 +6,16 @@
 import { inItsZone, startTimer } from "../base/clock.js";
 import { BUSY, LockLostError, inUse, refusal, requireFunction, waitsForItself } from "../base/errors.js";
 import { deferred, ignore, reasonOf } from "../base/promises.js";
+import { CALL, TASK } from "../locks/claim-policies.js";
 import { blockerOf, isHolding } from "../locks/lock-turns.js";
 /** @import { ClaimOptions, Fields, Ref, Timer } from "../base/internal.js" */
-/** @import { Claim, Wish } from "../locks/lock-turns.js" */
+/** @import { Claim, ClaimRequest } from "../locks/lock-turns.js" */
 /** @import { AcquireOptions, Grant, Reply } from "../rtm-locks.js" */
 
 /**
  * @typedef {(grant: Grant) => unknown} Work
- * @typedef {Pick<Wish, "mayJoin" | "steals"> & { isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskKind
+ * @typedef {Pick<ClaimRequest, "mayJoin" | "steals">
+ *   & { isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskOptions
  */
 
 /** After so long behind the function that made it and awaits it, a call is refused. */
@@ -52,7 +54,7 @@ export function createLockApi(session) {
   /**
    * Makes a claim, and waits for its grant.
    * @param {ClaimOptions} given
-   * @param {TaskKind & Pick<Wish, "kind">} how
+   * @param {TaskOptions & Pick<ClaimRequest, "policy">} how
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
    */
   const acquire = async (given, { isAwaitedBy, onClaim, ...how }) => {
@@ -103,11 +105,11 @@ export function createLockApi(session) {
    * Acquires in its turn, runs the function, and releases whatever happens. A function that goes on without the lock does not keep it.
    * @param {ClaimOptions} options
    * @param {Work} work
-   * @param {TaskKind} [how]
+   * @param {TaskOptions} [how]
    */
   const hold = async (options, work, how) => {
     const mayWrite = options.mode !== "shared" && !writers.isInCallback();
-    const { claim, grant } = await acquire(options, { kind: "task", ...how });
+    const { claim, grant } = await acquire(options, { policy: TASK, ...how });
     const { signal } = grant;
     /** @type {import("../base/promises.js").Deferred<void>} */
     const turn = deferred();
@@ -149,7 +151,7 @@ export function createLockApi(session) {
     return nested ?? call();
   };
 
-  const acquireLock = async (/** @type {ClaimOptions} */ options) => (await acquire(options, { kind: "call" })).grant;
+  const acquireLock = async (/** @type {ClaimOptions} */ options) => (await acquire(options, { policy: CALL })).grant;
 
   const cancelAcquire = async (/** @type {Ref} */ lock) => {
     const wasQueued = claims.cancel(lock, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));

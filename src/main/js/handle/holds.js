@@ -75,7 +75,7 @@ function createHold(port, first, onOver) {
     /** It waits for another claim of this client. */
     isQueued: !!blocker,
     /** That claim is a page's, and may never end. */
-    obstacle: blocker?.kind === "page" ? port.waitsForItself(options()) : undefined,
+    obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
   };
 
   const update = () => keeper.update(options());

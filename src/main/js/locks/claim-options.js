@@ -9,11 +9,12 @@ export const timesOf = (/** @type {ClaimOptions} */ { maxHoldSeconds, keepSecond
   `${[maxHoldSeconds, keepSeconds, minHoldSeconds]} `;
 
 /** What the machine needs to know of the options that a page can change. @param {ClaimOptions} options */
-export const wishOf = (options) =>
+export const changeablePartOf = (options) =>
   ({ waits: !!options.retry, creates: options.create, terms: timesOf(options) + (options.note ?? "") });
 
 /** The fields of an acquire. @param {ClaimOptions} options @param {Claim} claim @returns {Fields} */
-export const fieldsOf = (options, { kind, refs, isShared, takeOver }) => {
+export const fieldsOf = (options, claim) => {
+  const { refs } = claim;
   const { signal, onWaiting, onWanted, message, timeoutMs = Infinity, lockName, lockNames, ...fields } = options;
   return {
     ...fields,
@@ -22,12 +23,6 @@ export const fieldsOf = (options, { kind, refs, isShared, takeOver }) => {
     ...(timeoutMs <= TIMER_MS_MAX && { timeoutMs }),
     ...(onWaiting && { withPosition: true }),
     ...(onWanted && { withWaiters: true }),
-    // Only the app itself restarts the times of a grant that the session has.
-    ...((kind === "page" || (kind === "task" && isShared)) && { renew: false }),
-    // The take-over of a page applies once, and waits for its notice.
-    ...((kind === "page" || takeOver) && { takeOver, retry: fields.retry || !!takeOver }),
+    ...claim.policy.fieldsOf(claim, options),
   };
 };
-
-/** A reader that listens to the queue needs an acquire of its own. @param {ClaimOptions} options */
-export const readerKeyOf = ({ signal, onWaiting, onWanted, ...fields }) => (onWaiting || onWanted ? undefined : JSON.stringify(fields));

@@ -7,7 +7,7 @@ import { now, startTimer } from "../base/clock.js";
 import { BUSY, FORBIDDEN, LockLostError, codeOf, refusal } from "../base/errors.js";
 import { lockRefOf, locksIn, modeOf, repliesIn } from "../base/lock-ref.js";
 import { abort, deferred, ignore } from "../base/promises.js";
-import { fieldsOf, readerKeyOf, timesOf, wishOf } from "./claim-options.js";
+import { changeablePartOf, fieldsOf, timesOf } from "./claim-options.js";
 import { askingSignal } from "./grants.js";
 import { claimOf, createLockMachine } from "./lock-machine.js";
 import { isHolding, isQueued } from "./lock-turns.js";
@@ -17,7 +17,7 @@ import { createReleases } from "./releases.js";
 /** @import { CommitOptions, Grant, LockRef, ReleaseOptions, Reply, RtmError, TakeOver } from "../rtm-locks.js" */
 /** @import { Request, Requests, Start } from "../transport/requests.js" */
 /** @import { Step } from "./lock-machine.js" */
-/** @import { Claim, Wish } from "./lock-turns.js" */
+/** @import { Claim, ClaimRequest } from "./lock-turns.js" */
 
 /**
  * What belongs to a claim outside of the machine.
@@ -61,7 +61,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   /** @type {WeakMap<Claim, Claimant>} */
   const claimants = new WeakMap();
   const claimantOf = (/** @type {Claim} */ claim) => /** @type {Claimant} */ (claimants.get(claim));
-  /** Those that have begun and not ended. @type {Set<Claim>} */
+  /** The standing claims that have begun and not ended. @type {Set<Claim>} */
   const pages = new Set();
   let isRunning = false;
 
@@ -182,7 +182,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   const onAcquired = async (claim, reply, request) => {
     const { options, onLateGrant } = claimantOf(claim);
     onLateGrant?.(reply);
-    const keep = claim.kind === "page" && claim.staysReserved !== false;
+    const keep = claim.policy.isStanding && claim.staysReserved !== false;
     const accepted = learn(reply, request).map(async (lock) => accept(lock, request, keep));
     run();
     const locks = await Promise.all(accepted);
@@ -207,16 +207,16 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   function onGrant(claim, grant) {
     const claimant = claimantOf(claim);
     const { options, listener, deadlineAt = Infinity } = claimant;
-    const isLast = claim.kind === "page" && (grant.renewable === false || !!options.keepSeconds);
+    const isLast = claim.policy.isLastGrant(grant, options);
     if (now() >= deadlineAt) return machine.expire(claim);
     clearTimeout(claimant.deadline);
     claimant.deadlineAt = undefined;
     machine.onGrant(claim, grant, isLast);
-    if (claim.kind !== "call" && !isHolding(claim)) return;
+    if (claim.policy.isManaged && !isHolding(claim)) return;
     const locks = grant.locks ?? [grant];
     // The end of a grant may have come before its proof.
     for (const lock of locks) if (lock.signal.reason) machine.onGrantEnd(lock, lock.signal.reason.detail.cause, claim);
-    if (claim.kind === "page" && !isHolding(claim)) return;
+    if (claim.policy.isStanding && !isHolding(claim)) return;
     for (const lock of locks) lock.changedHands = ownTokens.show(lock);
     listener.onGrant(grant);
   }
@@ -301,7 +301,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /** Tells the pages among some claims that have a grant. @param {Iterable<Claim>} claims @param {(claim: Claim) => void} tell */
-  const forHoldingPages = (claims, tell) => [...claims].filter((claim) => claim.kind === "page" && isHolding(claim)).forEach(tell);
+  const forHoldingPages = (claims, tell) => [...claims].filter((claim) => claim.policy.isStanding && isHolding(claim)).forEach(tell);
 
   return {
     machine,
@@ -313,15 +313,13 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     /**
      * A claim that has not begun.
      * @param {ClaimOptions} options
-     * @param {Pick<Wish, "kind" | "mayJoin" | "steals">} how
+     * @param {Pick<ClaimRequest, "policy" | "mayJoin" | "steals">} how
      * @param {ClaimListener} listener
      */
     create(options, how, listener) {
       const isShared = options.mode === "shared" && !options.lockNames;
-      const takeOver = how.kind === "page" ? options.takeOver : undefined;
-      const readerKey = how.kind === "task" && isShared ? readerKeyOf(options) : undefined;
       const refs = locksIn({ ...options, fencingToken: undefined });
-      const claim = claimOf({ ...wishOf(options), ...how, refs, isShared, takeOver, readerKey });
+      const claim = claimOf({ ...changeablePartOf(options), ...how, ...how.policy.requestOf(options, isShared), refs, isShared });
       claimants.set(claim, { options, listener });
       return claim;
     },
@@ -329,7 +327,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     /** A page asks a microtask later, with what the app has said by then. @param {Claim} claim */
     begin(claim) {
       if (claim.phase === "DONE") return;
-      if (claim.kind === "page") {
+      if (claim.policy.isStanding) {
         pages.add(claim);
         queueMicrotask(() => input(machine.resume)(claim));
       }
@@ -346,14 +344,14 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     /** @param {Claim} claim of a page @param {ClaimOptions} options for the same lock and mode */
     update(claim, options) {
       claimantOf(claim).options = options;
-      input(machine.update)(claim, wishOf(options));
+      input(machine.update)(claim, changeablePartOf(options));
     },
 
     /** @param {Claim} claim of a page @param {TakeOver} [takeOver] none: it waits in its own place again */
     takeOver: (claim, takeOver) => input(machine.update)(claim, { takeOver }),
 
-    /** @param {Claim} claim of a task @param {Pick<Wish, "isPostponed" | "takeOver">} wish */
-    followStandIn: (claim, wish) => input(machine.update)(claim, wish),
+    /** @param {Claim} claim of a task @param {Pick<ClaimRequest, "isPostponed" | "takeOver">} changes */
+    followStandIn: (claim, changes) => input(machine.update)(claim, changes),
 
     cancel: input(machine.cancel),
 

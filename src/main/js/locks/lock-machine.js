@@ -3,7 +3,8 @@
  * The state machine of each lock of a client: what the app wants of it (a list of claims), what the service has, and what to send so
  * that the two agree. It sends one changing request for a lock at a time; lock-turns.js names the calls that cannot wait for that one.
  *
- * It is pure. Inputs change its state, `next` says what to do, and claims.js does it. lock-turns.js says whose turn it is.
+ * It is pure. Inputs change its state, `next` says what to do, and claims.js does it. lock-turns.js says whose turn it is, and
+ * claim-policies.js how calls, tasks and pages differ.
  *
  * | a claim that is | what happens | next state |
  * | --- | --- | --- |
@@ -27,13 +28,13 @@
  *
  * A grant that no claim has or asks for is released, whether it comes from a claim that has left, a late reply or a login.
  */
-import { LockLostError, NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
+import { LockLostError, causeOf, inUse } from "../base/errors.js";
 import { channelKeyOf, lockRefOf } from "../base/lock-ref.js";
 import { admitGuests, blockerOf, isHolding, isQueued, isQuiet, isUnwanted, nextInTurn, ridersOf } from "./lock-turns.js";
-import { isEarlierRelease, isTakeOverRefused, isTemporary, mayChangeLater } from "./refusals.js";
+import { isEarlierRelease, isTakeOverRefused, mayChangeLater } from "./refusals.js";
 /** @import { Ref, StatedGrant } from "../base/internal.js" */
 /** @import { ChannelRef, Grant, LockRef, RtmError } from "../rtm-locks.js" */
-/** @import { Claim, Lock, Wish } from "./lock-turns.js" */
+/** @import { Claim, Lock, ClaimRequest } from "./lock-turns.js" */
 
 /**
  * @typedef {{ type: "RELEASE", ref: LockRef, token?: number, keep?: boolean }
@@ -43,11 +44,8 @@ import { isEarlierRelease, isTakeOverRefused, isTemporary, mayChangeLater } from
  *   | { type: "END", claim: Claim, error?: RtmError }} Step
  */
 
-/** After these the service may still have the lock for this client. */
-const KEPT_AFTER = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
-
-/** @param {Wish} wish @returns {Claim} */
-export const claimOf = (wish) => ({ ...wish, phase: wish.kind === "page" ? "PAUSED" : "QUEUED", locks: [] });
+/** A standing claim begins paused, so that the app can still change it. @param {ClaimRequest} request @returns {Claim} */
+export const claimOf = (request) => ({ ...request, phase: request.policy.isStanding ? "PAUSED" : "QUEUED", locks: [] });
 
 export function createLockMachine() {
   /** The locks of which there is anything to know, by channel and name. @type {Map<string, Map<string, Lock>>} */
@@ -108,7 +106,7 @@ export function createLockMachine() {
     claim.staysReserved = staysReserved;
     for (const lock of claim.locks) {
       lock.isUsed ||= claim.hasGrant;
-      if (claim.kind === "page" && (claim.hasGrant || claim.phase === "ASKING")) lock.staysReserved = staysReserved;
+      if (claim.policy.isStanding && (claim.hasGrant || claim.phase === "ASKING")) lock.staysReserved = staysReserved;
       leave(claim, lock);
     }
     claim.phase = "DONE";
@@ -134,15 +132,23 @@ export function createLockMachine() {
 
   /** @param {Claim} claim @param {Lock} lock @param {string} cause */
   const lose = (claim, lock, cause) => {
-    if (claim.kind === "call") {
-      leave(claim, lock);
-      // The next login lists what a hidden page still has.
-      if (cause === "PAGE_HIDDEN") setGrant(lock);
-      // The app knows nothing of a later grant that an abandoned acquire has got.
-      else lock.isLeftToApp = (claim.token ?? Infinity) >= (lock.token ?? 0);
-    } else if (claim.kind === "task") remove(claim);
-    else if (!claim.waits || cause === "DEADLINE" || (cause === "MAX_HOLD" && claim.isLast)) end(claim);
-    else move(claim, KEPT_AFTER.includes(cause) ? "QUEUED" : "PAUSED");
+    switch (claim.policy.afterLoss(claim, cause)) {
+      case "LEAVE_LOCK":
+        leave(claim, lock);
+        // The next login lists what a hidden page still has.
+        if (cause === "PAGE_HIDDEN") return setGrant(lock);
+        // The app knows nothing of a later grant that an abandoned acquire has got.
+        lock.isLeftToApp = (claim.token ?? Infinity) >= (lock.token ?? 0);
+        return;
+      case "REMOVE":
+        return remove(claim);
+      case "END":
+        return end(claim);
+      case "RETRY":
+        return move(claim, "QUEUED");
+      case "PAUSE":
+        return move(claim, "PAUSED");
+    }
   };
 
   /** @param {Claim} claim */
@@ -176,8 +182,8 @@ export function createLockMachine() {
   };
 
   /** @param {Claim} claim */
-  const needsChange = ({ kind, phase, isChanging, isReplacing, takeOver, sentTakeOver, terms, sentTerms }) => {
-    if (kind !== "page" || isChanging) return false;
+  const needsChange = ({ policy, phase, isChanging, isReplacing, takeOver, sentTakeOver, terms, sentTerms }) => {
+    if (!policy.isStanding || isChanging) return false;
     return phase === "ASKING" ? !isReplacing && takeOver !== sentTakeOver : phase === "HOLDING" && terms !== sentTerms;
   };
 
@@ -243,9 +249,9 @@ export function createLockMachine() {
     withdraw,
     expire,
 
-    /** @param {Claim} claim @param {Partial<Pick<Wish, "waits" | "creates" | "takeOver" | "terms" | "isPostponed">>} wish */
-    update(claim, wish) {
-      for (const lock of Object.assign(claim, wish).locks) changed.add(lock);
+    /** @param {Claim} claim @param {Partial<Pick<ClaimRequest, "waits" | "creates" | "takeOver" | "terms" | "isPostponed">>} changes */
+    update(claim, changes) {
+      for (const lock of Object.assign(claim, changes).locks) changed.add(lock);
     },
 
     /** Ends the claims that wait here, not at the service. @param {Ref} ref @param {RtmError} error */
@@ -274,11 +280,11 @@ export function createLockMachine() {
     /** @param {Claim} claim one that is asking @param {Grant & { wanted?: boolean }} grant @param {boolean} [isLast] */
     onGrant(claim, grant, isLast) {
       const isProlonging = (/** @type {Lock} */ { isUsed, claims }) => isUsed || claims.some(isHolding);
-      const isReader = claim.isShared && claim.kind !== "call" && !claim.hasGrant;
+      const isReader = claim.isShared && claim.policy.isManaged && !claim.hasGrant;
       const riders = ridersOf(claim);
       if (isReader && grant.wanted && claim.locks.some(isProlonging)) return [claim, ...riders].forEach(yieldToOthers);
       // The service does not count acquires: a basic call adds nothing to a grant that the client has.
-      for (const lock of claim.locks) if (claim.kind === "call" && lock.claims.some(isHolding)) leave(claim, lock);
+      for (const lock of claim.locks) if (!claim.policy.isManaged && lock.claims.some(isHolding)) leave(claim, lock);
       if (!claim.locks.length) return;
       for (const each of [claim, ...riders]) {
         Object.assign(each, { hasGrant: true, token: grant.fencingToken, isLast, takeOver: undefined, isUnchangeable: false });
@@ -287,37 +293,38 @@ export function createLockMachine() {
       }
       for (const lock of claim.locks) {
         lock.isUsed = lock.isLeftToApp = lock.staysReserved = false;
-        if (claim.kind === "page") lock.grant = grant;
+        if (claim.policy.admitsGuests) lock.grant = grant;
         admitGuests(lock);
       }
     },
 
     /** @param {Claim} claim one that is asking @param {RtmError} error */
     onRefusal(claim, error) {
-      const { kind, waits, creates, isReplacing, askedTakeOver } = claim;
+      const { policy, isReplacing, askedTakeOver } = claim;
       if (isReplacing && causeOf(error) === "CANCELLED") return move(claim, "QUEUED");
       // A take-over that has reached the service ends with its wait.
       if (claim.takeOver === claim.sentTakeOver && claim.takeOver !== askedTakeOver) claim.takeOver = undefined;
-      if (kind !== "call" && waits && creates && error.errorCode === NO_SUCH_LOCK) return move(claim, "QUEUED");
+      const next = policy.afterRefusal(claim, error);
+      if (next === "RETRY") return move(claim, "QUEUED");
       if (isTakeOverRefused(claim, error)) {
         claim.takeOver = undefined;
         orders.push({ type: "REFUSE", claim, error });
         return move(claim, "QUEUED");
       }
-      if (kind === "task" && causeOf(error) === "PARTLY_OWNED" && !claim.hasCleared) {
+      if (next === "RELEASE_AND_RETRY") {
         for (const lock of claim.locks) if (!lock.claims.some(isHolding)) setGrant(lock, { fencingToken: Infinity });
         claim.hasCleared = true;
         return move(claim, "QUEUED");
       }
-      if (isTemporary(claim, error)) return move(claim, "PAUSED");
-      const reason = kind !== "call" && !waits && error.errorCode === WAITS_ALREADY ? inUse() : error;
+      if (next === "PAUSE") return move(claim, "PAUSED");
+      const reason = policy.errorOf(claim, error);
       for (const each of [claim, ...ridersOf(claim)]) end(each, reason);
     },
 
     /**
      * The outcome of `CHANGE_WAIT` or `CHANGE_TERMS`. One that may succeed later is sent again, so report it after a pause.
      * @param {Claim} claim
-     * @param {Pick<Wish, "takeOver"> | Pick<Wish, "terms">} sent
+     * @param {Pick<ClaimRequest, "takeOver"> | Pick<ClaimRequest, "terms">} sent
      * @param {RtmError} [error]
      */
     onChanged(claim, sent, error) {
@@ -325,7 +332,7 @@ export function createLockMachine() {
       for (const lock of claim.locks) changed.add(lock);
       if (error && mayChangeLater(error)) return;
       if (!("takeOver" in sent)) {
-        claim.sentTerms = /** @type {Wish} */ (sent).terms;
+        claim.sentTerms = /** @type {ClaimRequest} */ (sent).terms;
         if (error) orders.push({ type: "REFUSE", claim, error });
       } else if (!error) claim.sentTakeOver = sent.takeOver;
       else if (isEarlierRelease(error) && !sent.takeOver?.own) claim.isUnchangeable = true;
@@ -355,7 +362,7 @@ export function createLockMachine() {
       const lock = open(grant);
       if ((lock.token ?? 0) <= fencingToken) setGrant(lock);
       // A lock can get its deadline after the grant, which then does not know that it is the last.
-      if (cause === "DEADLINE") lock.claims.filter(({ kind, token }) => kind === "page" && token === fencingToken).forEach(expire);
+      if (cause === "DEADLINE") lock.claims.filter(({ policy, token }) => policy.isStanding && token === fencingToken).forEach(expire);
     },
 
     /** A release, a cancellation or a change is sent. @param {LockRef} ref @param {unknown} request stands for it until `onOutcome` */
@@ -381,7 +388,7 @@ export function createLockMachine() {
     /** The client has logged out, or another page has its session. */
     onClientEnd() {
       for (const lock of all()) {
-        for (const claim of lock.claims) if (claim.kind === "page") end(claim);
+        for (const claim of lock.claims) if (claim.policy.isStanding) end(claim);
         setGrant(open(lock.ref));
       }
     },

@@ -5,7 +5,7 @@
  * | a claim | starts |
  * | --- | --- |
  * | a basic call, or a steal | at once; but a reader that waits does so after the answer to the wait of another reader |
- * | a guest: a task that joins the hold of a page | when the guests before it have left, or share the lock with it |
+ * | a guest: a task that uses the grant of a page | when the guests before it have left, or share the lock with it |
  * | a reader that does not wait, while the acquire in flight may be waiting | as any other, but beside that acquire |
  * | a reader that would send the same acquire as the one that is sent | with the outcome of that one |
  * | a writer whose place at the service a stand-in keeps (stand-in.js) | as any other, but not before the stand-in has the lock |
@@ -19,6 +19,7 @@
  * wait. A reader that does not wait may find the lock free for both readers. releases.js makes these crossings safe.
  */
 /** @import { Grant, LockRef, TakeOver } from "../rtm-locks.js" */
+/** @import { ClaimPolicy } from "./claim-policies.js" */
 
 /**
  * What this client knows and wants of one lock.
@@ -34,8 +35,8 @@
  * @property {boolean} [isLeftToApp] no claim has the grant, and it is up to the app to release it
  *
  * What some code of the app wants.
- * @typedef {object} Wish
- * @property {"call" | "task" | "page"} kind a `call` ends with its grant, a `task` releases at its end, a `page` asks again after a loss
+ * @typedef {object} ClaimRequest
+ * @property {ClaimPolicy} policy
  * @property {LockRef[]} refs
  * @property {boolean} isShared
  * @property {boolean} waits
@@ -66,7 +67,7 @@
  * @property {boolean} [isUnchangeable] the service does not know `changeWait`, and counts each one as a malformed frame
  * @property {boolean} [isReplacing] its wait is being cancelled, so that the next acquire has other terms
  *
- * @typedef {Wish & Progress} Claim
+ * @typedef {ClaimRequest & Progress} Claim
  */
 
 export const isHolding = (/** @type {Claim} */ { phase }) => phase === "HOLDING";
@@ -77,7 +78,7 @@ export const isAsking = (/** @type {Claim} */ { phase }) => phase === "ASKING";
 
 const isReader = (/** @type {Claim} */ { isShared, isYielding }) => isShared && !isYielding;
 
-const takesTurns = (/** @type {Claim} */ { kind, steals }) => kind !== "call" && !steals;
+const takesTurns = (/** @type {Claim} */ { policy, steals }) => policy.isManaged && !steals;
 
 /** @param {Claim} other @param {Claim} claim @param {boolean} isEarlier whether the other one comes first */
 const blocks = (other, claim, isEarlier) => {
@@ -121,7 +122,7 @@ export const ridersOf = ({ riders = [] }) => riders.filter((rider) => isQueued(r
 
 /** While a page has the lock, the tasks that wait for it become its guests. @param {Lock} lock */
 export function admitGuests({ claims }) {
-  const host = claims.find((claim) => claim.kind === "page" && isHolding(claim));
+  const host = claims.find((claim) => claim.policy.admitsGuests && isHolding(claim));
   if (!host) return;
   for (const claim of claims)
     if (claim.mayJoin && isQueued(claim) && (claim.isShared || !host.isShared)) claim.isGuest = claim.hasGrant = true;

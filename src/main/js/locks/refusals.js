@@ -14,13 +14,6 @@ export const isTakeOverRefused = ({ askedTakeOver }, error) => {
   return !!askedTakeOver && !error.retryable && error.errorCode !== WAITS_ALREADY && error.errorCode !== NOT_LOGGED_IN;
 };
 
-/** Whether the claim asks again after a pause. @param {Claim} claim @param {RtmError} error */
-export const isTemporary = ({ kind, waits, isShared }, error) => {
-  if (!waits || kind === "call") return false;
-  if (error.errorCode === WAITS_ALREADY) return kind === "page" || isShared;
-  return kind === "page" && error.retryable && !["CANCELLED", "DEADLINE"].includes(causeOf(error));
-};
-
 /** Whether a change of a wait or of terms was refused for the moment. The wait may not have arrived yet. @param {RtmError} error */
 export const mayChangeLater = (error) =>
   causeOf(error) !== "UPGRADING" && (isNotWaiting(error) || UNDECIDED.includes(error.errorCode) || error.errorCode === WAITS_ALREADY);
