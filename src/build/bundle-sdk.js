@@ -26,7 +26,7 @@ const CORE_ENTRY = `
 
 /**
  * Imports that refer to another bundle instead of being copied in. The fallback to HTTP is loaded only when it is needed, and
- * `rtm-locks/testing` and `useClient` must use the same classes as the app. The hooks share their holds with the app's own handles.
+ * `rtm-locks/testing` and `useClient` must use the same classes as the app. The hooks share their claims with the app's own handles.
  */
 const SEPARATE = {
   "./no-websocket.js": "./no-websocket.min.mjs",

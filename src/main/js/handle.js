@@ -8,7 +8,7 @@ import { BUSY } from "./base/errors.js";
 import { createStore } from "./base/events.js";
 import { createDrafts } from "./handle/drafts.js";
 import { createEditing } from "./handle/editing.js";
-import { holdKeyOf } from "./handle/holds.js";
+import { sharingKeyOf } from "./handle/shared-claims.js";
 /** @import { Editing } from "./handle/editing.js" */
 /** @import { HandleOptions } from "./rtm-locks.js" */
 
@@ -32,7 +32,7 @@ export function lockHandle(rtm, initial) {
 
   /** @param {HandleOptions | null} [options] */
   const update = (options) => {
-    const key = options ? holdKeyOf(options) : "";
+    const key = options ? sharingKeyOf(options) : "";
     if (current && current.key !== key) {
       closing.set(current.key, current.editing);
       queueMicrotask(closeAll);

@@ -297,7 +297,7 @@ test("sessionStorageThatThrows_doesNoHarm", inWorld(async (world) => {
 }));
 
 test("replyWithLocks_withoutAnOpenClaim_isNotWalked", () => {
-  const inherited = createInheritedLocks({ giveBack: assert.fail });
+  const inherited = createInheritedLocks({ releaseUnclaimed: assert.fail });
   const locks = { [Symbol.iterator]: () => assert.fail("the list of a `getLock` may have thousands of locks") };
   inherited.onReply({ id: 1, errorCode: 0, locks });
 });

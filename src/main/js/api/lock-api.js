@@ -102,12 +102,12 @@ export function createLockApi(session) {
   };
 
   /**
-   * Acquires in its turn, runs the function, and releases whatever happens. A function that goes on without the lock does not keep it.
+   * Acquires in its turn, runs the function, and releases whatever happens. A function that continues without the lock does not keep it.
    * @param {ClaimOptions} options
    * @param {Work} work
    * @param {TaskOptions} [how]
    */
-  const hold = async (options, work, how) => {
+  const runTask = async (options, work, how) => {
     const mayWrite = options.mode !== "shared" && !writers.isInCallback();
     const { claim, grant } = await acquire(options, { policy: TASK, ...how });
     const { signal } = grant;
@@ -144,7 +144,7 @@ export function createLockApi(session) {
     const call = async () => {
       requireFunction(work);
       const all = { retry: true, ...lock, ...options };
-      return hold(all, work, { mayJoin: !all.lockNames, isAwaitedBy });
+      return runTask(all, work, { mayJoin: !all.lockNames, isAwaitedBy });
     };
     /** @type {NestedPromise<unknown> | undefined} */
     const nested = outer && new NestedPromise((resolve, reject) => call().then(resolve, reject));
@@ -178,7 +178,7 @@ export function createLockApi(session) {
     askForLock,
   };
   const storage = requestsFor("setChannelMetadata", "updateChannelMetadata", "removeChannelMetadata", "getChannelMetadata");
-  return { lock, storage, withLock, hold };
+  return { lock, storage, withLock, runTask };
 }
 
 /** @typedef {ReturnType<typeof createLockApi>} LockApi */

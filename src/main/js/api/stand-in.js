@@ -29,7 +29,7 @@ const waitsForOwnReaders = (claim) => {
 
 /** @param {Session} own @param {Settings} settings */
 export function createStandIn({ claims, listeners, token, isOnline }, settings) {
-  /** @type {{ session: Session, hold: import("./lock-api.js").LockApi["hold"] } | undefined} */
+  /** @type {{ session: Session, runTask: import("./lock-api.js").LockApi["runTask"] } | undefined} */
   let second;
   /** Each resolves when its wait is in the queue, or over. @type {Set<Promise<void>>} */
   const arrivals = new Set();
@@ -59,7 +59,7 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
     };
     const session = createSession({ ...settings, urls: [...settings.urls], token: token(), onFrame: undefined, isStandIn: true }, onEvent);
     listeners.logout.add(close);
-    return { session, hold: createLockApi(session).hold };
+    return { session, runTask: createLockApi(session).runTask };
   };
 
   /** @param {Claim} claim @param {ClaimOptions} options @param {AbortController} dismissal */
@@ -90,7 +90,8 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
     clearTimeout(timer);
     arrivals.add(arrival.promise);
     arrival.promise.then(() => arrivals.delete(arrival.promise));
-    await (second ??= open()).hold({ ...claim.refs[0], create: true, retry: true, ttl, signal, onWaiting: onPlace }, offer).catch(ignore);
+    second ??= open();
+    await second.runTask({ ...claim.refs[0], create: true, retry: true, ttl, signal, onWaiting: onPlace }, offer).catch(ignore);
     arrival.resolve();
     if (isQueued(claim)) claims.followStandIn(claim, { isPostponed: false, takeOver: undefined });
     if (--places === 0 && second) timer = startTimer(close, IDLE_MS);

@@ -45,14 +45,14 @@ const runUntilLost = (grant, callback, mode = EXCLUSIVE) => {
  * @param {string} userId
  * @returns {(channel: ChannelRef) => WebLocks}
  */
-export function createWebLocks({ claims, requests, start }, { hold }, standIn, userId) {
+export function createWebLocks({ claims, requests, start }, { runTask }, standIn, userId) {
   /** The latest steal of each lock that has not got it yet. @type {Map<string, AbortController>} */
   const steals = new Map();
 
   /** @param {ClaimOptions} lock @param {Work} work @param {() => boolean} hasBegun */
   const takeOver = (lock, work, hasBegun) => {
     if (claims.machine.claimsOf(lock).some((claim) => isAsking(claim) || isHolding(claim))) return stealLock(lock, work);
-    return hold({ ...lock, takeOver: {} }, work, { steals: true }).catch((error) => {
+    return runTask({ ...lock, takeOver: {} }, work, { steals: true }).catch((error) => {
       if (hasBegun() || codeOf(error) !== FORBIDDEN) throw error;
       return stealLock(lock, work);
     });
@@ -73,7 +73,7 @@ export function createWebLocks({ claims, requests, start }, { hold }, standIn, u
         return work(grant);
       };
       try {
-        return await hold({ ...lock, retry: false, signal: stealing.signal }, runStolen, { steals: true });
+        return await runTask({ ...lock, retry: false, signal: stealing.signal }, runStolen, { steals: true });
       } catch (error) {
         if (![BUSY, NO_SUCH_LOCK].includes(codeOf(error))) throw error;
         await removal.promise.catch(ignore);
@@ -92,7 +92,7 @@ export function createWebLocks({ claims, requests, start }, { hold }, standIn, u
       return runUntilLost(grant, callback, lock.mode);
     };
     try {
-      return await (options.steal ? takeOver(lock, work, () => hasBegun) : hold(lock, work, { onClaim }));
+      return await (options.steal ? takeOver(lock, work, () => hasBegun) : runTask(lock, work, { onClaim }));
     } catch (error) {
       // As `navigator.locks` names it.
       if (error instanceof LockLostError) throw new LockLostError(error.detail, { name: "AbortError", result: error.result });

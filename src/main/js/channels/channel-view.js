@@ -19,7 +19,7 @@ import { startTimer } from "../base/clock.js";
  * @property {(lock: ChannelRef & { lockName: string }) => boolean} asksFor
  */
 
-/** The service holds the event of the next owner back for at most 200 ms. */
+/** The service delays the event of the next owner by at most 200 ms. */
 const SETTLE_MS = 250;
 
 /** @type {LockView} */

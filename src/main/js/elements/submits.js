@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Holds back each submission until there is a fresh ticket, and then repeats it with the same submitter. The listeners of the app, of Turbo
- * and of htmx see only the repetition. Requests that htmx makes without a submission are held back in the same way.
+ * Delays each submission until there is a fresh ticket, and then repeats it with the same submitter. The listeners of the app, of Turbo
+ * and of htmx see only the repetition. Requests that htmx makes without a submission are delayed in the same way.
  */
 import { TICKET_FIELD, isGuardedBy } from "./fields.js";
 
@@ -79,16 +79,16 @@ export function guardSubmits(host, getTicket, signal) {
 
   // htmx 1 and 2
   /** @type {WeakSet<Event>} */
-  const heldBack = new WeakSet();
+  const delayed = new WeakSet();
   // An app that asks for a confirmation calls `issueRequest` itself, so that is where the ticket is fetched.
   listen("htmx:confirm", (event, source) => {
     const { verb, issueRequest, triggeringEvent } = event.detail;
     if (passing || !verb || verb === "get" || needsNoLock(triggeringEvent)) return;
-    heldBack.add(event);
+    delayed.add(event);
     event.detail.issueRequest = (/** @type {boolean} */ isConfirmed) => withTicket(source, () => issueRequest(isConfirmed));
   });
   listen("htmx:confirm", (event) => {
-    if (!heldBack.has(event) || event.defaultPrevented) return;
+    if (!delayed.has(event) || event.defaultPrevented) return;
     event.preventDefault();
     event.detail.issueRequest(false);
   }, false);

@@ -46,7 +46,7 @@ export const ACTIONS = /** @type {const} */ ([
 ]);
 
 /** A stale form keeps the lock only until it can know whether the former owner is waiting again. */
-const STALE_HOLD_MS = 3000;
+const STALE_RELEASE_MS = 3000;
 /** Time to load the latest version, where a release would undo a take-over or a hand-over. */
 const STALE_TURN_MS = 20_000;
 
@@ -78,7 +78,7 @@ function whileStale({ handle, staleSince = 0, hasClaimed, formerOwner, mayLoseEd
   const shown = view("stale", { text: mayLoseEdits ? "staleNotKept" : "stale" }, { actions: ["reload"] });
   if (!handle || handle.status === "idle") return shown;
   const hasTurn = handle.grant && (hasClaimed || handle.waiters.some(({ userId }) => userId === formerOwner));
-  if (!hasTurn) return { ...shown, releaseAt: staleSince + STALE_HOLD_MS };
+  if (!hasTurn) return { ...shown, releaseAt: staleSince + STALE_RELEASE_MS };
   shown.warnings.push({ text: "turnWarning" });
   return { ...shown, releaseAt: staleSince + STALE_TURN_MS, endsAt: staleSince + STALE_TURN_MS };
 }

@@ -27,14 +27,14 @@ import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
 import { guarded } from "../base/events.js";
 import { deferred, ignore } from "../base/promises.js";
 import { NO_DRAFTS, createDraftList } from "./draft-list.js";
-import { NO_WAITERS, joinHold } from "./holds.js";
+import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
 import { createTicketGrace } from "./ticket-grace.js";
 import { createTimetable } from "./timetable.js";
 import { createWorkingCopy } from "./working-copy.js";
 /** @import { Timer } from "../base/internal.js" */
 /** @import { Deferred } from "../base/promises.js" */
 /** @import { Grant, HandleOptions, HandleState, LockPhase, LockStatus, RtmError, TakeOver } from "../rtm-locks.js" */
-/** @import { Hold, Member } from "./holds.js" */
+/** @import { Member, SharedClaim } from "./shared-claims.js" */
 
 /**
  * Why a handle lets go. After `RELEASE` and `CLOSE` it does so even if the last save fails; `SAVE` only waits for that save.
@@ -51,9 +51,9 @@ const LEAVE_MS_MAX = 30_000;
 export function createEditing(port, drafts, options, onChange = ignore) {
   const { listeners, writers, now, LockLostError, refusal } = port;
   const lock = { channel: options.channel, channelType: options.channelType, lockName: options.lockName };
-  /** @type {Hold | undefined} */
-  let hold;
-  /** The grant of the hold from its arrival, and as the app sees it once the copy is current. @type {Grant | undefined} */
+  /** @type {SharedClaim | undefined} */
+  let claim;
+  /** The grant of the claim from its arrival, and as the app sees it once the copy is current. @type {Grant | undefined} */
   let taken;
   /** @type {Grant | undefined} */
   let grant;
@@ -82,7 +82,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   const owesSave = () => isUnsaved() && !!options.save;
   /** Of a text that the app keeps and saves by itself, the handle cannot know that. */
   const isSurelyUnsaved = () => owesSave() || (isUnsaved() && copy.hasEditedValue());
-  const isWaiting = () => !!hold && (hold.state.position > 0 || hold.state.isQueued);
+  const isWaiting = () => !!claim && (claim.state.position > 0 || claim.state.isQueued);
   const isDeparting = () => leaving?.why === "RELEASE" || leaving?.why === "CLOSE";
   const shownGrant = () => (copy.replacingUnder() ? undefined : grant);
   const nextRender = () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.());
@@ -91,7 +91,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
 
   /** @returns {LockStatus} */
   const status = () => {
-    if (!hold) return "idle";
+    if (!claim) return "idle";
     if (shownGrant()) return leaving || isEnding || isGiving ? "ending" : "held";
     return isWaiting() ? "waiting" : "pending";
   };
@@ -99,9 +99,9 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   /** @returns {LockPhase} */
   const phase = () => {
     const current = status();
-    if (hold && !port.isOnline()) return "offline";
+    if (claim && !port.isOnline()) return "offline";
     if (current !== "pending") return current;
-    return hold?.state.grant ? "loading" : "connecting";
+    return claim?.state.grant ? "loading" : "connecting";
   };
 
   // Tell the app
@@ -137,7 +137,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
     return isNews;
   };
 
-  // The hold
+  // The shared claim
 
   /** @type {Member} */
   const member = {
@@ -198,22 +198,22 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   const enter = () => {
     listeners.authorized.delete(want);
     if (leaving && leaving.why !== "SAVE") stay();
-    if (hold) return hold;
+    if (claim) return claim;
     trouble = { lost: trouble.lost };
     listen("add");
-    return (hold = joinHold(port, member));
+    return (claim = joinSharedClaim(port, member));
   };
 
   /**
-   * Leaves the hold. A page that does not wait starts afresh each time.
+   * Leaves the claim. A page that does not wait starts afresh each time.
    * @param {boolean} staysReserved
    * @returns {boolean} whether that costs edits of which the app has not been told
    */
   const drop = (staysReserved) => {
-    const [left, departure] = [hold, leaving];
+    const [left, departure] = [claim, leaving];
     const keepsEdits = departure?.why === "IDLE" && !options.save;
     const isSaved = !isSurelyUnsaved() && !departure?.hasConflict;
-    hold = taken = grant = leaving = undefined;
+    claim = taken = grant = leaving = undefined;
     isTakingOver = false;
     const costsEdits = !keepsEdits && abandonEdits();
     if (!options.load && (!waits() || (departure?.why === "RELEASE" && isSaved))) copy.forget();
@@ -324,7 +324,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
 
   /** @param {Departure} why @returns {Promise<boolean>} whether everything was saved */
   const leave = (why) => {
-    if (!hold) {
+    if (!claim) {
       const isSaved = !isSurelyUnsaved();
       if (abandonEdits()) tellNotSaved();
       advance();
@@ -349,7 +349,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   };
 
   /** @param {NonNullable<typeof leaving>} departure */
-  const mustStay = ({ why, until, hasConflict }) => {
+  const mustFinishSaving = ({ why, until, hasConflict }) => {
     // A refresh may find that the app has saved the value by itself.
     const maySettle = owesSave() || (isSurelyUnsaved() && !!taken && copy.needsRefresh(taken));
     const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (!!grant || isDeparting());
@@ -382,15 +382,15 @@ export function createEditing(port, drafts, options, onChange = ignore) {
 
   // Time
 
-  /** Acts on the clock while the page has the lock. @param {Grant} held @returns {number[]} the moments at which to look again */
-  const watch = (held) => {
-    const end = port.grants.endOf(held);
-    const isWanted = !!hold?.state.waiters.some(({ online }) => online);
+  /** Acts on the clock while the page has the lock. @param {Grant} owned @returns {number[]} the moments at which to look again */
+  const watch = (owned) => {
+    const end = port.grants.endOf(owned);
+    const isWanted = !!claim?.state.waiters.some(({ online }) => online);
     const needsTicket = !!options.save && ticketGrace.wasAsked();
     const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options, end ?? {}, touchedAt, { isWanted, needsTicket });
     if (isNewEnd && end?.revokedBy) edits.hurry();
     // The user has moved on to another tab.
-    if (isNewEnd && end?.revokedBy === held.owner) queueMicrotask(() => give(held.owner).catch(ignore));
+    if (isNewEnd && end?.revokedBy === owned.owner) queueMicrotask(() => give(owned.owner).catch(ignore));
     isEnding = now() >= lastSaveAt;
     if (now() >= givesWayAt && !leaving) {
       // The app sees each grant, even one that gives way at once.
@@ -403,25 +403,25 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   /** Does what is due, after any change. The app's callbacks may call it again from within. */
   function advance() {
     const startedAt = now();
-    if (isTakingOver && !hold?.isTakingOver()) {
+    if (isTakingOver && !claim?.isTakingOver()) {
       isTakingOver = false;
-      hold?.update();
+      claim?.update();
     }
     if (isWaiting() && !waits() && !isTakingOver) return stop(/** @type {RtmError} */ (trouble.error) ?? busy());
     const needsGrant = !taken && (!leaving || (owesSave() && startedAt < leaving.until));
-    if (hold?.state.grant && needsGrant && !hold.isHandingOn(member)) take(hold.state.grant);
+    if (claim?.state.grant && needsGrant && !claim.isAwaitingLastSave(member)) take(claim.state.grant);
     copy.followOption(!!taken);
     if (taken && !grant && !copy.needsRefresh(taken)) showGrant(taken);
     const moments = grant ? watch(grant) : [];
     if (dueWork()) takeTurn();
     if (taken) moments.push(...edits.moments());
-    if (leaving && !mustStay(leaving)) {
+    if (leaving && !mustFinishSaving(leaving)) {
       finishLeaving();
       return advance();
     }
     if (leaving) moments.push(leaving.until, ticketGrace.endsAt());
     clearTimeout(timer);
-    if (hold) timer = startTimer(advance, Math.min(...moments.filter((moment) => moment > startedAt)) - now());
+    if (claim) timer = startTimer(advance, Math.min(...moments.filter((moment) => moment > startedAt)) - now());
     if (status() === "held" || status() === "idle") {
       acquiring?.resolve(grant ?? null);
       acquiring = undefined;
@@ -446,22 +446,22 @@ export function createEditing(port, drafts, options, onChange = ignore) {
       version: copy.version(),
       drafts: showsDrafts ? draftList.get() : NO_DRAFTS,
       grant: shownGrant() ?? null,
-      position: hold?.state.position ?? 0,
-      waiters: (grant && hold?.state.waiters) ?? NO_WAITERS,
+      position: claim?.state.position ?? 0,
+      waiters: (grant && claim?.state.waiters) ?? NO_WAITERS,
       unsaved: isUnsaved(),
-      takingOver: !!hold?.isTakingOver(),
+      takingOver: !!claim?.isTakingOver(),
       expiresAt: grant && timetable.shown.expiresAt,
       endsAt: grant && timetable.shown.endsAt,
       endCause: grant && timetable.shown.endCause,
       lost: trouble.lost,
-      error: trouble.error ?? hold?.state.obstacle,
+      error: trouble.error ?? claim?.state.obstacle,
     }),
 
     /** @param {HandleOptions} next for the same lock and mode */
     update(next) {
       const isStarted = options.manual && !next.manual;
       options = next;
-      hold?.update();
+      claim?.update();
       if (isStarted) want();
       else advance();
     },
@@ -500,7 +500,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
     },
 
     cancelTakeOver() {
-      hold?.keeper.cancelTakeOver();
+      claim?.keeper.cancelTakeOver();
       advance();
     },
   };

@@ -168,7 +168,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /** Whoever asked, the reply may have changed the end of a grant. @param {AcquireReply} reply @param {Request} request */
-  const learn = (reply, { sentAt = 0 }) => {
+  const recordReply = (reply, { sentAt = 0 }) => {
     const replies = repliesIn(reply);
     grants.onAcquired(replies, sentAt);
     for (const lock of replies) {
@@ -183,7 +183,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     const { options, onLateGrant } = claimantOf(claim);
     onLateGrant?.(reply);
     const keep = claim.policy.isStanding && claim.staysReserved !== false;
-    const accepted = learn(reply, request).map(async (lock) => accept(lock, request, keep));
+    const accepted = recordReply(reply, request).map(async (lock) => accept(lock, request, keep));
     run();
     const locks = await Promise.all(accepted);
     return options.lockNames ? jointGrant(reply, locks) : locks[0];
@@ -194,7 +194,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     const { isAbandoned, sentAt = 0, onWanted, fields } = request;
     const isOtherMode = lock.mode && lock.mode !== modeOf(fields);
     if (isAbandoned || isOtherMode || releases.crosses(lock, request)) {
-      machine.onStray(lock, keep);
+      machine.onUnclaimedGrant(lock, keep);
       if (!isOtherMode) throw new LockLostError({ cause: "LOST" });
       throw refusal("acquireLock", BUSY, `the previous page was waiting in "${lock.mode}" mode: try again`, "OTHER_MODE");
     }
@@ -247,7 +247,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     const renew = !claim.sentTerms?.startsWith(timesOf(options));
     const fields = { ...fieldsOf(options, claim), note: options.note ?? "", retry: false, renew };
     const onReply = input((/** @type {AcquireReply} */ reply, /** @type {Request} */ request) =>
-      machine.onStray(learn(reply, request)[0], claim.staysReserved !== false));
+      machine.onUnclaimedGrant(recordReply(reply, request)[0], claim.staysReserved !== false));
     change(claim, { terms: claim.terms }, () => start("acquireLock", { ...fields, timeoutMs: undefined }, { onReply }));
   };
 
@@ -364,7 +364,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
 
     // What the session hears
 
-    giveBack: input(machine.onStray),
+    releaseUnclaimed: input(machine.onUnclaimedGrant),
     onGone: input(machine.onGone),
     onNewSession: input(machine.onNewSession),
 

@@ -347,7 +347,7 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
     },
 
     /** The node stops. The service keeps the locks that the latest proof covers until then. */
-    onSentAway(/** @type {number} */ until) {
+    onReconnectWindow(/** @type {number} */ until) {
       for (const grant of held.values()) if (grant.base >= latestProof) grant.awayUntil = until;
     },
 

@@ -30,9 +30,9 @@ const isWait = (entry) => !!entry && "requestId" in entry;
 /**
  * @param {object} options
  * @param {import("../transport/requests.js").Requests} options.requests
- * @param {(lock: StatedGrant, keep: boolean) => void} options.giveBack releases the lock, unless the app has it or gets it
+ * @param {(lock: StatedGrant, keep: boolean) => void} options.releaseUnclaimed releases the lock, unless the app has it or gets it
  */
-export function createInheritedLocks({ requests, giveBack }) {
+export function createInheritedLocks({ requests, releaseUnclaimed }) {
   /** By lock: its entry of `held` or `waiting`. @type {Map<string, StatedGrant | StatedWait>} */
   const unclaimed = new Map();
   /** By request: the keys of each wait that this page has not claimed, until its end is known. @type {Map<number, string[]>} */
@@ -53,7 +53,7 @@ export function createInheritedLocks({ requests, giveBack }) {
   };
 
   /** A lock that outlives its page stays with the user. @param {StatedGrant | StatedWait} entry */
-  const giveUp = (entry) => (isWait(entry) ? requests.cancel(entry, entry.requestId) : giveBack(entry, true));
+  const giveUp = (entry) => (isWait(entry) ? requests.cancel(entry, entry.requestId) : releaseUnclaimed(entry, true));
 
   /** What a wait has got is given back if the wait was given up. @param {number} id @param {StatedGrant[]} granted */
   const endWait = (id, granted) => {
@@ -121,8 +121,8 @@ export function createInheritedLocks({ requests, giveBack }) {
     /**
      * The app acquires these locks, one or several.
      * @param {Fields} fields of the request
-     * @returns {{ id: number, sends: number, sentAt: number } | undefined} the request that waits for the same already, to go on from its
-     * place. It was sent before this page began
+     * @returns {{ id: number, sends: number, sentAt: number } | undefined} the request that waits for the same already, whose place it
+     * inherits. It was sent before this page began
      */
     claim(fields) {
       const keys = locksIn(fields).map(keyOf);

@@ -269,7 +269,7 @@ export function createLockMachine() {
     onAnswer: (grant) => setGrant(open(grant), grant),
 
     /** The session has a grant that no claim has asked for, or waits for any more. @param {StatedGrant} grant @param {boolean} [keep] */
-    onStray(grant, keep) {
+    onUnclaimedGrant(grant, keep) {
       const lock = open(grant);
       if (grant.fencingToken < (lock.token ?? 0)) return;
       setGrant(lock, grant);

@@ -82,7 +82,7 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       const acknowledgedAt = heartbeats.get(acked);
       if (held) reportLost(grants.missingAmong(held));
       if (quorum && acknowledgedAt !== undefined) grants.onProof(acknowledgedAt);
-      if (returnMs && acknowledgedAt !== undefined) grants.onSentAway(acknowledgedAt + VALID_PART * returnMs);
+      if (returnMs && acknowledgedAt !== undefined) grants.onReconnectWindow(acknowledgedAt + VALID_PART * returnMs);
       heartbeats.delete(n - HEARTBEATS_MAX);
       withoutQuorum = quorum ? 0 : withoutQuorum + 1;
       // The node may be cut off from the others, while another one serves.

@@ -4,14 +4,14 @@
  *
  * | state | what happens | next | stored session | connection | locks |
  * | --- | --- | --- | --- | --- | --- |
- * | OUT | `login` | ACTIVE | taken up, if the page before passed it on | opens | those of the page before: inherited-locks.js |
- * | OUT | `login` while prerendered | ACTIVE when the user opens the page | taken up then | opens then | as above |
+ * | OUT | `login` | ACTIVE | adopted, if the page before passed it on | opens | those of the page before: inherited-locks.js |
+ * | OUT | `login` while prerendered | ACTIVE when the user opens the page | adopted then | opens then | as above |
  * | ACTIVE | `logout` before that login is answered | OUT | passed on | closes with 4001 | free after `leaveGraceMs`, unless resumed |
  * | ACTIVE | `logout` | OUT | removed | closes with 1000 | free at once |
  * | ACTIVE | `freeze`: a background tab stops | FROZEN | passed on | closes with 4000 | offline: ttl runs |
  * | FROZEN | `resume` | ACTIVE | taken back, or a new one | opens | held, if the ttl is not over |
  * | ACTIVE, FROZEN | `pagehide` into the cache | HIDDEN | passed on | closes with 4001 | lost; free after `leaveGraceMs`, unless resumed |
- * | HIDDEN | `pageshow` | ACTIVE | taken up, if nobody has it; else a new one | opens | `lockLost` for each; then as after `login` |
+ * | HIDDEN | `pageshow` | ACTIVE | adopted, if nobody has it; else a new one | opens | `lockLost` for each; then as after `login` |
  * | ACTIVE, FROZEN | `pagehide` for good | HIDDEN | passed on | closes with 4001, after the app's own listeners | as above |
  * | ACTIVE | hot reload | OUT | passed on to the new client | closes with 4001 | the new client has the same grants |
  * | ACTIVE | close code 4409 | OUT | removed | closed, does not come back | signals abort |

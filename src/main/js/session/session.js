@@ -54,7 +54,7 @@ export function createSession(options, emit) {
   /** The page has been in the browser's cache, or prerendered, since the latest login: another page may have had the session. */
   let isBack = false;
   /** Resolves when it is known whether that page has left the session to this one. @type {Promise<void> | undefined} */
-  let takingUp;
+  let adopting;
   /** After the URLs of the page, the connection tries those of the nodes that the service names. */
   const ownUrls = urls.length;
 
@@ -76,7 +76,7 @@ export function createSession(options, emit) {
     subscriptions.onNewToken();
     tellAll(listeners.authorized);
   });
-  const prepareLogin = async () => void (await takingUp, await token.prepare());
+  const prepareLogin = async () => void (await adopting, await token.prepare());
   const connection = createConnection(options, { prepareLogin, loginFrame, onLogin, token, isUrgent, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
@@ -98,7 +98,7 @@ export function createSession(options, emit) {
     onEnd: (...end) => claims.onGrantEnd(...end),
   });
   const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });
-  const inherited = createInheritedLocks({ requests, giveBack: (lock, keep) => claims.giveBack(lock, keep) });
+  const inherited = createInheritedLocks({ requests, releaseUnclaimed: (lock, keep) => claims.releaseUnclaimed(lock, keep) });
   /** @type {import("../locks/claims.js").Claims} */
   const claims = createClaims({ requests, start, grants, inherited, ownTokens, getTicket: proofs.getTicket });
   const subscriptions = createSubscriptions({
@@ -126,7 +126,7 @@ export function createSession(options, emit) {
     },
     onBack() {
       isBack = true;
-      takingUp = storedSession.takeUpAgain();
+      adopting = storedSession.adoptAgain();
     },
   });
 
@@ -186,13 +186,13 @@ export function createSession(options, emit) {
     if (isNewPage) inherited.inherit(reply, storedSession.isSamePage());
     else inherited.onResume(reply, (lock) => claims.machine.tokenOf(lock) === lock.fencingToken);
     if (isBack) requests.onNewSession(storedSession.nextId);
-    requests.all().forEach(takePlace);
+    requests.all().forEach(inheritWait);
     // The app may acquire them again: the service has kept them.
     for (const lock of lostWhileHidden.splice(0)) tell({ event: "session", type: "LOCK_LOST", cause: "PAGE_HIDDEN", ...lock });
   };
 
   /** An acquire that began before the reply to the login keeps the queue position of the previous page. */
-  const takePlace = (/** @type {Request} */ request) => {
+  const inheritWait = (/** @type {Request} */ request) => {
     const wait = request.op === "acquireLock" && !request.isAbandoned && inherited.claim(request.fields);
     if (wait) Object.assign(requests.renumber(request, wait.id), wait);
   };
@@ -280,7 +280,7 @@ export function createSession(options, emit) {
 
   function onReplaced() {
     storedSession.passOn();
-    storedSession.leavePlace();
+    storedSession.leaveSlot();
     endings++;
     end("TAKEN_OVER");
     connection.close({ state: "FAILED", reason: "hot reload", cause: TAKEN_OVER, code: PAGE_LEFT });
@@ -367,12 +367,12 @@ export function createSession(options, emit) {
    */
   function revive(run) {
     const endingsBefore = endings;
-    const goOn = () => {
+    const proceed = () => {
       if (endings === endingsBefore) isEnded = false;
       run();
     };
-    if (logoutWait) logoutWait.then(goOn);
-    else goOn();
+    if (logoutWait) logoutWait.then(proceed);
+    else proceed();
   }
 
   /** @returns {Promise<Reply>} */
@@ -386,7 +386,7 @@ export function createSession(options, emit) {
     // Now: the next client of this page may log in before the service has answered.
     if (isPassedOn) {
       storedSession.passOn();
-      storedSession.leavePlace();
+      storedSession.leaveSlot();
     } else storedSession.remove();
     const reply = isKnown && (await sendLogout());
     forget();

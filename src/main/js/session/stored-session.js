@@ -6,8 +6,8 @@
  * session. Browsers copy `sessionStorage` into a duplicated tab and into one that `window.open` makes; the copy of a living page's
  * session has no ticket, and of the copies of a ticket only the first is redeemed. The tabs agree on that through `localStorage`.
  *
- * Each client of a page has a place of its own, so a second client of the same user does not take up the first one's session. A client
- * that a hot reload made again takes the place of the one it replaces.
+ * Each client of a page has a slot of its own, so a second client of the same user does not adopt the first one's session. A client
+ * that a hot reload made again takes the slot of the one it replaces.
  */
 import { startTimer } from "../base/clock.js";
 /** @import { Runtime } from "../base/internal.js" */
@@ -24,7 +24,7 @@ import { startTimer } from "../base/clock.js";
  */
 
 const REDEEMED = "rtm-locks:redeemed";
-/** Tickets to remember: more than there are tabs that may hold a copy. */
+/** Tickets to remember: more than there are tabs that may have a copy. */
 const REDEEMED_MAX = 100;
 /** Request ids count from the time of the page's load, in microseconds: above those of every page before. */
 const IDS_PER_MS = 1000;
@@ -37,8 +37,8 @@ const LEAVING_MS_MAX = 1000;
 
 const SECOND_CLIENT = "rtm-locks: this page has created two clients";
 
-/** The clients of this page, by their place. @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>} */
-const places = new Map();
+/** The clients of this page, by their slot. @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>} */
+const slots = new Map();
 
 /** Storage may be missing, full or forbidden: then a session lives as long as its page. @template T @param {() => T} run */
 const tryTo = (run) => {
@@ -87,7 +87,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
   let resumeToken;
   /** @type {string | undefined} */
   let ticket;
-  let place = "";
+  let slot = "";
   let nextId = 1;
   /** Logins that were sent with this resume token, by this page and those before. */
   let attempts = 0;
@@ -98,25 +98,25 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
     const locks = { hasLocks: hadLocks || hasLocks(), tokens: ownTokens.save() };
     /** @type {Stored} */
     const stored = { resumeToken, attempts, ticket, nextId, address: pageAddress(), ...locks };
-    tryTo(() => place && storage?.setItem(place, JSON.stringify(stored)));
+    tryTo(() => slot && storage?.setItem(slot, JSON.stringify(stored)));
   };
 
   /** @returns {Stored | null | undefined} */
-  const read = () => tryTo(() => JSON.parse(storage?.getItem(place) ?? "null"));
+  const read = () => tryTo(() => JSON.parse(storage?.getItem(slot) ?? "null"));
 
-  const takePlace = () => {
+  const takeSlot = () => {
     if (!name) return;
     let n = 0;
     do {
-      place = `${name}#${++n}`;
-      const owner = places.get(place);
+      slot = `${name}#${++n}`;
+      const owner = slots.get(slot);
       if (owner && isHotReload(owner.modules, client.modules)) owner.onReplaced();
-    } while (places.has(place));
+    } while (slots.has(slot));
     if (n > 1) console.info(SECOND_CLIENT);
-    places.set(place, client);
+    slots.set(slot, client);
   };
 
-  const takeUp = (/** @type {ReturnType<typeof read>} */ stored) => {
+  const adopt = (/** @type {ReturnType<typeof read>} */ stored) => {
     const isLeft = stored?.ticket ? redeem(stored.ticket) : /** @type {Runtime} */ (globalThis).document?.wasDiscarded;
     if (!stored || !isLeft) return;
     ({ resumeToken, attempts = 0, hasLocks: hadLocks = false } = stored);
@@ -125,9 +125,9 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
     nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);
   };
 
-  const leavePlace = () => {
-    if (places.get(place) === client) places.delete(place);
-    place = "";
+  const leaveSlot = () => {
+    if (slots.get(slot) === client) slots.delete(slot);
+    slot = "";
   };
 
   return {
@@ -138,11 +138,11 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
     /** Whether the page before had or wanted locks; until a login is answered. */
     hadLocks: () => hadLocks,
 
-    /** Takes up the session that the page before passed on, if there is one. */
+    /** Adopts the session that the page before passed on, if there is one. */
     open() {
-      if (place) return;
-      takePlace();
-      takeUp(read());
+      if (slot) return;
+      takeSlot();
+      adopt(read());
       save();
     },
 
@@ -176,26 +176,26 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
       save();
     },
 
-    /** Leaves the place to another client of this page, with the session in it. */
-    leavePlace,
+    /** Leaves the slot to another client of this page, with the session in it. */
+    leaveSlot,
 
-    /** The page was in the browser's cache, or prerendered: takes up what the tab's latest page passes on, as soon as that one is left. */
-    async takeUpAgain() {
-      if (!place) takePlace();
+    /** The page was in the browser's cache, or prerendered: adopts what the tab's latest page passes on, as soon as that one is left. */
+    async adoptAgain() {
+      if (!slot) takeSlot();
       const ownTicket = ticket;
       resumeToken = ticket = undefined;
       for (let waitedMs = 0; read() && !resumeToken && waitedMs < LEAVING_MS_MAX; waitedMs += LEAVING_MS) {
-        takeUp(read());
+        adopt(read());
         if (!resumeToken) await new Promise((resolve) => startTimer(resolve, LEAVING_MS, undefined));
       }
       if (!resumeToken || read()?.ticket !== ownTicket) onOtherPage();
       save();
     },
 
-    /** The session is over, or another page's: nobody takes it up. */
+    /** The session is over, or another page's: nobody adopts it. */
     remove() {
-      tryTo(() => storage?.removeItem(place));
-      leavePlace();
+      tryTo(() => storage?.removeItem(slot));
+      leaveSlot();
     },
 
     /** The next login begins a new session. */

@@ -38,8 +38,8 @@ export const createSocketClass = (service, cut, frozen) =>
     later(/** @type {() => void} */ task) {
       Promise.resolve().then(() => {
         if (cut.has(this.userId)) return;
-        const held = frozen.get(this.userId);
-        if (held) held.push(task);
+        const postponed = frozen.get(this.userId);
+        if (postponed) postponed.push(task);
         else task();
       });
     }

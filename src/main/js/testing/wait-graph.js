@@ -49,7 +49,7 @@ const filter = (graph, isKept) =>
 
 /**
  * Sets aside the nodes that need nothing, then those that need only these, and so on.
- * @param {Graph} graph @returns {Graph} the nodes that remain, with the needs that hold them up
+ * @param {Graph} graph @returns {Graph} the nodes that remain, with the needs that block them
  */
 const stuckIn = (graph) => {
   const rest = new Map();

@@ -131,7 +131,7 @@ export function createConnection(options, hooks) {
   };
 
   /** @param {State} next @param {string} reason @param {Cause} [cause] */
-  const become = (next, reason, cause) => {
+  const setState = (next, reason, cause) => {
     const previous = state;
     state = next;
     if (next !== previous) hooks.onState(next, previous, reason, cause);
@@ -145,7 +145,7 @@ export function createConnection(options, hooks) {
     timer = undefined;
     isLoggedIn = isYielding = false;
     previousSocket?.close(code);
-    become(next, reason, cause);
+    setState(next, reason, cause);
   };
 
   /** @param {number} code @param {string} reason @param {Cause} [cause] */
@@ -255,7 +255,7 @@ export function createConnection(options, hooks) {
       if (frame.event === "heartbeat") yieldMs = Math.max(YIELD_MS, frame.spreadMs ?? 0);
       for (const message of unpack(frame)) if (mine === socket) hooks.onMessage(message);
     });
-    become("CONNECTING", "connecting");
+    setState("CONNECTING", "connecting");
   };
 
   const loseSilent = () => lose(COMES_BACK, "silent");
@@ -278,7 +278,7 @@ export function createConnection(options, hooks) {
     tokenRefusal = undefined;
     attemptMs = connectTimeoutMs;
     hooks.onLogin(reply, sentAt);
-    become("CONNECTED", "logged in");
+    setState("CONNECTED", "logged in");
   };
 
   const onLoginRefused = (/** @type {RtmError} */ error) => {

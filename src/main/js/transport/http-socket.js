@@ -6,7 +6,7 @@
  * | --- | --- |
  * | the first `send` | opens the connection by a request with the frame |
  * | a response ends or breaks | asks for the frames behind those that it has got |
- * | a streamed response does not begin | a proxy holds it back: asks for one that ends behind its first frames |
+ * | a streamed response does not begin | a proxy buffers it: asks for one that ends after its first frames |
  * | `send` | one request with the frames; the next one has those that come meanwhile |
  * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
  * | a node refuses a form | it has an earlier release: sends this request and all later ones as plain text |
@@ -50,7 +50,7 @@ onmessage = ({ data: [url, text, isForm, options, ms] }) => {
 
 /** @type {string | undefined} */
 let workerUrl;
-/** A proxy has held a response back: remembered for the life of the page. */
+/** A proxy has buffered a response: remembered for the life of the page. */
 let isBuffered = false;
 
 /**
@@ -211,11 +211,11 @@ export const createHttpSocket = (url) => {
   const receive = async (isPoll) => {
     const stream = !isBuffered && !isPoll;
     const { signal } = (receiving = new AbortController());
-    const onHeldBack = () => {
+    const onBuffered = () => {
       isBuffered = true;
       receiving.abort();
     };
-    const timer = stream ? startTimer(onHeldBack, lateMs) : undefined;
+    const timer = stream ? startTimer(onBuffered, lateMs) : undefined;
     let hasBegun = false;
     const onOwnLine = (/** @type {string} */ line) => {
       clearTimeout(timer);

@@ -22,7 +22,7 @@ import { deferred, ignore } from "../base/promises.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
 /** @import { AcquireOptions } from "../rtm-locks.js" */
 
-const IS_HARMLESS = /^(ask|get|sub|unsub|ping|renew)/;
+const IS_IDEMPOTENT = /^(ask|get|sub|unsub|ping|renew)/;
 /** Retried until the service has it, also after its promise has rejected: otherwise a lock that nobody wants stays held. */
 const MUST_ARRIVE = /^(release|cancel)/;
 /** Waits for its turn when the service throttles. A subscribe or a write to the storage does not: a later one could overtake it. */
@@ -230,7 +230,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     onNewSession(idOf = ({ id }) => id) {
       for (const request of all()) {
         const { op, sends, isAbandoned, mustArrive, fields } = request;
-        const mayRepeat = !sends || IS_HARMLESS.test(op) || fields.retry;
+        const mayRepeat = !sends || IS_IDEMPOTENT.test(op) || fields.retry;
         if (isAbandoned || mustArrive || !mayRepeat) abandon(request, "the session ended", true);
         else renumber(request, idOf(request));
       }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The handles of a client that want the same lock in the same mode share a hold: one claim, with one grant and one place in the queue. */
+/** The handles of a client that want the same lock in the same mode share one claim, with one grant and one place in the queue. */
 import { keyOf, modeOf } from "../base/lock-ref.js";
 import { blockerOf } from "../locks/lock-turns.js";
 /** @import { HandlePort } from "../api/handle-port.js" */
@@ -14,14 +14,14 @@ import { blockerOf } from "../locks/lock-turns.js";
  * @property {() => void} onChange
  * @property {(error: LockLostError) => void} onLoss
  * @property {(error: RtmError) => void} onRefusal
- * @property {(error?: RtmError) => void} onEnd the hold is over, and has no members any more
+ * @property {(error?: RtmError) => void} onEnd the claim is over, and has no members any more
  */
 
 /** @type {QueueEntry[]} */
 export const NO_WAITERS = [];
 
 /** @param {HandlePort} port @param {Member} first @param {() => void} onOver */
-function createHold(port, first, onOver) {
+function createSharedClaim(port, first, onOver) {
   const members = new Set([first]);
   /** @type {Set<Member>} */
   const arriving = new Set();
@@ -31,7 +31,7 @@ function createHold(port, first, onOver) {
     tell((member) => member.onChange());
   };
 
-  /** Where the members differ, the one that joined last decides. The hold waits if any of them does. @returns {ClaimOptions} */
+  /** Where the members differ, the one that joined last decides. The claim waits if any of them does. @returns {ClaimOptions} */
   const options = () => {
     const all = [...members].map((member) => member.options());
     const stated = all.flatMap((each) => Object.entries(each)).filter(([, value]) => value !== undefined);
@@ -95,7 +95,8 @@ function createHold(port, first, onOver) {
     },
 
     /** Whether another member may still have its last save to make. */
-    isHandingOn: (/** @type {Member} */ to) => arriving.has(to) || [...members].some((member) => member !== to && member.isLeaving()),
+    isAwaitingLastSave: (/** @type {Member} */ member) =>
+      arriving.has(member) || [...members].some((other) => other !== member && other.isLeaving()),
 
     /** The last member ends the claim. @param {Member} member @param {boolean} staysReserved */
     async leave(member, staysReserved) {
@@ -111,22 +112,22 @@ function createHold(port, first, onOver) {
   };
 }
 
-/** @typedef {ReturnType<typeof createHold>} Hold */
+/** @typedef {ReturnType<typeof createSharedClaim>} SharedClaim */
 
-/** By client, and by lock and mode. @type {WeakMap<HandlePort, Map<string, Hold>>} */
-const holdsOfClients = new WeakMap();
+/** By client, and by lock and mode. @type {WeakMap<HandlePort, Map<string, SharedClaim>>} */
+const claimsOfClients = new WeakMap();
 
-/** Joins the hold of a lock, or begins one. @param {HandlePort} port @param {Member} member */
-export function joinHold(port, member) {
-  const holds = holdsOfClients.get(port) ?? new Map();
-  const key = holdKeyOf(member.options());
-  /** @type {Hold | undefined} */
-  const known = holds.get(key);
+/** Joins the shared claim of a lock, or begins one. @param {HandlePort} port @param {Member} member */
+export function joinSharedClaim(port, member) {
+  const claims = claimsOfClients.get(port) ?? new Map();
+  const key = sharingKeyOf(member.options());
+  /** @type {SharedClaim | undefined} */
+  const known = claims.get(key);
   known?.add(member);
-  /** @type {Hold} */
-  const hold = known ?? createHold(port, member, () => holds.get(key) === hold && holds.delete(key));
-  holdsOfClients.set(port, holds.set(key, hold));
-  return hold;
+  /** @type {SharedClaim} */
+  const claim = known ?? createSharedClaim(port, member, () => claims.get(key) === claim && claims.delete(key));
+  claimsOfClients.set(port, claims.set(key, claim));
+  return claim;
 }
 
-export const holdKeyOf = (/** @type {ClaimOptions} */ options) => `${modeOf(options)} ${keyOf(options)}`;
+export const sharingKeyOf = (/** @type {ClaimOptions} */ options) => `${modeOf(options)} ${keyOf(options)}`;
