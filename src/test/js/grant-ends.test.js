@@ -187,8 +187,8 @@ test("smallJumpOfTheClock_delaysTheAbort_byNoMoreThanTheJump", loggedIn(async ({
 
 test("grantsAndFrames_doNotWalkTheOtherGrants", () => inWorld(async () => {
   const COUNT = 200;
-  const times = { heartbeatMs: () => 5000, roundTripMs: () => 0 };
-  const grants = createGrants({ ...times, askShard: async () => {}, isLeaving: () => false, acquires: () => [], onEnd: assert.fail });
+  const login = { heartbeatMs: () => 5000, roundTripMs: () => 0, isLoginPartial: () => false };
+  const grants = createGrants({ ...login, askShard: async () => {}, isLeaving: () => false, acquires: () => [], onEnd: assert.fail });
   const acquire = (lockName) => {
     const reply = { ...HELD, ...STATED, lockName, waitedMs: 0 };
     grants.check();

@@ -9,6 +9,7 @@
  * another's unsaved edits from abandoned ones.
  */
 import { keyOf } from "../base/lock-ref.js";
+import { tryTo } from "../base/storage.js";
 
 /** @typedef {{ json: string, editor?: string }} Entry a draft, or a part of that editor's backup */
 
@@ -17,13 +18,6 @@ let editors = 0;
 
 /** By client and key: the entries, as JSON, that the storage has refused. @type {WeakMap<object, Map<string, string>>} */
 const unstoredByClient = new WeakMap();
-
-/** Storage may be missing, full or forbidden. @template T @param {() => T} run */
-const tryTo = (run) => {
-  try {
-    return run();
-  } catch {}
-};
 
 const isDraft = (/** @type {Entry} */ { editor }) => !editor?.startsWith(PAGE);
 

@@ -74,12 +74,13 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @param {object} options
  * @param {() => number} options.heartbeatMs
  * @param {() => number} options.roundTripMs
+ * @param {() => boolean} options.isLoginPartial a shard was down at the latest login, so heartbeats say nothing about its locks
  * @param {(lock: GrantRef, earliest?: number) => Promise<unknown>} options.askShard
  * @param {(lock: GrantRef) => boolean} options.isLeaving
  * @param {() => import("../transport/requests.js").Request[]} options.acquires those without a reply
  * @param {OnEnd} options.onEnd
  */
-export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, acquires, onEnd }) {
+export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShard, isLeaving, acquires, onEnd }) {
   const ends = createGrantEnds(roundTripMs);
   /** @type {Map<string, Grant>} */
   const held = new Map();
@@ -90,8 +91,6 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
   /** Channels that were unsubscribed, or may have been, each with a moment by which that had happened. @type {Map<string, number>} */
   const unsubscribed = new Map();
   let latestProof = 0;
-  /** A shard was down at the latest login, so heartbeats say nothing about a lock that the login has not listed. */
-  let isPartial = false;
   /** All logins of this page have been partial, so the next one may list more locks of the previous page. */
   let mayInheritMore = false;
   let checkedJumpAt = -Infinity;
@@ -225,7 +224,7 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
   };
 
   /** The base of a grant whose acquire was sent at this moment. */
-  const baseOf = (/** @type {number} */ sentAt) => (isPartial ? sentAt : Math.max(sentAt, latestProof));
+  const baseOf = (/** @type {number} */ sentAt) => (isLoginPartial() ? sentAt : Math.max(sentAt, latestProof));
 
   /** The grant in a reply, new or the one that the owner has already. @param {Acquired} reply @param {number} sentAt @returns {Grant} */
   const grantOf = (reply, sentAt) => {
@@ -280,7 +279,6 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
       else unsubscribed.delete(channelKeyOf(channel));
     },
 
-    onLogin: (/** @type {boolean} */ partial) => void (isPartial = partial),
     onSessionEnd: () => unsubscribed.clear(),
 
     /**
@@ -352,16 +350,16 @@ export function createGrants({ heartbeatMs, roundTripMs, askShard, isLeaving, ac
     },
 
     /**
-     * The session is resumed, and has these locks. Shards that did not answer in time are missing, as are those that no longer know the
-     * session. A page before this one may have unsubscribed from any channel.
-     * @param {StatedGrant[]} locks
+     * The session is resumed, with the locks in `held`. Shards that did not answer in time are missing, as are those that no longer know
+     * the session. A page before this one may have unsubscribed from any channel.
+     * @param {Api.LoginReply} reply
      * @param {number} sentAt
      * @param {boolean} isNewPage
      */
-    onResume(locks, sentAt, isNewPage) {
+    onResume({ held: locks = [], partial }, sentAt, isNewPage) {
       if (isNewPage || mayInheritMore) {
         for (const key of locks.map(channelKeyOf)) unsubscribed.set(key, Math.max(now(), unsubscribed.get(key) ?? 0));
-        mayInheritMore = isPartial;
+        mayInheritMore = !!partial;
       }
       latestProof = sentAt;
       for (const grant of held.values()) grant.isDoubted = true;

@@ -76,8 +76,9 @@ export function createSession(options, emit) {
     subscriptions.onNewToken();
     tellAll(listeners.authorized);
   });
+  const isLoginPartial = () => !!loginReply?.partial;
   const prepareLogin = async () => void (await adopting, await token.prepare());
-  const connection = createConnection(options, { prepareLogin, loginFrame, onLogin, token, isUrgent, onMessage, onState });
+  const connection = createConnection(options, { prepareLogin, loginFrame, onLogin, token, isUrgent, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
   const name = options.isStandIn ? undefined : `rtm-locks:${[...urls].sort()}:${userId}`;
@@ -92,6 +93,7 @@ export function createSession(options, emit) {
   const grants = createGrants({
     heartbeatMs: () => loginReply?.heartbeatMs ?? 0,
     roundTripMs: requests.roundTripMs,
+    isLoginPartial,
     askShard: (lock, earliest) => proofs.askShard(lock, earliest),
     isLeaving: (lock) => claims.isHandingOver(lock),
     acquires: () => requests.all().filter(({ op }) => op === "acquireLock"),
@@ -138,7 +140,7 @@ export function createSession(options, emit) {
   /** A shard that was down at the login may have locks of which the client has not heard. @param {ChannelRef} channel */
   function hasLocksIn(channel) {
     const isAsked = (/** @type {Request} */ { op, fields }) => op.endsWith("Lock") && channelKeyOf(fields) === channelKeyOf(channel);
-    return !!loginReply?.partial || claims.machine.countIn(channel) > 0 || inherited.hasIn(channel) || requests.all().some(isAsked);
+    return isLoginPartial() || claims.machine.countIn(channel) > 0 || inherited.hasIn(channel) || requests.all().some(isAsked);
   }
 
   // Login
@@ -166,7 +168,6 @@ export function createSession(options, emit) {
     storedSession.keep(reply.resumeToken);
     lifecycle.listenLast();
     grants.check();
-    grants.onLogin(!!reply.partial);
     if (reply.resumed) onResumed(reply, sentAt);
     else if (loginReply) onNewSession();
     isBack = false;
@@ -180,9 +181,8 @@ export function createSession(options, emit) {
   /** @param {WireLoginReply} reply @param {number} sentAt */
   const onResumed = (reply, sentAt) => {
     const isNewPage = !loginReply || isBack;
-    const { held = [] } = reply;
-    held.forEach(ownTokens.add);
-    grants.onResume(held, sentAt, isNewPage);
+    reply.held?.forEach(ownTokens.add);
+    grants.onResume(reply, sentAt, isNewPage);
     if (isNewPage) inherited.inherit(reply, storedSession.isSamePage());
     else inherited.onResume(reply, (lock) => claims.machine.tokenOf(lock) === lock.fencingToken);
     if (isBack) requests.onNewSession(storedSession.nextId);

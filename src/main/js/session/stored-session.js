@@ -10,6 +10,7 @@
  * that a hot reload made again takes the slot of the one it replaces.
  */
 import { startTimer } from "../base/clock.js";
+import { tryTo } from "../base/storage.js";
 /** @import { Runtime } from "../base/internal.js" */
 
 /**
@@ -39,13 +40,6 @@ const SECOND_CLIENT = "rtm-locks: this page has created two clients";
 
 /** The clients of this page, by their slot. @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>} */
 const slots = new Map();
-
-/** Storage may be missing, full or forbidden: then a session lives as long as its page. @template T @param {() => T} run */
-const tryTo = (run) => {
-  try {
-    return run();
-  } catch {}
-};
 
 /** Whether nobody else has redeemed the ticket. */
 const redeem = (/** @type {string} */ ticket) => {

@@ -71,6 +71,7 @@ let SubstituteSocket;
  * @property {(reply: WireLoginReply, sentAt: number) => void} onLogin
  * @property {{ discard: () => boolean, isFresh: () => boolean }} token after a fresh one, another one would hardly be better at once
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
+ * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
  * @property {(message: Json) => void} onMessage every later frame
  * @property {(current: State, previous: State, reason: string, cause?: Cause) => void} onState
  *
@@ -92,7 +93,6 @@ export function createConnection(options, hooks) {
   let timer;
   let isLoggedIn = false;
   let loggedInAt = 0;
-  let isLoginPartial = false;
   /** It lets the clients that are in a hurry go first. */
   let isYielding = false;
   let offlineAfterMs = Infinity;
@@ -154,7 +154,7 @@ export function createConnection(options, hooks) {
     failingSince = Math.min(failingSince, now());
     const hasLostNode = isLoggedIn && code === BROKEN && since(loggedInAt) > STEADY_MS;
     const yields = hasLostNode && !hooks.isUrgent();
-    const isShardBack = isLoggedIn && code === OVERLOADED && isLoginPartial;
+    const isShardBack = isLoggedIn && code === OVERLOADED && hooks.isLoginPartial();
     const delayMs = yields ? yieldMs * (1 + Math.random()) / 2 : hasLostNode || isShardBack ? 0 : retryMs(code);
     attempts++;
     if (!isShardBack) urlIndex = isLoggedIn ? otherUrlIndex() : (urlIndex + 1) % urls.length;
@@ -268,7 +268,6 @@ export function createConnection(options, hooks) {
   const onLoginReply = (/** @type {Json} */ reply, /** @type {number} */ sentAt, /** @type {string} */ url) => {
     if (reply.errorCode) return onLoginRefused(new RtmError(reply));
     offlineAfterMs = reply.offlineAfterMs;
-    isLoginPartial = !!reply.partial;
     latestUrl = url;
     loggedInAt = now();
     listenForSilence();
