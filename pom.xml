@@ -31,7 +31,6 @@
     <spring6.integration.version>6.5.10</spring6.integration.version>
     <shedlock.version>7.10.1</shedlock.version>
     <playwright.version>1.62.0</playwright.version>
-    <commonmark.version>0.24.0</commonmark.version>
     <react.version>19.3.0</react.version>
     <jmh.version>1.37</jmh.version>
     <surefire.version>3.6.0</surefire.version>
@@ -156,22 +155,6 @@
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
       <version>2.6</version>
-    </dependency>
-    <!-- Renders the manual that a node serves. -->
-    <dependency>
-      <groupId>org.commonmark</groupId>
-      <artifactId>commonmark</artifactId>
-      <version>${commonmark.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.commonmark</groupId>
-      <artifactId>commonmark-ext-gfm-tables</artifactId>
-      <version>${commonmark.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.commonmark</groupId>
-      <artifactId>commonmark-ext-heading-anchor</artifactId>
-      <version>${commonmark.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -403,13 +386,6 @@
         <targetPath>web-demo</targetPath>
       </resource>
       <resource>
-        <directory>src/docs</directory>
-        <targetPath>web-demo/manual</targetPath>
-        <includes>
-          <include>**/*.md</include>
-        </includes>
-      </resource>
-      <resource>
         <directory>conf</directory>
         <targetPath>conf</targetPath>
         <includes>
@@ -460,7 +436,7 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
-        <!-- Node.js and esbuild come from Maven Central, so the build needs only a JDK and Maven. -->
+        <!-- Node.js, esbuild and the libraries of src/manual come from Maven Central, so the build needs only a JDK and Maven. -->
         <dependencies>
           <dependency>
             <groupId>com.microsoft.playwright</groupId>
@@ -484,14 +460,29 @@
               </exclusion>
             </exclusions>
           </dependency>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>marked</artifactId>
+            <version>18.1.3</version>
+          </dependency>
+          <dependency>
+            <groupId>org.webjars</groupId>
+            <artifactId>highlightjs</artifactId>
+            <version>11.11.1</version>
+          </dependency>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>lunr</artifactId>
+            <version>2.3.9</version>
+          </dependency>
         </dependencies>
         <executions>
           <execution>
-            <id>sdk</id>
+            <id>sdk-and-manual</id>
             <phase>generate-resources</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <target><ant antfile="src/build/tasks.xml" target="sdk" inheritRefs="true"/></target>
+              <target><ant antfile="src/build/tasks.xml" inheritRefs="true"><target name="sdk"/><target name="manual"/></ant></target>
             </configuration>
           </execution>
           <execution>

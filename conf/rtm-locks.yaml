@@ -73,6 +73,7 @@ http:
 
 # The port for health checks and metrics, which need no authentication, and for administration at /admin. Do not expose it to clients.
 management:
+  # The address to listen on, or 0.0.0.0 for all addresses of this machine.
   host: 127.0.0.1
   # 0 picks a free port.
   port: 9080

@@ -35,6 +35,27 @@
     </tar>
   </target>
 
+  <!-- Puts the manual among the resources of the jar, as web pages with their script and their search index. -->
+  <target name="manual" depends="tools">
+    <delete dir="src/manual/node_modules"/>
+    <unzip dest="src/manual/node_modules">
+      <restrict><path refid="maven.plugin.classpath"/><name regex="org.webjars"/></restrict>
+      <patternset includes="**/highlight.min.js,**/lunr/*/lunr.js,**/marked/*/lib/,**/package.json"/>
+      <firstmatchmapper>
+        <regexpmapper from="/highlight.min.js$" to="highlight.js/index.js"/>
+        <regexpmapper from="/webjars/([^/]+)/[^/]+/(.*)" to="\1/\2"/>
+      </firstmatchmapper>
+    </unzip>
+    <property name="manual" location="${project.build.outputDirectory}/web-demo/manual"/>
+    <delete dir="${manual}"/>
+    <exec executable="${node}" failonerror="true"><arg value="src/manual/build.js"/><arg file="${manual}"/></exec>
+    <exec executable="${node}" failonerror="true">
+      <arg value="target/node/node_modules/esbuild/bin/esbuild"/>
+      <arg line="src/manual/page.js --bundle --splitting --minify --format=esm --target=es2022 --log-level=warning"/>
+      <arg value="--outdir=${manual}"/>
+    </exec>
+  </target>
+
   <target name="before-jars">
     <!-- A running node keeps reading a jar that was deleted, but would break if the jar were overwritten. -->
     <delete><fileset dir="target" includes="*.jar"/></delete>

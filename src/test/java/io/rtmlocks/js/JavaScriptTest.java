@@ -14,10 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The SDK's own tests pass in Node, and its JSDoc types hold. */
+/** The JavaScript tests pass in Node, and the JSDoc types of the SDK and of the manual's build hold. */
 class JavaScriptTest {
     private static final Path SDK = Path.of("src/main/js");
     private static final Path SDK_TESTS = Path.of("src/test/js");
+    private static final Path MANUAL = Path.of("src/manual");
     private static final Path TYPESCRIPT_OPTIONS = SDK.resolve("tsconfig.json");
     private static final Path TYPESCRIPT = Path.of("target/typescript");
 
@@ -53,6 +54,14 @@ class JavaScriptTest {
 
         NodeRuntime.Outcome outcome =
                 TypeScriptCompiler.unpackedInto(TYPESCRIPT).check(TYPESCRIPT_OPTIONS, sources);
+
+        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+    }
+
+    @Test
+    void typesOfTheManualsBuild_areValid() throws Exception {
+        NodeRuntime.Outcome outcome = TypeScriptCompiler.unpackedInto(TYPESCRIPT)
+                .check(MANUAL.resolve("tsconfig.json"), filesUnder(MANUAL, ".js", ".d.ts"));
 
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
     }

@@ -38,7 +38,6 @@ public final class StaticFiles {
             "default-src 'self'; connect-src 'self' ws: wss: http: https:; frame-ancestors 'none'";
 
     private static final String DEMO_ROOT = "/web-demo";
-    private static final String MANUAL_ROOT = DEMO_ROOT + "/manual/";
 
     /** A new release reaches browsers after that many seconds; until then, a reload does not wait for the SDK. */
     private static final String SDK_CACHE_CONTROL = "max-age=300, stale-while-revalidate=86400";
@@ -62,9 +61,11 @@ public final class StaticFiles {
             Map.entry("ts", "text/plain; charset=utf-8"),
             Map.entry("jsx", "text/plain; charset=utf-8"),
             Map.entry("vue", "text/plain; charset=utf-8"),
+            Map.entry("txt", "text/plain; charset=utf-8"),
             Map.entry("json", "application/json"),
             Map.entry("map", "application/json"),
             Map.entry("tgz", "application/gzip"),
+            Map.entry("png", "image/png"),
             Map.entry("svg", "image/svg+xml"));
 
     private final Vertx vertx;
@@ -187,14 +188,8 @@ public final class StaticFiles {
         if (module != null) {
             return read(module.path()).map(script -> Buffer.buffer(module.wrap(script.toString())));
         }
-        if (name.endsWith(".md")) {
-            return name.startsWith(MANUAL_ROOT)
-                    ? readResource(name)
-                            .map(text -> ManualPage.render(name.substring(MANUAL_ROOT.length()), text.toString()))
-                            .map(Buffer::buffer)
-                    : Optional.empty();
-        }
-        return readResource(name);
+        // A page of the manual keeps the name of its Markdown source, so that links are the same as in the repository.
+        return readResource(name.endsWith(".md") ? name + ".html" : name);
     }
 
     private static Optional<Buffer> readResource(String name) throws IOException {

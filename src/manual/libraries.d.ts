@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What this folder uses of the libraries that come without types. */
+
+declare module "highlight.js" {
+  export function getLanguage(name: string): object | undefined;
+  export function highlight(code: string, options: { language: string }): { value: string };
+}
+
+declare module "lunr" {
+  export class Token {
+    constructor(text: string);
+  }
+  export function stemmer(token: Token): Token;
+  export function stopWordFilter(token: Token): Token | undefined;
+  export class Builder {
+    field(name: string, options: { boost: number }): void;
+    add(document: { id: number }): void;
+    build(): Index;
+  }
+  interface Query {
+    term(term: string, options: { boost?: number; editDistance?: number }): void;
+  }
+  export class Index {
+    static load(stored: object): Index;
+    invertedIndex: Record<string, object>;
+    query(build: (query: Query) => void): { ref: string; score: number; matchData: { metadata: Record<string, object> } }[];
+    toJSON(): object;
+  }
+}
+
+declare module "node:fs" {
+  export function mkdirSync(path: string, options: { recursive: true }): void;
+  export function readdirSync(path: string, options: { recursive: true }): string[];
+  export function readFileSync(path: string): Uint8Array;
+  export function readFileSync(path: string, encoding: "utf8"): string;
+  export function statSync(path: string, options: { throwIfNoEntry: false }): { isFile(): boolean } | undefined;
+  export function writeFileSync(path: string, content: string | Uint8Array): void;
+}
+
+declare module "node:path" {
+  export function dirname(path: string): string;
+  export function join(...paths: string[]): string;
+  export const posix: { dirname: typeof dirname; join: typeof join; relative(from: string, to: string): string };
+}
+
+declare module "node:process" {
+  export const argv: string[];
+}
+
+declare module "node:url" {
+  export function fileURLToPath(url: URL): string;
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Turns Markdown into HTML with highlighted code, and splits it into sections for the sidebar and the search. */
+import highlighter from "highlight.js";
+import { Marked, Renderer } from "marked";
+
+/**
+ * A heading with the text that follows it.
+ * @typedef {object} Section
+ * @property {number} depth 1 for the title of the page
+ * @property {string} id
+ * @property {string} heading
+ * @property {string} text one line for each paragraph, list item, table row or line of code
+ *
+ * @typedef {object} RenderOptions
+ * @property {(href: string) => string | undefined} resolve the address of a link's target on a node; none if a node does not have it
+ * @property {(heading: string) => string} [idOf]
+ */
+
+/** The nearest language that the highlighter knows. @type {Record<string, string>} */
+const SIMILAR_LANGUAGES = { nginx: "sh", svelte: "html", vue: "html" };
+
+/** @type {Record<string, string>} */
+const ENTITIES = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&#39;" };
+/** @type {Record<string, string>} */
+const CHARACTERS = { ...Object.fromEntries(Object.entries(ENTITIES).map(([character, entity]) => [entity, character])), "&#x27;": "'" };
+
+export const escapeHtml = (/** @type {string} */ text) => text.replace(/[&<>"']/g, (character) => ENTITIES[character]);
+
+/** @param {string} html */
+const textOf = (html) =>
+  html
+    .replace(/<\/t[dh]>\n/g, " ")
+    .replace(/<img [^>]*alt="([^"]*)"[^>]*>|<[^>]*>/g, "$1")
+    .replace(/&[#\w]+;/g, (entity) => CHARACTERS[entity] ?? entity)
+    .replace(/\s*\n\s*/g, "\n")
+    .trim();
+
+/** The anchor that repository browsers give a heading. @param {string} heading */
+const slugOf = (heading) => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-");
+
+/** @param {string} code @param {string} name of the language */
+function highlight(code, name) {
+  const language = SIMILAR_LANGUAGES[name] ?? name;
+  return highlighter.getLanguage(language) ? highlighter.highlight(code, { language }).value : escapeHtml(code);
+}
+
+/** Code and tables may scroll sideways, so they must be reachable by keyboard. @param {RenderOptions["resolve"]} resolve */
+const createMarked = (resolve) =>
+  new Marked({
+    renderer: {
+      code: ({ text, lang = "" }) => `<pre tabindex="0"><code>${highlight(text, lang)}</code></pre>\n`,
+      html: ({ text }) => escapeHtml(text.replace(/<!--[^]*?-->/g, "")),
+      image: ({ href, text }) => `<img src="${escapeHtml(resolve(href) ?? href)}" alt="${escapeHtml(text.replaceAll("\n", " "))}">`,
+      link({ href, tokens }) {
+        const [target, label] = [resolve(href), this.parser.parseInline(tokens)];
+        return target === undefined ? label : `<a href="${escapeHtml(target)}">${label}</a>`;
+      },
+      table(token) {
+        return Renderer.prototype.table.call(this, token).replace("<table>", '<table tabindex="0">');
+      },
+      text(token) {
+        // Marked would pass on the text after a tag such as `<script>` unescaped.
+        return Renderer.prototype.text.call(this, token.type === "text" ? { ...token, escaped: false } : token).replaceAll("\n", " ");
+      },
+    },
+  });
+
+/**
+ * Markup in the Markdown is shown as text, and comments are dropped.
+ * @param {string} markdown
+ * @param {RenderOptions} options
+ * @returns {{ html: string, sections: Section[] }}
+ */
+export function render(markdown, { resolve, idOf = slugOf }) {
+  const marked = createMarked(resolve);
+  /** @type {Section[]} */
+  const sections = [];
+  /** How often each anchor has been used. @type {Map<string, number>} */
+  const uses = new Map();
+
+  /** @param {number} depth @param {string} html */
+  function beginSection(depth, html) {
+    const heading = textOf(html);
+    const anchor = idOf(heading);
+    const earlier = uses.get(anchor) ?? 0;
+    uses.set(anchor, earlier + 1);
+    const id = earlier ? `${anchor}-${earlier}` : anchor;
+    sections.push({ depth, id, heading, text: "" });
+    const permalink = depth > 1 ? `<a class="permalink" href="#${id}" aria-label="Link to this section"></a>` : "";
+    return `<h${depth} id="${id}">${html}${permalink}</h${depth}>\n`;
+  }
+
+  const blocks = marked.lexer(markdown).map((token) => {
+    if (token.type === "heading") return beginSection(token.depth, marked.parseInline(token.text, { async: false }));
+    const html = marked.parser([token]);
+    const [section, text] = [sections.at(-1), textOf(html)];
+    if (section && text) section.text += `${text}\n`;
+    return html;
+  });
+  return { html: blocks.join(""), sections };
+}
+
+/**
+ * The links in the lists of a page, each with the `##` heading above it and the text of its list item.
+ * @param {string} markdown
+ */
+export function listedLinksIn(markdown) {
+  const marked = new Marked();
+  const plain = (/** @type {string} */ text) => textOf(marked.parseInline(text, { async: false }));
+  /** @type {{ href: string, label: string, group: string, summary: string }[]} */
+  const links = [];
+  let [group, summary] = ["", ""];
+  for (const block of marked.lexer(markdown)) {
+    if (block.type === "heading" && block.depth === 2) group = plain(block.text);
+    if (block.type !== "list") continue;
+    marked.walkTokens([block], (token) => {
+      if (token.type === "list_item") summary = plain(token.text);
+      if (token.type === "link") links.push({ href: token.href, label: plain(token.text), group, summary });
+    });
+  }
+  return links;
+}

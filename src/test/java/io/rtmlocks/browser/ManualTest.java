@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Browser.NewContextOptions;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.rtmlocks.Tags;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The search and the sidebar of the manual that a node serves. */
+@Tag(Tags.BROWSER)
+class ManualTest {
+
+    @Test
+    void search_worksByKeyboard_andShowsTheQueryAsText() throws IOException {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = pages.openPage(
+                    pages.newWindow(new NewContextOptions().setViewportSize(1280, 800)), "/manual/tutorial.md");
+            Locator results = page.locator("#results");
+            assertThat(page.locator("#contents [aria-current=page]")).isVisible();
+
+            page.keyboard().press("/");
+            page.keyboard().insertText("<qqq>");
+            assertThat(results).hasText("Nothing found for “<qqq>”.");
+            page.keyboard().press("Escape");
+            assertThat(results).isHidden();
+
+            page.locator("#query").fill("how do I back up a node");
+            assertThat(results.locator("mark").first()).isVisible();
+            page.keyboard().press("ArrowDown");
+            assertThat(results.locator("a").first()).isFocused();
+            assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
+            page.keyboard().press("Enter");
+            assertThat(page).hasURL(Pattern.compile("/manual/operating/backup.md"));
+        }
+    }
+
+    @Test
+    void phone_showsDiagramsInFull_andTheSidebarOnRequest() throws IOException {
+        try (DemoPages pages = new DemoPages()) {
+            NewContextOptions phone =
+                    new NewContextOptions().setViewportSize(375, 667).setColorScheme(ColorScheme.DARK);
+            Page page = pages.openPage(pages.newWindow(phone), "/manual/concepts/overview.md");
+            Locator sidebar = page.locator("#contents");
+            assertThat(page.locator("main img").first()).not().hasJSProperty("naturalWidth", 0);
+            assertThat(page.locator("html")).hasJSProperty("scrollWidth", 375);
+            assertThat(sidebar).isHidden();
+
+            page.locator("#menu").click();
+            assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
+            sidebar.locator("a.heading").last().click();
+
+            assertThat(sidebar).isHidden();
+            assertThat(page.locator("main h2").last()).isInViewport();
+        }
+    }
+}
