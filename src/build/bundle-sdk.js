@@ -30,9 +30,7 @@ const CORE_ENTRY = `
  */
 const SEPARATE = {
   "./no-websocket.js": "./no-websocket.min.mjs",
-  "./handle.js": "./handle.min.js",
   "../handle.js": "./handle.min.js",
-  "./rtm-locks.js": "./rtm-locks.min.js",
   "../rtm-locks.js": "./rtm-locks.min.js",
 };
 
