@@ -1,3 +1,4 @@
+# The parts that are marked as generated come from RequestFields.java. src/docs/internals/add-a-field.md says how to change them.
 # The protocol between clients and rtm-locks. A test runs every scenario in `x-scenarios` against a real node. Each example in this file
 # is either sent to the node or compared with what the node sends, so the examples match the actual behaviour.
 asyncapi: 3.0.0
@@ -304,15 +305,24 @@ components:
     # --- over HTTP
     HttpRequestLine:
       type: object
+      # generated from RequestFields: envelope
       properties:
-        connectionId: {type: string, maxLength: 256, description: Omitted in the request that opens a connection.}
-        received: {type: integer, minimum: 0,
-          description: The number of frames that the client has received. The response continues with the next frame.}
-        sent: {type: integer, minimum: 0, default: 0, description: The number of frames that the client sent in earlier requests.}
-        stream: {type: boolean, default: false, description: Whether the response stays open after its first frames.}
-        timeoutMs: {type: integer, minimum: 1, maximum: 25000, default: 25000, description: The response ends after this time at the latest.}
-        pong: {type: boolean, default: false, description: The request counts as a pong and as nothing else.}
-        close: {type: integer, minimum: 1000, maximum: 4999, description: Closes the connection with this code.}
+        connectionId: {type: string, maxLength: 256,
+          description: "The secret id of the connection, taken from the first response. A request without it opens a new connection."}
+        sent: {type: integer, minimum: 0, maximum: 9007199254740991, default: 0,
+          description: "The number of frames that the client sent on this connection before those in this request."}
+        received: {type: integer, minimum: 0, maximum: 9007199254740991,
+          description: "The number of frames that the client has received on this connection. The response continues with the next frame.
+          Without this field the response is empty, and is sent once the service has read the frames of the request."}
+        stream: {type: boolean, default: false,
+          description: "If false, the response ends after the first frames. If true, it stays open for more."}
+        timeoutMs: {type: integer, minimum: 1, maximum: 25000, default: 25000,
+          description: "The time after which the response ends at the latest."}
+        pong: {type: boolean, default: false,
+          description: "If true, the request counts as a WebSocket pong and as nothing else. The response is empty."}
+        close: {type: integer, minimum: 1000, maximum: 4999,
+          description: "The connection is closed with this code after the frames of this request."}
+      # end of generated part
     HttpResponseLine:
       type: object
       required: [connectionId]
@@ -337,10 +347,6 @@ components:
       type: string
       maxLength: 256
       description: A user id, or an empty string if there is no such user.
-    ChannelTypeAsked:
-      enum: [1, 2, MESSAGE, STREAM]
-      default: 1
-      description: "1 is MESSAGE and 2 is STREAM. Two channels with the same name and different types are different channels."
     ChannelType:
       enum: [MESSAGE, STREAM]
     RequestId:
@@ -348,12 +354,6 @@ components:
       minimum: 1
       maximum: 9007199254740991
       description: Chosen by the client, and unique within the session. Use a counter.
-    LockNames:
-      type: array
-      minItems: 1
-      maxItems: 100
-      uniqueItems: true
-      items: {$ref: "#/components/schemas/Name"}
     Success:
       const: 0
     UtcMillis:
@@ -364,10 +364,6 @@ components:
       type: integer
       minimum: 1
       description: The number of seconds for which the lock stays with an owner that has gone offline. It does not limit an online owner.
-    TtlAsked:
-      type: integer
-      default: 10
-      description: In seconds. The service clamps it to its configured range, which is 10 to 300 by default.
     FencingToken:
       type: integer
       minimum: 1
@@ -388,36 +384,14 @@ components:
     Revision:
       type: integer
       minimum: 0
-    RevisionAsked:
-      type: integer
-      minimum: -1
-      maximum: 9007199254740991
-      default: -1
-      description: The expected revision. -1 disables the check, and 0 requires that nothing is stored yet.
-    LoginToken:
-      type: string
-      description: A JSON Web Token. Only the size of a frame limits its length.
-    Token:
-      type: string
-      maxLength: 8192
 
     Mode:
-      enum: [exclusive, shared]
-      default: exclusive
-      description: Whether the session owns the lock alone, or shares it with other sessions that ask for the shared mode.
-    ModeStated:
       enum: [exclusive, shared]
       description: The mode of the grant.
     EndsIn:
       type: integer
       minimum: 1
       description: Milliseconds until the latest end of the grant, set by a maximum hold time or a take-over. Omitted if there is none.
-    AcquireId:
-      type: integer
-      minimum: 1
-      maximum: 9007199254740991
-      description: >-
-        The `id` of an acquireLock. The request does not affect a grant or wait that resulted from an acquireLock with a higher `id`.
 
     # --- parts of messages
     Holder:
@@ -529,7 +503,7 @@ components:
         keptMs: {type: integer, minimum: 1, description: "How much longer the lock stays taken, whatever happens to the session."}
         previousToken: {$ref: "#/components/schemas/PreviousToken"}
         renewable: {$ref: "#/components/schemas/NotRenewable"}
-        mode: {$ref: "#/components/schemas/ModeStated"}
+        mode: {$ref: "#/components/schemas/Mode"}
         endsInMs: {$ref: "#/components/schemas/EndsIn"}
     Grant:
       type: object
@@ -548,7 +522,7 @@ components:
         lockName: {$ref: "#/components/schemas/Name"}
         requestId: {$ref: "#/components/schemas/RequestId"}
         position: {type: integer, minimum: 1, description: Position 1 is next.}
-        mode: {$ref: "#/components/schemas/ModeStated"}
+        mode: {$ref: "#/components/schemas/Mode"}
         endsInMs: {type: integer, minimum: 1, description: The remainder of the wait's `timeoutMs`.}
         takeOver: {const: true, description: Present if a take-over has moved the wait ahead of other waiters.}
     Item:
@@ -574,19 +548,25 @@ components:
       minLength: 1
       maxLength: 32
       pattern: '^[ -~]*$'
-    Write:
+    Change:
       type: object
+      # generated from RequestFields: setChannelMetadata.data
       required: [key, value]
       properties:
-        key: {$ref: "#/components/schemas/Key"}
-        value: {type: string}
-        revision: {$ref: "#/components/schemas/RevisionAsked"}
-    Removal:
+        key: {allOf: [{$ref: "#/components/schemas/Key"}], description: "The key, which consists of 1 to 32 printable ASCII characters."}
+        value: {type: string, description: "Any string."}
+        revision: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1,
+          description: "The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is checked."}
+      # end of generated part
+    RemovedKey:
       type: object
+      # generated from RequestFields: removeChannelMetadata.data
       required: [key]
       properties:
-        key: {$ref: "#/components/schemas/Key"}
-        revision: {$ref: "#/components/schemas/RevisionAsked"}
+        key: {allOf: [{$ref: "#/components/schemas/Key"}], description: "The key, which consists of 1 to 32 printable ASCII characters."}
+        revision: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1,
+          description: "The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is checked."}
+      # end of generated part
     Detail:
       type: object
       description: Details of the failure for programs. Fields that do not apply are omitted.
@@ -611,21 +591,25 @@ components:
         `resumeToken` is not an error, and starts a new session. Without a login within 10 s, the connection is closed with 4408.
       payload:
         type: object
+        # generated from RequestFields: login
         required: [id, op, userId]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: login}
-          userId: {$ref: "#/components/schemas/Name"}
-          token: {$ref: "#/components/schemas/LoginToken"}
-          resumeToken: {$ref: "#/components/schemas/Token"}
+          userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The user."}
+          token: {type: string, description: "A login token, if the service requires one. Only the size of a frame limits its length."}
+          resumeToken: {type: string, maxLength: 8192, description: "Resumes a session of this `userId`."}
+          attempt: {type: integer, minimum: 1, maximum: 1000,
+            description: "Numbers the logins that use the same `resumeToken`. A login that arrives after a later attempt is refused."}
           reloadMs: {type: integer, minimum: 0, maximum: 60000,
             description: "How long this client's page needs to come back after it has left. Its locks wait that long, but at most 30 s."}
-          attempt: {type: integer, minimum: 1, maximum: 1000,
-            description: Numbers the logins that use this resumeToken. A login that arrives after a later attempt is refused.}
           announcesLeave: {type: boolean, default: false,
-            description: The client leaves only with logout or close code 4001. A close with 1000 or 1001 then releases nothing.}
-          withHeld: {type: boolean, default: false, description: Whether heartbeats list the session's grants.}
-          urgent: {type: boolean, default: false, description: A busy node resumes such a session first. For owners and waiters.}
+            description: "If true, the client leaves only with `logout` or close code 4001, and the close codes 1000 and 1001 do not release
+            locks."}
+          withHeld: {type: boolean, default: false, description: "If true, heartbeats list the session's grants."}
+          urgent: {type: boolean, default: false,
+            description: "Set it when you resume a session that owns locks or waits for some: a busy node resumes those first."}
+        # end of generated part
       examples:
         - name: login
           summary: A new session.
@@ -688,10 +672,12 @@ components:
       summary: "Ends the session: its locks are released, its waits end, and the connection is closed with 1000."
       payload:
         type: object
+        # generated from RequestFields: logout
         required: [id, op]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: logout}
+        # end of generated part
       examples:
         - name: logout
           payload: {id: 99, op: logout}
@@ -700,11 +686,13 @@ components:
       description: If the token is refused, the previous one stays in force.
       payload:
         type: object
+        # generated from RequestFields: renewToken
         required: [id, op]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: renewToken}
-          token: {$ref: "#/components/schemas/LoginToken"}
+          token: {type: string, description: "A login token, if the service requires one. Only the size of a frame limits its length."}
+        # end of generated part
       examples:
         - name: renewToken
           payload: {id: 5, op: renewToken, token: alice.for-another-minute}
@@ -712,10 +700,12 @@ components:
       summary: Asks for an immediate reply.
       payload:
         type: object
+        # generated from RequestFields: ping
         required: [id, op]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: ping}
+        # end of generated part
       examples:
         - name: ping
           payload: {id: 3, op: ping}
@@ -742,12 +732,14 @@ components:
       summary: The answer to a heartbeat, which the client must send immediately. It has no id and gets no reply.
       payload:
         type: object
+        # generated from RequestFields: heartbeat
         required: [op, n]
         properties:
           op: {const: heartbeat}
-          n: {type: integer, minimum: 0}
           visible: {type: boolean, default: false,
             description: "Whether the user can see the page. If so, pongs alone keep the session online for 5 minutes."}
+          n: {type: integer, minimum: 0, maximum: 9007199254740991, description: "The number of the heartbeat that the client answers."}
+        # end of generated part
       examples:
         - name: heartbeatAnswer
           payload: {op: heartbeat, n: 1}
@@ -759,17 +751,20 @@ components:
       description: The reply comes first, followed by a snapshot for each requested kind of event. Subscriptions end with the connection.
       payload:
         type: object
+        # generated from RequestFields: subscribe
         required: [id, op, channel]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: subscribe}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          withLock: {type: boolean, default: true}
-          withStorage: {type: boolean, default: false}
-          withQueue: {type: boolean, default: false, description: "Whether to send lockQueue events, which list the waiters."}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          withLock: {type: boolean, default: true, description: "Whether to receive lock events."}
+          withStorage: {type: boolean, default: false, description: "Whether to receive storage events."}
+          withQueue: {type: boolean, default: false, description: "Whether to receive `QUEUE` events, which list the waiters."}
           compact: {type: boolean, default: false,
-            description: "Whether a large channel may send the frames in the schemas PackedSnapshot and Batch instead of ordinary ones."}
+            description: "Whether a large channel may send packed snapshots and batches instead of ordinary frames."}
+        # end of generated part
       examples:
         - name: subscribe
           summary: Only lock events.
@@ -800,12 +795,15 @@ components:
         again.
       payload:
         type: object
+        # generated from RequestFields: unsubscribe
         required: [id, op, channel]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: unsubscribe}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+        # end of generated part
       examples:
         - name: unsubscribe
           payload: {id: 7, op: unsubscribe, channel: room}
@@ -827,19 +825,28 @@ components:
       summary: Creates a lock, or changes its settings.
       payload:
         type: object
+        # generated from RequestFields: setLock
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: setLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          ttl: {$ref: "#/components/schemas/TtlAsked"}
-          ifExists: {enum: [error, keep, update], default: error, description: "`update` changes an existing lock."}
-          maxHoldSeconds: {type: integer, minimum: 0, maximum: 31536000, default: 0, description: The maximum hold time; 0 means no limit.}
-          renewable: {type: boolean, default: true, description: Whether an owner can restart the maximum hold time.}
-          maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0,
-            description: How many sessions may share the lock; 0 means no limit.}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          ttl: {type: integer,
+            description: "The seconds for which an owner that goes offline keeps the lock. The service clamps them to the range from
+            `ttlMinSeconds` to `ttlMaxSeconds`. With the default settings that is 10 to 300, and a new lock has 10."}
+          ifExists: {type: string, enum: [error, keep, update], default: "error",
+            description: "What to do if the lock exists: `\"error\"` fails with -14004, `\"keep\"` leaves the lock as it is, and
+            `\"update\"` changes the settings that the request contains."}
+          maxHoldSeconds: {type: integer, minimum: 0, maximum: 31536000,
+            description: "The maximum hold time. 0 means no limit, which is the default for a new lock."}
+          maxHolders: {type: integer, minimum: 0, maximum: 1000000,
+            description: "How many sessions may share the lock. 0 means no limit, which is the default for a new lock."}
+          renewable: {type: boolean,
+            description: "If false, the maximum hold time is a deadline that no owner can restart. A new lock is renewable by default."}
+        # end of generated part
       examples:
         - name: setLock
           payload: {id: 3, op: setLock, channel: room, channelType: 1, lockName: seat-12, ttl: 30}
@@ -874,38 +881,54 @@ components:
         owner succeeds immediately with the same fencing token.
       payload:
         type: object
+        # generated from RequestFields: acquireLock single
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: acquireLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          retry: {type: boolean, default: false, description: Whether to wait in the queue while the lock is busy.}
-          timeoutMs: {type: integer, minimum: 1, maximum: 3600000, description: The maximum time to wait.}
-          withPosition: {type: boolean, default: false, description: Whether to send WAITING events.}
-          withWaiters: {type: boolean, default: false, description: Whether to tell the owner who is waiting.}
-          create: {type: boolean, default: false,
-            description: Creates the lock if it is missing. Such a lock is removed after it has been unused for `rememberedMs`.}
-          ttl: {$ref: "#/components/schemas/TtlAsked"}
-          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: The maximum hold time of this grant.}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          mode: {type: string, enum: [exclusive, shared], default: "exclusive",
+            description: "Whether to own the lock alone, or to share it with others who ask for the shared mode. An owner that asks for the
+            other mode is refused with -14007."}
+          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: "The maximum hold time of this grant."}
+          withWaiters: {type: boolean, default: false,
+            description: "If true, the owner gets `LOCK_WANTED` events, which say who is waiting."}
           keepSeconds: {type: integer, minimum: 1, maximum: 86400,
             description: "The lock belongs to the user for this long, whatever happens to the session."}
           minHoldSeconds: {type: integer, minimum: 1, maximum: 86400,
-            description: "The lock stays unavailable for this long, even if it is released."}
-          note: {$ref: "#/components/schemas/Note"}
-          renew: {type: boolean, default: true, description: Whether a request of the owner restarts the times of its grant.}
+            description: "The lock stays unavailable for this long, even if it is released. This suits a job that only one of several
+            machines should run."}
+          note: {type: string, maxLength: 200,
+            description: "A note for everybody who can see the lock. To change it, acquire the lock again."}
+          renew: {type: boolean, default: true,
+            description: "If false, a request from the owner restarts neither the maximum hold time nor the period for which the lock is
+            kept."}
+          retry: {type: boolean, default: false,
+            description: "If true, the request waits in the queue while the lock is busy. Otherwise it fails immediately with -14007."}
+          timeoutMs: {type: integer, minimum: 1, maximum: 3600000,
+            description: "How long a request with `retry` waits. By default there is no limit."}
+          withPosition: {type: boolean, default: false, description: "If true, the waiter gets `WAITING` events."}
+          create: {type: boolean, default: false,
+            description: "If true, a missing lock is created first. Such a lock is removed a few minutes after its last use, unless
+            `setLock` makes it permanent."}
+          ttl: {type: integer, description: "The ttl in seconds, if this request creates the lock."}
           maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0,
-            description: How many sessions may share a lock that this request creates; 0 means no limit.}
-          mode: {$ref: "#/components/schemas/Mode"}
+            description: "How many sessions may share the lock, if this request creates it. 0 means no limit."}
           takeOver:
             type: object
-            description: Takes the lock from its owner, ahead of all waiters. It cannot be combined with the mode `shared`.
+            description: "Takes the lock from its owner, ahead of all waiters. It cannot be combined with `lockNames` or the shared mode."
             properties:
               noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0,
-                description: How much longer the owner keeps the lock. A value above 0 requires `retry`.}
-              reason: {type: string, maxLength: 200, description: Passed on to the owner.}
-              own: {type: boolean, default: false, description: Only moves the lock from another session of the same user.}
+                description: "The notice period: how long the owner keeps the lock to finish its work. With a notice period, the caller
+                waits at the head of the queue, so an acquire needs `retry`."}
+              reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+              own: {type: boolean, default: false,
+                description: "If true, the request only moves the lock from another session of the same user, which needs no right to revoke
+                it. It fails with -14007 if another user has the lock."}
+        # end of generated part
       examples:
         - name: acquire
           summary: Acquires the lock without waiting.
@@ -954,7 +977,7 @@ components:
           keptMs: {type: integer, minimum: 1,
             description: "How much longer the lock stays taken, whatever happens to the session. Omitted if the lock does not outlive the
               session."}
-          mode: {$ref: "#/components/schemas/ModeStated"}
+          mode: {$ref: "#/components/schemas/Mode"}
           endsInMs: {$ref: "#/components/schemas/EndsIn"}
       examples:
         - name: acquired
@@ -990,29 +1013,44 @@ components:
       summary: Acquires several locks of a channel, either all or none.
       payload:
         type: object
+        # generated from RequestFields: acquireLock list
         required: [id, op, channel, lockNames]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: acquireLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockNames: {$ref: "#/components/schemas/LockNames"}
-          retry: {type: boolean, default: false, description: Whether to wait in the queues while one of the locks is busy.}
-          timeoutMs: {type: integer, minimum: 1, maximum: 3600000, description: The maximum time to wait.}
-          withPosition: {type: boolean, default: false, description: Whether to send WAITING events for each lock.}
-          withWaiters: {type: boolean, default: false, description: Whether to tell the owner who is waiting for each lock.}
-          create: {type: boolean, default: false, description: Creates the locks that are missing.}
-          ttl: {$ref: "#/components/schemas/TtlAsked"}
-          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: The maximum hold time of each grant.}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockNames: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"},
+            description: "Several locks at once, in place of `lockName`."}
+          mode: {type: string, enum: [exclusive, shared], default: "exclusive",
+            description: "Whether to own the lock alone, or to share it with others who ask for the shared mode. An owner that asks for the
+            other mode is refused with -14007."}
+          maxHoldSeconds: {type: integer, minimum: 1, maximum: 31536000, description: "The maximum hold time of this grant."}
+          withWaiters: {type: boolean, default: false,
+            description: "If true, the owner gets `LOCK_WANTED` events, which say who is waiting."}
           keepSeconds: {type: integer, minimum: 1, maximum: 86400,
-            description: "The locks belong to the user for this long, whatever happens to the session."}
+            description: "The lock belongs to the user for this long, whatever happens to the session."}
           minHoldSeconds: {type: integer, minimum: 1, maximum: 86400,
-            description: "The locks stay unavailable for this long, even if they are released."}
-          note: {$ref: "#/components/schemas/Note"}
-          renew: {type: boolean, default: true, description: Whether a request of the owner restarts the times of its grant.}
+            description: "The lock stays unavailable for this long, even if it is released. This suits a job that only one of several
+            machines should run."}
+          note: {type: string, maxLength: 200,
+            description: "A note for everybody who can see the lock. To change it, acquire the lock again."}
+          renew: {type: boolean, default: true,
+            description: "If false, a request from the owner restarts neither the maximum hold time nor the period for which the lock is
+            kept."}
+          retry: {type: boolean, default: false,
+            description: "If true, the request waits in the queue while the lock is busy. Otherwise it fails immediately with -14007."}
+          timeoutMs: {type: integer, minimum: 1, maximum: 3600000,
+            description: "How long a request with `retry` waits. By default there is no limit."}
+          withPosition: {type: boolean, default: false, description: "If true, the waiter gets `WAITING` events."}
+          create: {type: boolean, default: false,
+            description: "If true, a missing lock is created first. Such a lock is removed a few minutes after its last use, unless
+            `setLock` makes it permanent."}
+          ttl: {type: integer, description: "The ttl in seconds, if this request creates the lock."}
           maxHolders: {type: integer, minimum: 0, maximum: 1000000, default: 0,
-            description: How many sessions may share each lock that this request creates.}
-          mode: {$ref: "#/components/schemas/Mode"}
+            description: "How many sessions may share the lock, if this request creates it. 0 means no limit."}
+        # end of generated part
       examples:
         - name: acquireList
           payload: {id: 3, op: acquireLock, channel: room, lockNames: [seat-12, seat-13], retry: true, create: true, ttl: 30}
@@ -1043,7 +1081,7 @@ components:
                 renewable: {$ref: "#/components/schemas/NotRenewable"}
                 endsInMs: {$ref: "#/components/schemas/EndsIn"}
           waitedMs: {$ref: "#/components/schemas/Count"}
-          mode: {$ref: "#/components/schemas/ModeStated"}
+          mode: {$ref: "#/components/schemas/Mode"}
       examples:
         - name: listAcquired
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, owner: alice,
@@ -1054,14 +1092,18 @@ components:
       description: The waiting acquireLock fails with -14007 and the cause CANCELLED.
       payload:
         type: object
+        # generated from RequestFields: cancelAcquire
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: cancelAcquire}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          acquireId: {$ref: "#/components/schemas/AcquireId"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          acquireId: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The `id` of an `acquireLock`. It protects the grants and waits of later acquires from a late request."}
+        # end of generated part
       examples:
         - name: cancelAcquire
           payload: {id: 4, op: cancelAcquire, channel: room, lockName: seat-12, acquireId: 3}
@@ -1086,21 +1128,29 @@ components:
       summary: Promotes a wait to a take-over, or demotes it to its original place.
       payload:
         type: object
+        # generated from RequestFields: changeWait
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: changeWait}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          acquireId: {$ref: "#/components/schemas/AcquireId"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          acquireId: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The `id` of an `acquireLock`. It protects the grants and waits of later acquires from a late request."}
           takeOver:
             type: object
-            description: The same as in acquireLock. Omit it to demote the wait.
+            description: "Promotes the wait to a take-over. Omit it to demote the wait."
             properties:
-              noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0, description: How much longer the owner keeps the lock.}
-              reason: {type: string, maxLength: 200, description: Passed on to the owner.}
-              own: {type: boolean, default: false, description: Only moves the lock from another session of the same user.}
+              noticeSeconds: {type: integer, minimum: 0, maximum: 60, default: 0,
+                description: "The notice period: how long the owner keeps the lock to finish its work. With a notice period, the caller
+                waits at the head of the queue, so an acquire needs `retry`."}
+              reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+              own: {type: boolean, default: false,
+                description: "If true, the request only moves the lock from another session of the same user, which needs no right to revoke
+                it. It fails with -14007 if another user has the lock."}
+        # end of generated part
       examples:
         - name: promoteWait
           payload: {id: 3, op: changeWait, channel: room, lockName: seat-12, acquireId: 2,
@@ -1127,17 +1177,23 @@ components:
       description: The lock is granted to the next waiter in the same atomic step.
       payload:
         type: object
+        # generated from RequestFields: releaseLock single
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: releaseLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          acquireId: {$ref: "#/components/schemas/AcquireId"}
-          to: {$ref: "#/components/schemas/Name"}
-          keep: {type: boolean, default: false, description: "Keeps the lock for the user's next session, as a logout does."}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          to: {allOf: [{$ref: "#/components/schemas/Name"}], description: "Hands the lock over to this user, who must be waiting for it."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          keep: {type: boolean, default: false,
+            description: "If true, a lock that was acquired with `keepSeconds` is kept for the user, as it would be after a logout."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+          acquireId: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The `id` of an `acquireLock`. It protects the grants and waits of later acquires from a late request."}
+        # end of generated part
       examples:
         - name: releaseToCarol
           summary: Hands the lock to Carol, whatever her place in the queue.
@@ -1168,15 +1224,21 @@ components:
       summary: Releases several locks, either all or none.
       payload:
         type: object
+        # generated from RequestFields: releaseLock list
         required: [id, op, channel, lockNames]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: releaseLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockNames: {$ref: "#/components/schemas/LockNames"}
-          acquireId: {$ref: "#/components/schemas/AcquireId"}
-          keep: {type: boolean, default: false, description: "Keeps the locks for the user's next session, as a logout does."}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockNames: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"},
+            description: "Several locks at once, in place of `lockName`."}
+          keep: {type: boolean, default: false,
+            description: "If true, a lock that was acquired with `keepSeconds` is kept for the user, as it would be after a logout."}
+          acquireId: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The `id` of an `acquireLock`. It protects the grants and waits of later acquires from a late request."}
+        # end of generated part
       examples:
         - name: releaseList
           payload: {id: 7, op: releaseLock, channel: room, lockNames: [seat-12, seat-13], acquireId: 3}
@@ -1198,15 +1260,18 @@ components:
       summary: Takes a lock away from its owner.
       payload:
         type: object
+        # generated from RequestFields: revokeLock
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: revokeLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          owner: {type: string, description: Revokes the lock only if this user owns it.}
-          reason: {type: string, maxLength: 200, description: Passed on to the former owner.}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          owner: {type: string, description: "Revokes the lock only from this user."}
+          reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+        # end of generated part
       examples:
         - name: revoke
           payload: {id: 8, op: revokeLock, channel: room, channelType: 1, lockName: seat-12, owner: bob}
@@ -1231,14 +1296,18 @@ components:
       summary: Lists all locks of a channel.
       payload:
         type: object
+        # generated from RequestFields: getLock
         required: [id, op, channel]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: getLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          withQueue: {type: boolean, default: false, description: Whether to include the first 100 waiters of each lock.}
-          only: {$ref: "#/components/schemas/Name"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          withQueue: {type: boolean, default: false, description: "If true, each lock also has a `queue` with its first 100 waiters."}
+          only: {allOf: [{$ref: "#/components/schemas/Name"}],
+            description: "The list has just this lock, or is empty if there is no such lock."}
+        # end of generated part
       examples:
         - name: getLock
           summary: Includes the waiters.
@@ -1268,14 +1337,17 @@ components:
       description: Everybody who can see the queue can see the message. A new message replaces it, and an empty one removes it.
       payload:
         type: object
+        # generated from RequestFields: askForLock
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: askForLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          message: {type: string, maxLength: 200, default: ""}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          message: {type: string, maxLength: 200, default: "", description: "The waiter's message to the owner."}
+        # end of generated part
       examples:
         - name: askForLock
           payload: {id: 16, op: askForLock, channel: room, lockName: seat-12, message: "May I? Two minutes are enough."}
@@ -1298,14 +1370,18 @@ components:
       summary: Asks for a signed proof that the session owns the lock.
       payload:
         type: object
+        # generated from RequestFields: getTicket
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: getTicket}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          fencingToken: {$ref: "#/components/schemas/FencingToken"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+        # end of generated part
       examples:
         - name: getTicket
           payload: {id: 15, op: getTicket, channel: room, channelType: 1, lockName: seat-12, fencingToken: 1806438400000000}
@@ -1331,14 +1407,18 @@ components:
       summary: Removes a lock, even if it has an owner.
       payload:
         type: object
+        # generated from RequestFields: removeLock
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: removeLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          onlyIfFree: {type: boolean, default: false, description: Refuses the request while the lock has an owner.}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          onlyIfFree: {type: boolean, default: false,
+            description: "If true, the request fails with -14007 `BUSY` while the lock has an owner."}
+        # end of generated part
       examples:
         - name: remove
           payload: {id: 9, op: removeLock, channel: room, channelType: 1, lockName: seat-12}
@@ -1365,17 +1445,27 @@ components:
         lock.
       payload:
         type: object
+        # generated from RequestFields: setChannelMetadata
         required: [id, op, channel, data]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: setChannelMetadata}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/Write"}}
-          lockName: {$ref: "#/components/schemas/Name"}
-          fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          ticket: {$ref: "#/components/schemas/Token"}
-          majorRevision: {$ref: "#/components/schemas/RevisionAsked"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          ticket: {type: string, maxLength: 8192,
+            description: "A ticket for a lock in the same channel, whose user must still own the lock with the same fencing token. The write
+            is attributed to that user. It cannot be combined with `lockName`."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}],
+            description: "The session must currently own this lock in the same channel."}
+          data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/Change"}, description: "The items to write."}
+          majorRevision: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1,
+            description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+          mode: {type: string, enum: [exclusive, shared], default: "exclusive",
+            description: "With `\"shared\"`, the session may share the lock with others. Otherwise it must own the lock exclusively."}
+        # end of generated part
       examples:
         - name: store
           summary: Guarded by a lock that the caller owns.
@@ -1389,17 +1479,27 @@ components:
       summary: Writes to the storage like setChannelMetadata, but only to keys that exist.
       payload:
         type: object
+        # generated from RequestFields: updateChannelMetadata
         required: [id, op, channel, data]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: updateChannelMetadata}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/Write"}}
-          lockName: {$ref: "#/components/schemas/Name"}
-          fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          ticket: {$ref: "#/components/schemas/Token"}
-          majorRevision: {$ref: "#/components/schemas/RevisionAsked"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          ticket: {type: string, maxLength: 8192,
+            description: "A ticket for a lock in the same channel, whose user must still own the lock with the same fencing token. The write
+            is attributed to that user. It cannot be combined with `lockName`."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}],
+            description: "The session must currently own this lock in the same channel."}
+          data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/Change"}, description: "The items to write."}
+          majorRevision: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1,
+            description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+          mode: {type: string, enum: [exclusive, shared], default: "exclusive",
+            description: "With `\"shared\"`, the session may share the lock with others. Otherwise it must own the lock exclusively."}
+        # end of generated part
       examples:
         - name: update
           summary: Succeeds only if nobody has changed the key in the meantime.
@@ -1409,18 +1509,28 @@ components:
       summary: Removes keys from the storage.
       payload:
         type: object
+        # generated from RequestFields: removeChannelMetadata
         required: [id, op, channel]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: removeChannelMetadata}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          data: {type: array, minItems: 1,
-            description: "The keys to remove. If it is omitted, all keys are removed.", items: {$ref: "#/components/schemas/Removal"}}
-          lockName: {$ref: "#/components/schemas/Name"}
-          fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          ticket: {$ref: "#/components/schemas/Token"}
-          majorRevision: {$ref: "#/components/schemas/RevisionAsked"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          ticket: {type: string, maxLength: 8192,
+            description: "A ticket for a lock in the same channel, whose user must still own the lock with the same fencing token. The write
+            is attributed to that user. It cannot be combined with `lockName`."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}],
+            description: "The session must currently own this lock in the same channel."}
+          data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/RemovedKey"},
+            description: "The keys to remove. Without it, all keys are removed."}
+          majorRevision: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1,
+            description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+          mode: {type: string, enum: [exclusive, shared], default: "exclusive",
+            description: "With `\"shared\"`, the session may share the lock with others. Otherwise it must own the lock exclusively."}
+        # end of generated part
       examples:
         - name: removeKey
           payload: {id: 7, op: removeChannelMetadata, channel: room, data: [{key: act}]}
@@ -1430,17 +1540,23 @@ components:
       summary: Writes to the storage and releases or removes a lock in one step, if the session still owns the lock.
       payload:
         type: object
+        # generated from RequestFields: commitLock single
         required: [id, op, channel, lockName]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: commitLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockName: {$ref: "#/components/schemas/Name"}
-          fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          storage: {type: array, items: {$ref: "#/components/schemas/Write"}}
-          majorRevision: {$ref: "#/components/schemas/RevisionAsked"}
-          then: {enum: [release, remove], default: release}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+          storage: {type: array, items: {$ref: "#/components/schemas/Change"},
+            description: "The items to write to the storage of the channel."}
+          majorRevision: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1,
+            description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked."}
+          then: {type: string, enum: [release, remove], default: "release", description: "Whether to release the locks or to remove them."}
+        # end of generated part
       examples:
         - name: commit
           payload: {id: 4, op: commitLock, channel: room, lockName: seat-12, storage: [{key: title, value: Hamlet}]}
@@ -1448,16 +1564,22 @@ components:
       summary: Commits several locks, either all or none.
       payload:
         type: object
+        # generated from RequestFields: commitLock list
         required: [id, op, channel, lockNames]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: commitLock}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
-          lockNames: {$ref: "#/components/schemas/LockNames"}
-          storage: {type: array, items: {$ref: "#/components/schemas/Write"}}
-          majorRevision: {$ref: "#/components/schemas/RevisionAsked"}
-          then: {enum: [release, remove], default: release}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockNames: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"},
+            description: "Several locks at once, in place of `lockName`."}
+          storage: {type: array, items: {$ref: "#/components/schemas/Change"},
+            description: "The items to write to the storage of the channel."}
+          majorRevision: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1,
+            description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked."}
+          then: {type: string, enum: [release, remove], default: "release", description: "Whether to release the locks or to remove them."}
+        # end of generated part
       examples:
         - name: commitList
           payload: {id: 6, op: commitLock, channel: room, lockNames: [seat-12, seat-13], then: release}
@@ -1500,12 +1622,15 @@ components:
       summary: Reads the storage of a channel.
       payload:
         type: object
+        # generated from RequestFields: getChannelMetadata
         required: [id, op, channel]
         properties:
           id: {$ref: "#/components/schemas/RequestId"}
           op: {const: getChannelMetadata}
-          channel: {$ref: "#/components/schemas/Name"}
-          channelType: {$ref: "#/components/schemas/ChannelTypeAsked"}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+        # end of generated part
       examples:
         - name: getMetadata
           payload: {id: 6, op: getChannelMetadata, channel: room, channelType: 1}

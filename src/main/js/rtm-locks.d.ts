@@ -310,53 +310,68 @@ export interface QueueEntry {
 
 /** Options for creating or updating a lock. */
 export interface SetLockOptions {
-  /** How long an owner that goes offline keeps the lock, in seconds, from 10 to 300. Defaults to 10. */
+  // generated from RequestFields: setLock except renewable
+  /**
+   * The seconds for which an owner that goes offline keeps the lock. The service clamps them to the range from `ttlMinSeconds` to
+   * `ttlMaxSeconds`. With the default settings that is 10 to 300, and a new lock has 10.
+   */
   ttl?: number;
   /**
-   * What to do if the lock already exists: `"error"` (the default) fails with -14004, `"keep"` leaves the lock unchanged, and `"update"`
-   * applies the options given here.
+   * What to do if the lock exists: `"error"` fails with -14004, `"keep"` leaves the lock as it is, and `"update"` changes the settings that
+   * the request contains. Defaults to `"error"`.
    */
   ifExists?: "error" | "keep" | "update";
-  /** The maximum time for which an owner may hold the lock. Defaults to 0, which means no limit. */
+  /** The maximum hold time. 0 means no limit, which is the default for a new lock. Must be 0 to 31,536,000. */
   maxHoldSeconds?: number;
+  /** How many sessions may share the lock. 0 means no limit, which is the default for a new lock. Must be 0 to 1,000,000. */
+  maxHolders?: number;
+  // end of generated part
   /**
    * With false, the maximum hold time is a deadline: an owner cannot restart it, and `keepLock` and handles do not take the lock again when
    * it has passed. Defaults to true.
    */
   renewable?: boolean;
-  /** The maximum number of owners that can share the lock. Defaults to 0, which means no limit. */
-  maxHolders?: number;
 }
 
 /** Options for acquiring a lock. */
 export interface AcquireOptions {
+  // generated from RequestFields: acquireLock single except maxHoldSeconds withWaiters keepSeconds timeoutMs withPosition takeOver
   /**
-   * Defaults to `"exclusive"`. A client that already holds the lock in the other mode is refused with -14007 until it releases the lock.
+   * Whether to own the lock alone, or to share it with others who ask for the shared mode. An owner that asks for the other mode is refused
+   * with -14007. Defaults to `"exclusive"`.
    */
-  mode?: LockMode;
-  /** Wait in the queue until the lock is granted. Without this option, the call fails immediately with -14007 if the lock is busy. */
-  retry?: boolean;
-  /** The maximum time to wait in the queue when `retry` is set, up to one hour. `Infinity`, or any value above 2^31-1, means no limit. */
-  timeoutMs?: number;
+  mode?: "exclusive" | "shared";
   /**
-   * Create the lock if it does not exist. A lock created this way is removed a few minutes after its last use, unless `setLock` is called
-   * for it.
+   * The lock stays unavailable for this long, even if it is released. This suits a job that only one of several machines should run. Must
+   * be 1 to 86,400.
+   */
+  minHoldSeconds?: number;
+  /** A note for everybody who can see the lock. To change it, acquire the lock again. Must be at most 200 characters. */
+  note?: string;
+  /**
+   * If false, a request from the owner restarts neither the maximum hold time nor the period for which the lock is kept. Defaults to
+   * `true`.
+   */
+  renew?: boolean;
+  /** If true, the request waits in the queue while the lock is busy. Otherwise it fails immediately with -14007. Defaults to `false`. */
+  retry?: boolean;
+  /**
+   * If true, a missing lock is created first. Such a lock is removed a few minutes after its last use, unless `setLock` makes it permanent.
+   * Defaults to `false`.
    */
   create?: boolean;
-  /** The ttl in seconds, if this call creates the lock. */
+  /** The ttl in seconds, if this request creates the lock. */
   ttl?: number;
-  /**
-   * The maximum number of owners that can share the lock, if this call creates it. An existing lock keeps its own limit. Defaults to 0,
-   * which means no limit.
-   */
+  /** How many sessions may share the lock, if this request creates it. 0 means no limit. Must be 0 to 1,000,000. Defaults to `0`. */
   maxHolders?: number;
+  // end of generated part
+  /** The maximum time to wait in the queue when `retry` is set, up to one hour. `Infinity`, or any value above 2^31-1, means no limit. */
+  timeoutMs?: number;
   /**
    * The maximum time to hold the lock. A `lockEnding` event warns you before it runs out. Acquiring the lock again restarts the time,
    * provided that nobody is waiting.
    */
   maxHoldSeconds?: number;
-  /** With false, acquiring a lock that this client holds restarts neither its maximum hold time nor its reservation. */
-  renew?: boolean;
   /**
    * Reserves the lock for the user for this many seconds, even if the page is reloaded or closed, or the user logs out. The user's next
    * page or device that acquires the lock gets it immediately, ahead of all waiters. `releaseLock` ends the reservation. The maximum is
@@ -364,13 +379,6 @@ export interface AcquireOptions {
    * @example rtm.lock.keepLock({ channel: "hall", lockName: "seat-12", keepSeconds: 900 }, (grant) => show(grant?.keptMs ?? 0));
    */
   keepSeconds?: number;
-  /**
-   * Keeps everybody else from getting the lock for this many seconds, even if you release it earlier. Use this for a job that only one of
-   * several machines should run.
-   */
-  minHoldSeconds?: number;
-  /** A note of at most 200 characters, shown to everybody who can see the lock. To change it, acquire the lock again. */
-  note?: string;
   /**
    * Aborting this signal leaves the queue and rejects the call with the signal's reason (an `AbortError` by default). If a grant is already
    * on its way, the SDK releases it.
@@ -401,23 +409,30 @@ export interface AcquireOptions {
 
 /** Options for taking a lock over from its owner. */
 export interface TakeOver {
+  // generated from RequestFields: acquireLock.takeOver
   /**
-   * How long the owner may keep the lock to finish its work, from 0 (the default) to 60 seconds. A value above 0 requires `retry`, because
-   * the call has to wait.
+   * The notice period: how long the owner keeps the lock to finish its work. With a notice period, the caller waits at the head of the
+   * queue, so an acquire needs `retry`. Must be 0 to 60. Defaults to `0`.
    */
   noticeSeconds?: number;
-  /** The reason that the owner is given, at most 200 characters. */
+  /** A reason that is passed on to the owner. Must be at most 200 characters. */
   reason?: string;
-  /** Take the lock only from another tab or device of this user, which needs no right to revoke it. Otherwise it is refused with -14007. */
+  /**
+   * If true, the request only moves the lock from another session of the same user, which needs no right to revoke it. It fails with -14007
+   * if another user has the lock. Defaults to `false`.
+   */
   own?: boolean;
+  // end of generated part
 }
 
 /** Options for releasing a lock. */
 export interface ReleaseOptions {
-  /** If the lock was acquired with `keepSeconds`, keep it reserved for the user's next page or device, as a logout does. */
+  // generated from RequestFields: releaseLock single except acquireId to
+  /** If true, a lock that was acquired with `keepSeconds` is kept for the user, as it would be after a logout. Defaults to `false`. */
   keep?: boolean;
-  /** Release the lock only if the current grant has this fencing token. */
+  /** The request succeeds only if this is the fencing token of the current grant. It requires `lockName`. */
   fencingToken?: number;
+  // end of generated part
   /** Hand the lock over to this user, who must be waiting for it. See the grant's `handOver` method. */
   to?: string;
 }
@@ -682,29 +697,30 @@ export interface EventMap {
 
 /** Which events of a channel to receive. */
 export interface SubscribeOptions {
+  // generated from RequestFields: subscribe except compact
+  /** Whether to receive lock events. Defaults to `true`. */
+  withLock?: boolean;
+  /** Whether to receive storage events. Defaults to `false`. */
+  withStorage?: boolean;
+  /** Whether to receive `QUEUE` events, which list the waiters. Defaults to `false`. */
+  withQueue?: boolean;
+  // end of generated part
   /** Defaults to `"MESSAGE"`. */
   channelType?: ChannelType;
-  /** Receive lock events. Defaults to true. */
-  withLock?: boolean;
-  /** Receive storage events. */
-  withStorage?: boolean;
   /** An alias for `withStorage`. */
   withMetadata?: boolean;
-  /** Also receive `QUEUE` events. */
-  withQueue?: boolean;
 }
 
 /** An item to write. */
 export interface MetadataInput {
-  /** The key, which identifies the item within its channel. */
+  // generated from RequestFields: setChannelMetadata.data
+  /** The key, which consists of 1 to 32 printable ASCII characters. */
   key: string;
   /** Any string. */
   value: string;
-  /**
-   * Makes the write conditional. With 0, the key must not exist yet. With a positive number, the item must be at that revision. Omit it or
-   * pass -1 to skip the check.
-   */
+  /** The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is checked. Defaults to `-1`. */
   revision?: number;
+  // end of generated part
 }
 
 /** An item of a channel's storage. */
@@ -721,12 +737,14 @@ export interface MetadataItem {
 
 /** What `commitLock` does. */
 export interface CommitOptions {
+  // generated from RequestFields: commitLock list except lockNames storage
+  /** The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked. Defaults to `-1`. */
+  majorRevision?: number;
+  /** Whether to release the locks or to remove them. Defaults to `"release"`. */
+  then?: "release" | "remove";
+  // end of generated part
   /** The items to write to the channel's storage. */
   storage?: MetadataInput[];
-  /** Commit only if the channel's storage is at this revision. */
-  majorRevision?: number;
-  /** Whether to release the lock, which is the default, or to remove it. */
-  then?: "release" | "remove";
 }
 
 /** Conditions for a write. With `lockName`, the write succeeds only while this client owns that lock. */

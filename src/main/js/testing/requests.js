@@ -6,15 +6,9 @@ const RETRYABLE = [...UNDECIDED, BUSY];
 /** Storage has codes of its own for three errors. */
 const STORAGE_CODES = /** @type {Record<number, number>} */ ({ [-14002]: -12018, [-14009]: -12019, [-14010]: -12020 });
 const NAME_BYTES_MAX = 256;
-const TOKEN_LENGTH_MAX = 8192;
 const SHOWN_LENGTH_MAX = 40;
-const MESSAGE_LENGTH_MAX = 200;
-const HOLD_SECONDS_MAX = 31_536_000;
-const KEEP_SECONDS_MAX = 86_400;
-const HOLDERS_MAX = 1_000_000;
-const LOCK_NAMES_MAX = 100;
-const NOTICE_SECONDS_MAX = 60;
-const ATTEMPT_MAX = 1000;
+/** They take a list of locks, whose first name then stands for the request. */
+const LIST_OPERATIONS = ["acquireLock", "releaseLock", "commitLock"];
 
 /** Why a request is refused: the fields of the reply that depend on the reason. */
 export class Refusal {
@@ -79,9 +73,8 @@ export const utf8Length = (/** @type {string} */ text) =>
 /** The user in whose name operators act. No client can have this name. */
 export const OPERATOR = "_admin";
 
-/** @param {string | undefined} text @returns {string | undefined} what is wrong with a name */
+/** @param {string} text @returns {string | undefined} what is wrong with a name */
 const faultOfName = (text) => {
-  if (text === undefined) return "is missing";
   if (!text) return "is empty";
   if (text === OPERATOR) return "is reserved";
   const found = /[\p{Control}\p{Surrogate}]/u.exec(text);
@@ -93,197 +86,327 @@ const faultOfName = (text) => {
   return bytes > NAME_BYTES_MAX ? `has ${bytes} bytes in UTF-8, but the limit is ${NAME_BYTES_MAX}` : undefined;
 };
 
-/** @typedef {(frame: any) => void} Check throws a refusal, or sets a default */
+/**
+ * @typedef {((value: any, field: string) => unknown) & { missing?: (field: string) => Refusal }} Type
+ *   throws a refusal, or returns the value in its usual form. There is one for each `FieldType` of the service.
+ * @typedef {(frame: any, list?: string) => void} Check throws a refusal, or sets a default. `list` is the field whose item is checked.
+ * @typedef {(frame: any) => boolean} Condition
+ */
 
-/** @param {unknown} value @param {string} label @param {number} errorCode */
-const nameIn = (value, label, errorCode) => {
-  const text = digitsOf(value);
-  if (text !== undefined && typeof text !== "string") throw mismatch(`${label} must be a string or an integer`, value, errorCode);
-  const fault = faultOfName(text);
-  if (fault) throw new Refusal(errorCode, `${label} ${fault}`);
-  return text;
+/** @type {Type} */
+const flag = (value, field) => {
+  if (typeof value !== "boolean") throw mismatch(`'${field}' must be true or false`, value);
+  return value;
 };
 
-/** @type {(field: string, errorCode: number) => Check} */
-const name = (field, errorCode) => (frame) => {
-  frame[field] = nameIn(frame[field], `'${field}'`, errorCode);
+/** @type {(min?: number, max?: number, range?: string) => Type} */
+const integer = (min = -Infinity, max = Infinity, range = max < Infinity ? ` from ${min} to ${max}` : "") => (value, field) => {
+  if (!Number.isSafeInteger(value) || value < min || value > max) throw mismatch(`'${field}' must be an integer${range}`, value);
+  return value;
 };
 
-/** @type {(field: string) => Check} */
-const required = (field) => (frame) => {
-  if (frame[field] === undefined) throw malformed(`'${field}' is missing`);
-};
+const revision = integer(-1, Infinity, " of at least -1");
 
-/** @type {(field: string, standard?: boolean) => Check} */
-const flag = (field, standard = false) => (frame) => {
-  if (frame[field] === undefined) frame[field] = standard;
-  if (typeof frame[field] !== "boolean") throw mismatch(`'${field}' must be true or false`, frame[field]);
-};
+/** @type {Type} */
+const fencingToken = (value, field) =>
+  integer(1, Number.MAX_SAFE_INTEGER)(typeof value === "string" && /^\d{1,18}$/.test(value) ? Number(value) : value, field);
 
-/** @type {(field: string, min?: number, max?: number, range?: string) => Check} */
-const integer = (field, min = -Number.MAX_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER, range = ` from ${min} to ${max}`) =>
-  (frame) => {
-    const value = frame[field];
-    const isLegal = value === undefined || (Number.isSafeInteger(value) && value >= min && value <= max);
-    if (!isLegal) throw mismatch(`'${field}' must be an integer${range}`, value);
-  };
-
-/** @type {(field: string, lengthMax?: number) => Check} */
-const text = (field, lengthMax = Infinity) => (frame) => {
-  const value = frame[field];
-  if (value === undefined) return;
+/** @type {(lengthMax?: number) => Type} */
+const text = (lengthMax = Infinity) => (value, field) => {
   if (typeof value !== "string") throw mismatch(`'${field}' must be a string`, value);
   const { length } = [...value];
   if (length > lengthMax) throw malformed(`'${field}' has ${length} characters, but the limit is ${lengthMax}`);
-  frame[field] = wellFormed(value);
+  return wellFormed(value);
 };
 
-/** @type {(field: string) => Check} */
-const identifier = (field) => (frame) => {
-  frame[field] = digitsOf(frame[field]);
-  text(field)(frame);
-};
+/** @type {(lengthMax?: number) => Type} */
+const identifier = (lengthMax) => (value, field) => text(lengthMax)(digitsOf(value), field);
 
-/** @type {(field: string, words: string[]) => Check} */
-const word = (field, words) => (frame) => {
+/** @type {(...words: string[]) => Type} */
+const word = (...words) => (value, field) => {
   const listed = words.map((each) => `"${each}"`).join(", ").replace(/, ([^,]*)$/, " or $1");
-  frame[field] ??= words[0];
-  if (!words.includes(frame[field])) throw mismatch(`'${field}' must be ${listed}`, frame[field]);
+  if (!words.includes(value)) throw mismatch(`'${field}' must be ${listed}`, value);
+  return value;
 };
 
-/** @type {Check} */
-const channel = (frame) => {
-  const { channelType = 1 } = frame;
-  if (![1, 2, "MESSAGE", "STREAM"].includes(channelType))
-    throw mismatch("'channelType' must be 1, 2, \"MESSAGE\" or \"STREAM\"", channelType, -10019);
-  frame.channelType = channelType === 2 || channelType === "STREAM" ? "STREAM" : "MESSAGE";
-  name("channel", -10008)(frame);
+/** @type {Type} */
+const channelType = (value, field) => {
+  if (![1, 2, "MESSAGE", "STREAM"].includes(value)) throw mismatch(`'${field}' must be 1, 2, "MESSAGE" or "STREAM"`, value, -10019);
+  return value === 2 || value === "STREAM" ? "STREAM" : "MESSAGE";
 };
 
-/** The first name of a list stands for the request. @type {Check} */
-const list = (frame) => {
-  const { lockNames } = frame;
-  if (lockNames === undefined) return;
-  if (frame.lockName !== undefined) throw malformed("'lockName' and 'lockNames' cannot be used together");
-  const expected = `'lockNames' must be a list of 1 to ${LOCK_NAMES_MAX} names`;
-  if (!Array.isArray(lockNames)) throw mismatch(expected, lockNames);
-  if (!lockNames.length || lockNames.length > LOCK_NAMES_MAX) throw malformed(`${expected}, but has ${lockNames.length}`);
-  frame.lockNames = [];
-  for (const [i, value] of lockNames.entries()) {
-    const each = nameIn(value, `name ${i + 1} of 'lockNames'`, -14005);
-    if (frame.lockNames.includes(each)) throw malformed(`'lockNames' has '${each}' twice`);
-    frame.lockNames.push(each);
-  }
-  frame.lockName = frame.lockNames[0];
+/** @param {unknown} value @param {string} label @param {number} errorCode */
+const nameIn = (value, label, errorCode) => {
+  const digits = digitsOf(value);
+  if (typeof digits !== "string") throw mismatch(`${label} must be a string or an integer`, value, errorCode);
+  const fault = faultOfName(digits);
+  if (fault) throw new Refusal(errorCode, `${label} ${fault}`);
+  return digits;
 };
 
-/** @type {Check} */
-const tokenOfOneLock = (frame) => {
-  if (frame.lockNames && frame.fencingToken !== undefined)
-    throw malformed("'fencingToken' can be used with 'lockName', but not with 'lockNames'");
-};
-
-/** @type {Check} */
-const heir = (frame) => {
-  if (frame.to === undefined) return;
-  name("to", -10014)(frame);
-  if (frame.lockNames) throw malformed("'to' can be used with 'lockName', but not with 'lockNames'");
-};
-
-/** @type {Check} */
-const guard = (frame) => {
-  if (frame.lockNames !== undefined) throw malformed("a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'");
-  text("ticket", TOKEN_LENGTH_MAX)(frame);
-  if (frame.ticket !== undefined && frame.lockName !== undefined)
-    throw malformed("'lockName' and 'ticket' cannot be used together in a write");
-  if (frame.lockName !== undefined) lockName(frame);
-  else if (frame.fencingToken !== undefined) throw malformed("'fencingToken' requires 'lockName'");
-};
-
-/** @type {(field: "data" | "storage") => Check} */
-const items = (field) => (frame) => {
-  const isRemoval = frame.op === "removeChannelMetadata";
-  const { [field]: given } = frame;
-  const isEmpty = Array.isArray(given) && !given.length;
-  if (field === "storage" ? given === undefined || isEmpty : isRemoval && given === undefined) return;
-  if (!Array.isArray(given) || isEmpty) throw mismatch(`'${field}' must be a list of at least one item {key, value, revision?}`, given);
-  frame[field] = given.map((value) => {
-    const item = objectOf(value, `an item of '${field}' must be an object`);
-    identifier("key")(item);
-    text("value")(item);
-    const missing = (isRemoval ? ["key"] : ["key", "value"]).find((each) => item[each] === undefined);
-    if (missing) throw malformed(`an item of '${field}' has no '${missing}'`);
-    revision("revision")(item);
-    return item;
+/** @type {(errorCode: number) => Type} */
+const name = (errorCode) =>
+  Object.assign(/** @type {Type} */ ((value, field) => nameIn(value, `'${field}'`, errorCode)), {
+    missing: (/** @type {string} */ field) => new Refusal(errorCode, `'${field}' is missing`),
   });
+
+/** @type {(sizeMax: number) => Type} */
+const names = (sizeMax) => (value, field) => {
+  const expected = `'${field}' must be a list of 1 to ${sizeMax} names`;
+  if (!Array.isArray(value)) throw mismatch(expected, value);
+  if (!value.length || value.length > sizeMax) throw malformed(`${expected}, but has ${value.length}`);
+  const found = new Set();
+  for (const each of value) {
+    const lockName = nameIn(each, `name ${found.size + 1} of '${field}'`, -14005);
+    if (found.has(lockName)) throw malformed(`'${field}' has '${lockName}' twice`);
+    found.add(lockName);
+  }
+  return [...found];
 };
 
-/** @type {Check} */
-const takeOverTerms = (frame) => {
-  if (frame.takeOver === undefined) return;
-  const terms = (frame.takeOver = objectOf(frame.takeOver, "'takeOver' must be an object {noticeSeconds?, reason?}"));
-  integer("noticeSeconds", 0, NOTICE_SECONDS_MAX)(terms);
-  text("reason", MESSAGE_LENGTH_MAX)(terms);
-  flag("own")(terms);
+/** @type {(outline: string, members: Check[]) => Type} */
+const group = (outline, members) => (value, field) => {
+  const object = objectOf(value, `'${field}' must be an object ${outline}`);
+  for (const check of members) check(object);
+  return object;
 };
 
-/** Which acquires may take a lock over. @type {Check} */
-const takeOver = ({ takeOver: terms, mode, lockNames, retry }) => {
-  if (terms === undefined) return;
-  if (mode === "shared" || lockNames) throw malformed("'takeOver' cannot be used with several locks or with the mode \"shared\"");
-  if (terms.noticeSeconds && !retry) throw malformed("'noticeSeconds' requires 'retry', because the request has to wait");
+/** @param {string} field @param {unknown} [value] */
+const noItems = (field, value) => mismatch(`'${field}' must be a list of at least one item {key, value, revision?}`, value);
+
+/** A key or value of the wrong type is reported before one that is missing. @type {(mayBeEmpty: boolean, members: Check[]) => Type} */
+const items = (mayBeEmpty, members) =>
+  Object.assign(/** @type {Type} */ ((value, list) => {
+    if (!Array.isArray(value) || !(value.length || mayBeEmpty)) throw noItems(list, value);
+    return value.map((each) => {
+      const item = objectOf(each, `an item of '${list}' must be an object`);
+      for (const check of [optional("key", identifier()), optional("value", text()), ...members]) check(item, list);
+      return item;
+    });
+  }), { missing: noItems });
+
+/** @type {(field: string, type: Type, standard?: unknown) => Check} */
+const optional = (field, type, standard) => (frame) => {
+  if (frame[field] !== undefined) frame[field] = type(frame[field], field);
+  else if (standard !== undefined) frame[field] = standard;
 };
 
-/** A lock outlives its session for one reason, and for one owner. @type {Check} */
-const outliving = (frame) => {
-  for (const field of ["keepSeconds", "minHoldSeconds"]) integer(field, 1, KEEP_SECONDS_MAX)(frame);
-  const { keepSeconds, minHoldSeconds, mode } = frame;
-  if (keepSeconds && minHoldSeconds) throw malformed("'keepSeconds' and 'minHoldSeconds' cannot be used together");
-  if ((keepSeconds || minHoldSeconds) && mode === "shared")
-    throw malformed(`'${keepSeconds ? "keepSeconds" : "minHoldSeconds"}' cannot be used with the mode "shared"`);
+/** @type {(field: string, type: Type) => Check} */
+const required = (field, type) => (frame, list) => {
+  if (frame[field] !== undefined) frame[field] = type(frame[field], field);
+  else if (list) throw malformed(`an item of '${list}' has no '${field}'`);
+  else throw type.missing?.(field) ?? malformed(`'${field}' is missing`);
 };
 
-const revision = (/** @type {string} */ field) => integer(field, -1, undefined, " of at least -1");
-const lockName = name("lockName", -14005);
-const ttl = integer("ttl", undefined, undefined, "");
-/** @type {Check} */
-const fencingToken = (frame) => {
-  if (typeof frame.fencingToken === "string" && /^\d{1,18}$/.test(frame.fencingToken)) frame.fencingToken = Number(frame.fencingToken);
-  integer("fencingToken", 1)(frame);
+/** The frame has the field, with a value other than its default. @type {(path: string, standard?: unknown) => Condition} */
+const set = (path, standard) => (frame) => {
+  const value = path.split(".").reduce((object, field) => object?.[field], frame);
+  return value !== undefined && value !== standard;
 };
-const acquireId = integer("acquireId", 1);
-const mode = word("mode", ["exclusive", "shared"]);
-const write = [channel, guard, items("data"), revision("majorRevision"), fencingToken, mode];
 
-/** The fields of each operation beside `id`, in the order in which they are checked. */
+/** @type {typeof set} */
+const unset = (path, standard) => (frame) => !set(path, standard)(frame);
+
+/** @type {(conditions: Condition[], check: Check) => Check} */
+const when = (conditions, check) => (frame) => {
+  if (conditions.every((holds) => holds(frame))) check(frame);
+};
+
+/** @type {(reason: string) => Check} */
+const refuse = (reason) => () => {
+  throw malformed(reason);
+};
+
+/** The fields of each operation other than `id`, and the rules that relate them, in the order in which they are checked. */
 const CHECKS = /** @type {Record<string, Check[]>} */ ({
-  login: [name("userId", -10006), text("token"), text("resumeToken", TOKEN_LENGTH_MAX),
-    integer("attempt", 1, ATTEMPT_MAX), integer("reloadMs", 0, 60_000), flag("announcesLeave"), flag("withHeld"), flag("urgent")],
+  // generated from RequestFields: all
+  login: [
+    required("userId", name(-10006)),
+    optional("token", text()),
+    optional("resumeToken", text(8192)),
+    optional("attempt", integer(1, 1000)),
+    optional("reloadMs", integer(0, 60000)),
+    optional("announcesLeave", flag, false),
+    optional("withHeld", flag, false),
+    optional("urgent", flag, false),
+  ],
   logout: [],
-  renewToken: [text("token")],
+  renewToken: [
+    optional("token", text()),
+  ],
   ping: [],
-  heartbeat: [flag("visible"), required("n"), integer("n", 0)],
-  subscribe: [channel, flag("withLock", true), flag("withStorage"), flag("withQueue"), flag("compact")],
-  unsubscribe: [channel],
-  setLock: [channel, lockName, ttl, word("ifExists", ["error", "keep", "update"]), integer("maxHoldSeconds", 0, HOLD_SECONDS_MAX),
-    integer("maxHolders", 0, HOLDERS_MAX), (frame) => frame.renewable === undefined || flag("renewable")(frame)],
-  acquireLock: [channel, list, lockName, mode, integer("maxHoldSeconds", 1, HOLD_SECONDS_MAX), flag("withWaiters"), outliving,
-    text("note", MESSAGE_LENGTH_MAX), flag("renew", true), flag("retry"), integer("timeoutMs", 1, 3_600_000), flag("withPosition"),
-    flag("create"), ttl, integer("maxHolders", 0, HOLDERS_MAX), takeOverTerms, takeOver],
-  cancelAcquire: [channel, lockName, acquireId],
-  changeWait: [channel, lockName, acquireId, takeOverTerms],
-  askForLock: [channel, lockName, text("message", MESSAGE_LENGTH_MAX)],
-  releaseLock: [channel, list, tokenOfOneLock, heir, lockName, flag("keep"), fencingToken, acquireId],
-  commitLock: [channel, list, tokenOfOneLock, lockName, fencingToken, items("storage"), revision("majorRevision"),
-    word("then", ["release", "remove"])],
-  revokeLock: [channel, lockName, identifier("owner"), text("reason", MESSAGE_LENGTH_MAX)],
-  getLock: [channel, flag("withQueue"), (frame) => frame.only === undefined || name("only", -14005)(frame)],
-  removeLock: [channel, lockName, flag("onlyIfFree")],
-  getTicket: [channel, lockName, fencingToken],
-  setChannelMetadata: write,
-  updateChannelMetadata: write,
-  removeChannelMetadata: write,
-  getChannelMetadata: [channel],
+  heartbeat: [
+    optional("visible", flag, false),
+    required("n", integer(0, 9007199254740991)),
+  ],
+  subscribe: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    optional("withLock", flag, true),
+    optional("withStorage", flag, false),
+    optional("withQueue", flag, false),
+    optional("compact", flag, false),
+  ],
+  unsubscribe: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+  ],
+  setLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("ttl", integer()),
+    optional("ifExists", word("error", "keep", "update"), "error"),
+    optional("maxHoldSeconds", integer(0, 31536000)),
+    optional("maxHolders", integer(0, 1000000)),
+    optional("renewable", flag),
+  ],
+  acquireLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    when([set("lockNames"), set("lockName")], refuse("'lockName' and 'lockNames' cannot be used together")),
+    optional("lockNames", names(100)),
+    when([unset("lockNames")], required("lockName", name(-14005))),
+    optional("mode", word("exclusive", "shared"), "exclusive"),
+    optional("maxHoldSeconds", integer(1, 31536000)),
+    optional("withWaiters", flag, false),
+    optional("keepSeconds", integer(1, 86400)),
+    optional("minHoldSeconds", integer(1, 86400)),
+    when([set("keepSeconds"), set("minHoldSeconds")], refuse("'keepSeconds' and 'minHoldSeconds' cannot be used together")),
+    when([set("keepSeconds"), set("mode", "exclusive")], refuse("'keepSeconds' cannot be used with the mode \"shared\"")),
+    when([set("minHoldSeconds"), set("mode", "exclusive")], refuse("'minHoldSeconds' cannot be used with the mode \"shared\"")),
+    optional("note", text(200)),
+    optional("renew", flag, true),
+    optional("retry", flag, false),
+    optional("timeoutMs", integer(1, 3600000)),
+    optional("withPosition", flag, false),
+    optional("create", flag, false),
+    optional("ttl", integer()),
+    optional("maxHolders", integer(0, 1000000), 0),
+    optional("takeOver", group("{noticeSeconds?, reason?}", [optional("noticeSeconds", integer(0, 60), 0), optional("reason", text(200)),
+      optional("own", flag, false)])),
+    when([set("takeOver"), set("mode", "exclusive")], refuse("'takeOver' cannot be used with several locks or with the mode \"shared\"")),
+    when([set("takeOver"), set("lockNames")], refuse("'takeOver' cannot be used with several locks or with the mode \"shared\"")),
+    when([set("takeOver.noticeSeconds", 0), unset("retry", false)],
+      refuse("'noticeSeconds' requires 'retry', because the request has to wait")),
+  ],
+  cancelAcquire: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("acquireId", integer(1, 9007199254740991)),
+  ],
+  releaseLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    when([set("lockNames"), set("lockName")], refuse("'lockName' and 'lockNames' cannot be used together")),
+    optional("lockNames", names(100)),
+    when([set("fencingToken"), set("lockNames")], refuse("'fencingToken' can be used with 'lockName', but not with 'lockNames'")),
+    optional("to", name(-10014)),
+    when([set("to"), set("lockNames")], refuse("'to' can be used with 'lockName', but not with 'lockNames'")),
+    when([unset("lockNames")], required("lockName", name(-14005))),
+    optional("keep", flag, false),
+    optional("fencingToken", fencingToken),
+    optional("acquireId", integer(1, 9007199254740991)),
+  ],
+  revokeLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("owner", identifier()),
+    optional("reason", text(200)),
+  ],
+  getLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    optional("withQueue", flag, false),
+    optional("only", name(-14005)),
+  ],
+  removeLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("onlyIfFree", flag, false),
+  ],
+  setChannelMetadata: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    when([set("lockNames")], refuse("a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'")),
+    when([set("lockName")], optional("ticket", text(8192))),
+    when([set("lockName"), set("ticket")], refuse("'lockName' and 'ticket' cannot be used together in a write")),
+    optional("lockName", name(-14005)),
+    when([set("fencingToken"), unset("lockName")], refuse("'fencingToken' requires 'lockName'")),
+    required("data", items(false, [required("key", identifier()), required("value", text()), optional("revision", revision, -1)])),
+    optional("majorRevision", revision, -1),
+    optional("fencingToken", fencingToken),
+    optional("mode", word("exclusive", "shared"), "exclusive"),
+    optional("ticket", text(8192)),
+  ],
+  updateChannelMetadata: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    when([set("lockNames")], refuse("a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'")),
+    when([set("lockName")], optional("ticket", text(8192))),
+    when([set("lockName"), set("ticket")], refuse("'lockName' and 'ticket' cannot be used together in a write")),
+    optional("lockName", name(-14005)),
+    when([set("fencingToken"), unset("lockName")], refuse("'fencingToken' requires 'lockName'")),
+    required("data", items(false, [required("key", identifier()), required("value", text()), optional("revision", revision, -1)])),
+    optional("majorRevision", revision, -1),
+    optional("fencingToken", fencingToken),
+    optional("mode", word("exclusive", "shared"), "exclusive"),
+    optional("ticket", text(8192)),
+  ],
+  removeChannelMetadata: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    when([set("lockNames")], refuse("a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'")),
+    when([set("lockName")], optional("ticket", text(8192))),
+    when([set("lockName"), set("ticket")], refuse("'lockName' and 'ticket' cannot be used together in a write")),
+    optional("lockName", name(-14005)),
+    when([set("fencingToken"), unset("lockName")], refuse("'fencingToken' requires 'lockName'")),
+    optional("data", items(false, [required("key", identifier()), optional("revision", revision, -1)])),
+    optional("majorRevision", revision, -1),
+    optional("fencingToken", fencingToken),
+    optional("mode", word("exclusive", "shared"), "exclusive"),
+    optional("ticket", text(8192)),
+  ],
+  getChannelMetadata: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+  ],
+  getTicket: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("fencingToken", fencingToken),
+  ],
+  askForLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("message", text(200), ""),
+  ],
+  changeWait: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("acquireId", integer(1, 9007199254740991)),
+    optional("takeOver", group("{noticeSeconds?, reason?}", [optional("noticeSeconds", integer(0, 60), 0), optional("reason", text(200)),
+      optional("own", flag, false)])),
+  ],
+  commitLock: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    when([set("lockNames"), set("lockName")], refuse("'lockName' and 'lockNames' cannot be used together")),
+    optional("lockNames", names(100)),
+    when([set("fencingToken"), set("lockNames")], refuse("'fencingToken' can be used with 'lockName', but not with 'lockNames'")),
+    when([unset("lockNames")], required("lockName", name(-14005))),
+    optional("fencingToken", fencingToken),
+    optional("storage", items(true, [required("key", identifier()), required("value", text()), optional("revision", revision, -1)])),
+    optional("majorRevision", revision, -1),
+    optional("then", word("release", "remove"), "release"),
+  ],
+  // end of generated part
 });
 
 /** The frame as an object. @param {string} frame @returns {any} */
@@ -309,5 +432,6 @@ export const checkShape = ({ id, op }) => {
 export const readRequest = (frame) => {
   const request = { ...frame };
   for (const check of CHECKS[frame.op]) check(request);
+  if (LIST_OPERATIONS.includes(frame.op)) request.lockName ??= request.lockNames[0];
   return request;
 };

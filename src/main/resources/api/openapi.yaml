@@ -1,3 +1,4 @@
+# The parts that are marked as generated come from RequestFields.java. src/docs/internals/add-a-field.md says how to change them.
 openapi: 3.0.3
 info:
   title: rtm-locks HTTP API
@@ -88,10 +89,10 @@ paths:
       summary: Releases the locks that the lease still has.
       description: Needs the right `release`, and `delegate` if another user has taken the lease.
       parameters:
-        - name: keepSeconds
-          in: query
-          description: Keeps the exclusive locks for the lease's user for this time, instead of freeing them.
-          schema: {type: integer, minimum: 1, maximum: 86400}
+        # generated from RequestFields: END_LEASE query
+        - {name: keepSeconds, in: query, schema: {type: integer, minimum: 1, maximum: 86400},
+          description: "Keeps the exclusive locks for the lease's user for this time, instead of freeing them."}
+        # end of generated part
         - $ref: "#/components/parameters/idempotencyKey"
       responses:
         "204": {description: The lease has ended with this request.}
@@ -130,11 +131,13 @@ paths:
       summary: Reads all locks of a channel, or the named ones.
       description: Needs the right `get`.
       parameters:
-        - name: name
-          in: query
-          description: Up to 100 names. Each lock is read by itself, and one that does not exist is left out.
-          schema: {type: array, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"}}
-        - $ref: "#/components/parameters/withQueue"
+        # generated from RequestFields: LIST_LOCKS query
+        - {name: name, in: query, schema: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref:
+          "#/components/schemas/Name"}},
+          description: "The locks to read. Each is read by itself, and one that does not exist is left out."}
+        - {name: withQueue, in: query, schema: {type: boolean},
+          description: "If true, each lock also has a `queue` with its first 100 waiters. The default is false."}
+        # end of generated part
       responses:
         "200":
           description: The locks.
@@ -152,7 +155,10 @@ paths:
       summary: Reads one lock.
       description: Needs the right `get`.
       parameters:
-        - $ref: "#/components/parameters/withQueue"
+        # generated from RequestFields: GET_LOCK query
+        - {name: withQueue, in: query, schema: {type: boolean},
+          description: "If true, each lock also has a `queue` with its first 100 waiters. The default is false."}
+        # end of generated part
       responses:
         "200":
           description: The lock.
@@ -180,7 +186,10 @@ paths:
       summary: Removes a lock. Its owners lose it, and its waiters are refused.
       description: Needs the right `remove`.
       parameters:
-        - {name: onlyIfFree, in: query, description: Refuse while the lock has an owner., schema: {type: boolean}}
+        # generated from RequestFields: REMOVE_LOCK query
+        - {name: onlyIfFree, in: query, schema: {type: boolean},
+          description: "If true, the request fails with -14007 `BUSY` while the lock has an owner. The default is false."}
+        # end of generated part
         - $ref: "#/components/parameters/idempotencyKey"
       responses:
         "204": {description: The lock is removed.}
@@ -220,9 +229,12 @@ paths:
       summary: Reads the starts and ends of holds, the oldest first.
       description: Needs the right `journal`.
       parameters:
-        - $ref: "#/components/parameters/lock"
-        - $ref: "#/components/parameters/after"
-        - $ref: "#/components/parameters/limit"
+        # generated from RequestFields: READ_JOURNAL query
+        - {name: lock, in: query, schema: {allOf: [{$ref: "#/components/schemas/Name"}]}, description: "Only this lock."}
+        - {name: after, in: query, schema: {type: string, maxLength: 200}, description: "The cursor of the previous page."}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
+          description: "The most entries on the page. The default is 100."}
+        # end of generated part
       responses:
         "200":
           description: A page.
@@ -241,11 +253,15 @@ paths:
       summary: Lists the holds that overlap a period.
       description: Needs the right `journal`. Holds that have ended come in the order of their ends, followed by those that last.
       parameters:
-        - $ref: "#/components/parameters/lock"
-        - {name: from, in: query, description: "The first moment, in ISO 8601 with an offset or in milliseconds.", schema: {type: string}}
-        - {name: to, in: query, description: The last moment., schema: {type: string}}
-        - $ref: "#/components/parameters/after"
-        - $ref: "#/components/parameters/limit"
+        # generated from RequestFields: LIST_HOLDS query
+        - {name: lock, in: query, schema: {allOf: [{$ref: "#/components/schemas/Name"}]}, description: "Only this lock."}
+        - {name: from, in: query, schema: {type: string, maxLength: 200},
+          description: "The first moment, in ISO 8601 with an offset or in milliseconds."}
+        - {name: to, in: query, schema: {type: string, maxLength: 200}, description: "The last moment."}
+        - {name: after, in: query, schema: {type: string, maxLength: 200}, description: "The cursor of the previous page."}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
+          description: "The most entries on the page. The default is 100."}
+        # end of generated part
       responses:
         "200":
           description: A page.
@@ -324,10 +340,6 @@ components:
     lockName: {name: lockName, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     leaseId: {name: leaseId, in: path, required: true, schema: {type: string, maxLength: 64}}
     channelType: {name: channelType, in: query, description: MESSAGE by default., schema: {$ref: "#/components/schemas/ChannelType"}}
-    withQueue: {name: withQueue, in: query, description: Include the first 100 waiters., schema: {type: boolean}}
-    lock: {name: lock, in: query, description: Only this lock., schema: {$ref: "#/components/schemas/Name"}}
-    after: {name: after, in: query, description: The cursor of the previous page., schema: {type: string, maxLength: 200}}
-    limit: {name: limit, in: query, description: 100 by default., schema: {type: integer, minimum: 1, maximum: 1000}}
     idempotencyKey:
       name: Idempotency-Key
       in: header
@@ -379,7 +391,6 @@ components:
     Mode: {type: string, enum: [exclusive, shared]}
     LeaseRequest:
       type: object
-      required: [seconds]
       additionalProperties: false
       not:
         anyOf:
@@ -396,41 +407,63 @@ components:
           - description: A notice without a wait.
             required: [takeOver]
             properties: {takeOver: {required: [noticeSeconds], properties: {noticeSeconds: {minimum: 1}}}, waitMs: {maximum: 1000}}
+      # generated from RequestFields: TAKE_LEASE body
+      required: [seconds]
       properties:
-        lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: One lock. Give either this or `lockNames`.}
-        lockNames: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"}}
-        seconds: {type: integer, minimum: 1, maximum: 86400, description: "From the grant. The maximum hold time of a lock caps it."}
-        for: {allOf: [{$ref: "#/components/schemas/Name"}], description: The user who owns the locks. The caller by default.}
-        waitMs: {type: integer, minimum: 0, maximum: 3600000, description: How long to wait in the queue. 0 by default.}
-        note: {type: string, maxLength: 200, description: Everybody who sees the lock sees this text.}
+        lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "One lock. Give either this or `lockNames`."}
+        lockNames: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"},
+          description: "Several locks at once, in place of `lockName`."}
+        seconds: {type: integer, minimum: 1, maximum: 86400,
+          description: "How long the lease lasts, from the grant or the extension. The maximum hold time of a lock caps it."}
+        for: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The user who owns the locks. By default that is the caller."}
+        waitMs: {type: integer, minimum: 0, maximum: 3600000, description: "How long to wait in the queue. The default is 0."}
+        note: {type: string, maxLength: 200, description: "A note for everybody who can see the lock."}
         ref: {type: string, maxLength: 200, description: "Your own reference, which only the lease, the journal and webhooks show."}
-        mode: {$ref: "#/components/schemas/Mode"}
-        create: {type: boolean, description: Create temporary locks for the names that do not exist. False by default.}
+        mode: {allOf: [{$ref: "#/components/schemas/Mode"}],
+          description: "Whether to own the lock alone, or to share it with others who ask for the shared mode. An owner that asks for the
+          other mode is refused with -14007. The default is exclusive."}
+        create: {type: boolean,
+          description: "If true, a missing lock is created first. Such a lock is removed a few minutes after its last use, unless
+          `setLock` makes it permanent. The default is false."}
         ttl: {type: integer, description: "The ttl of a lock that is created, for its other owners. It does not affect the lease."}
-        maxHolders: {type: integer, minimum: 0, maximum: 1000000, description: How many may share a lock that is created.}
-        takeOver: {$ref: "#/components/schemas/TakeOver"}
+        maxHolders: {type: integer, minimum: 0, maximum: 1000000,
+          description: "How many sessions may share the lock, if this request creates it. 0 means no limit. The default is 0."}
+        takeOver: {allOf: [{$ref: "#/components/schemas/TakeOver"}],
+          description: "Takes one exclusive lock from its owner; with `own` and without a notice, also a list."}
+      # end of generated part
     TakeOver:
       type: object
-      description: Takes one exclusive lock from its owner; with `own` and without a notice, also a list.
+      # generated from RequestFields: TAKE_LEASE.takeOver
       properties:
-        noticeSeconds: {type: integer, minimum: 0, maximum: 60, description: How long the owner keeps it. `waitMs` must be longer.}
-        reason: {type: string, maxLength: 200}
-        own:
-          type: boolean
-          description: Only from the user for whom the lease is taken. With `for`, that includes the user's earlier leases.
+        noticeSeconds: {type: integer, minimum: 0, maximum: 60,
+          description: "How long the owner keeps the lock. `waitMs` must be longer. The default is 0."}
+        reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+        own: {type: boolean,
+          description: "Only from the user for whom the lease is taken. With `for`, that includes the user's earlier leases. The default
+          is false."}
+      # end of generated part
     Extension:
       type: object
       additionalProperties: false
+      # generated from RequestFields: EXTEND_LEASE body
       required: [seconds]
       properties:
-        seconds: {type: integer, minimum: 1, maximum: 86400}
+        seconds: {type: integer, minimum: 1, maximum: 86400,
+          description: "How long the lease lasts, from the grant or the extension. The maximum hold time of a lock caps it."}
+      # end of generated part
     Commit:
       type: object
       additionalProperties: false
+      # generated from RequestFields: COMMIT_LEASE body
       properties:
-        storage: {type: array, items: {$ref: "#/components/schemas/Change"}}
-        majorRevision: {$ref: "#/components/schemas/ExpectedRevision"}
-        then: {type: string, enum: [release, remove], description: What becomes of the locks. They are released by default.}
+        storage: {type: array, items: {$ref: "#/components/schemas/Change"},
+          description: "The items to write to the storage of the channel."}
+        majorRevision: {type: integer, format: int64, minimum: -1, maximum: 9007199254740991,
+          description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked. The
+          default is -1."}
+        then: {type: string, enum: [release, remove],
+          description: "Whether to release the locks or to remove them. The default is release."}
+      # end of generated part
     Lease:
       type: object
       required: [channel, channelType, id, owner, takenBy, intact, expiresAt, locks]
@@ -555,12 +588,21 @@ components:
     LockSettings:
       type: object
       additionalProperties: false
+      # generated from RequestFields: SET_LOCK body
       properties:
-        ttl: {type: integer, description: Seconds for which an owner keeps the lock while it is offline.}
-        maxHoldSeconds: {type: integer, minimum: 0, maximum: 31536000, description: 0 for no limit.}
-        maxHolders: {type: integer, minimum: 0, maximum: 1000000, description: 0 for no limit.}
-        renewable: {type: boolean, description: False makes the maximum hold time a deadline.}
-        ifExists: {type: string, enum: [update, keep, error], description: An existing lock is updated by default.}
+        ttl: {type: integer,
+          description: "The seconds for which an owner that goes offline keeps the lock. The service clamps them to the range from
+          `ttlMinSeconds` to `ttlMaxSeconds`. With the default settings that is 10 to 300, and a new lock has 10."}
+        maxHoldSeconds: {type: integer, minimum: 0, maximum: 31536000,
+          description: "The maximum hold time. 0 means no limit, which is the default for a new lock."}
+        maxHolders: {type: integer, minimum: 0, maximum: 1000000,
+          description: "How many sessions may share the lock. 0 means no limit, which is the default for a new lock."}
+        renewable: {type: boolean,
+          description: "If false, the maximum hold time is a deadline that no owner can restart. A new lock is renewable by default."}
+        ifExists: {type: string, enum: [error, keep, update],
+          description: "What to do if the lock exists: `\"error\"` fails with -14004, `\"keep\"` leaves the lock as it is, and
+          `\"update\"` changes the settings that the request contains. The default is update."}
+      # end of generated part
     LockSet:
       type: object
       required: [channel, channelType, lockName, ttl]
@@ -572,9 +614,11 @@ components:
     Revocation:
       type: object
       additionalProperties: false
+      # generated from RequestFields: REVOKE_LOCK body
       properties:
-        owner: {type: string, description: Revoke only from this user.}
-        reason: {type: string, maxLength: 200, description: The owner is told.}
+        owner: {type: string, description: "Revokes the lock only from this user."}
+        reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+      # end of generated part
     Revoked:
       type: object
       required: [channel, channelType, lockName, owner]
@@ -583,33 +627,29 @@ components:
         channelType: {$ref: "#/components/schemas/ChannelType"}
         lockName: {type: string}
         owner: {type: string, description: The user who lost the lock.}
-    ExpectedRevision:
-      type: integer
-      format: int64
-      minimum: -1
-      maximum: 9007199254740991
-      description: Write only at this revision. 0 means that nothing is there yet, and -1 checks nothing.
     Key: {type: string, description: Printable ASCII., minLength: 1, maxLength: 32, pattern: '^[ -~]*$'}
     Change:
       type: object
+      # generated from RequestFields: WRITE_STORAGE.data
       required: [key, value]
       properties:
-        key: {$ref: "#/components/schemas/Key"}
-        value: {type: string}
-        revision: {$ref: "#/components/schemas/ExpectedRevision"}
+        key: {allOf: [{$ref: "#/components/schemas/Key"}], description: "The key, which consists of 1 to 32 printable ASCII characters."}
+        value: {type: string, description: "Any string."}
+        revision: {type: integer, format: int64, minimum: -1, maximum: 9007199254740991,
+          description: "The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is checked. The default
+          is -1."}
+      # end of generated part
     RemovedKey:
       type: object
+      # generated from RequestFields: REMOVE_FROM_STORAGE.data
       required: [key]
       properties:
-        key: {$ref: "#/components/schemas/Key"}
-        value: {type: string, description: Ignored.}
-        revision: {$ref: "#/components/schemas/ExpectedRevision"}
-    GuardLock: {allOf: [{$ref: "#/components/schemas/Name"}], description: Write only while the caller's user owns this lock with `fencingToken`.}
-    GuardToken: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991}
-    Ticket:
-      type: string
-      maxLength: 8192
-      description: Write in the name of the ticket's user, and only while that user has the ticket's grant.
+        key: {allOf: [{$ref: "#/components/schemas/Key"}], description: "The key, which consists of 1 to 32 printable ASCII characters."}
+        value: {type: string, description: "Ignored."}
+        revision: {type: integer, format: int64, minimum: -1, maximum: 9007199254740991,
+          description: "The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is checked. The default
+          is -1."}
+      # end of generated part
     InvalidGuard:
       description: A write has no guard, a `ticket`, or both `lockName` and `fencingToken`.
       anyOf:
@@ -617,25 +657,40 @@ components:
         - oneOf: [{required: [lockName]}, {required: [fencingToken]}]
     Write:
       type: object
-      required: [data]
       additionalProperties: false
       not: {$ref: "#/components/schemas/InvalidGuard"}
+      # generated from RequestFields: WRITE_STORAGE body
+      required: [data]
       properties:
-        data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/Change"}}
-        majorRevision: {$ref: "#/components/schemas/ExpectedRevision"}
-        lockName: {$ref: "#/components/schemas/GuardLock"}
-        fencingToken: {$ref: "#/components/schemas/GuardToken"}
-        ticket: {$ref: "#/components/schemas/Ticket"}
+        data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/Change"}, description: "The items to write."}
+        majorRevision: {type: integer, format: int64, minimum: -1, maximum: 9007199254740991,
+          description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked. The
+          default is -1."}
+        lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The caller's user must own this lock with `fencingToken`."}
+        fencingToken: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991,
+          description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+        ticket: {type: string, maxLength: 8192,
+          description: "A ticket for a lock in the same channel, whose user must still own the lock with the same fencing token. The write
+          is attributed to that user. It cannot be combined with `lockName`."}
+      # end of generated part
     Removal:
       type: object
       additionalProperties: false
       not: {$ref: "#/components/schemas/InvalidGuard"}
+      # generated from RequestFields: REMOVE_FROM_STORAGE body
       properties:
-        data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/RemovedKey"}}
-        majorRevision: {$ref: "#/components/schemas/ExpectedRevision"}
-        lockName: {$ref: "#/components/schemas/GuardLock"}
-        fencingToken: {$ref: "#/components/schemas/GuardToken"}
-        ticket: {$ref: "#/components/schemas/Ticket"}
+        data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/RemovedKey"},
+          description: "The keys to remove. Without it, all keys are removed."}
+        majorRevision: {type: integer, format: int64, minimum: -1, maximum: 9007199254740991,
+          description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked. The
+          default is -1."}
+        lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The caller's user must own this lock with `fencingToken`."}
+        fencingToken: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991,
+          description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+        ticket: {type: string, maxLength: 8192,
+          description: "A ticket for a lock in the same channel, whose user must still own the lock with the same fencing token. The write
+          is attributed to that user. It cannot be combined with `lockName`."}
+      # end of generated part
     Written:
       type: object
       required: [channel, channelType, totalCount, majorRevision, metadata]
@@ -662,12 +717,16 @@ components:
         revision: {type: integer, format: int64}
         updated: {type: integer, format: int64}
         authorUid: {type: string}
+    BanSeconds: {type: integer, minimum: 0, maximum: 31536000}
     SignOut:
       type: object
       additionalProperties: false
+      # generated from RequestFields: SIGN_OUT body
       properties:
-        banSeconds: {type: integer, minimum: 0, maximum: 31536000, description: For so long the user's new tokens are refused as well.}
-        reason: {type: string, maxLength: 200}
+        banSeconds: {allOf: [{$ref: "#/components/schemas/BanSeconds"}],
+          description: "For so long, the user's new tokens are refused as well."}
+        reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+      # end of generated part
     Problem:
       type: object
       required: [title, status, detail, errorCode]

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
+import static io.rtmlocks.wire.RequestFields.BAN_SECONDS;
+import static io.rtmlocks.wire.RequestFields.REASON;
+import static io.rtmlocks.wire.RequestFields.USER_ID;
+
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
@@ -95,9 +99,9 @@ final class ApiCall {
     }
 
     Future<Response> signOut() throws BadFrameException {
-        String userId = fields.userId("userId");
-        long banSeconds = fields.number("banSeconds", 0, Integer.MAX_VALUE);
-        Revocation revocation = new Revocation(userId(), fields.message("reason"));
+        String userId = fields.text(USER_ID);
+        long banSeconds = fields.number(BAN_SECONDS);
+        Revocation revocation = new Revocation(userId(), fields.text(REASON));
         if (!access.userId().isEmpty() && !access.rights().allowsSignOut(userId)) {
             throw new Problem(ErrorCode.FORBIDDEN, "your token does not name the right signOut for this user");
         }

@@ -157,7 +157,8 @@ public final class HttpApi {
         if (key != null && (key.isEmpty() || key.length() > KEY_LENGTH_MAX)) {
             throw new Problem(ErrorCode.MALFORMED, "Idempotency-Key must have 1 to " + KEY_LENGTH_MAX + " characters");
         }
-        CallFields fields = CallFields.read(RequestTarget.utf8(body.getBytes(), "body"), route.bodyFields(), urlFields);
+        CallFields fields = CallFields.read(
+                RequestTarget.utf8(body.getBytes(), "body"), route.fields().body(), urlFields);
         String scopedKey =
                 key == null ? null : String.join("\0", route.name(), new TreeMap<>(urlFields).toString(), key);
         return new ApiCall(backend, callers, access, fields, scopedKey, address);

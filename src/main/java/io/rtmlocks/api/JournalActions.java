@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
+import static io.rtmlocks.wire.RequestFields.AFTER;
+import static io.rtmlocks.wire.RequestFields.FROM_TIME;
+import static io.rtmlocks.wire.RequestFields.JOURNAL_LOCK;
+import static io.rtmlocks.wire.RequestFields.LIMIT;
+import static io.rtmlocks.wire.RequestFields.TO_TIME;
 import static java.net.HttpURLConnection.HTTP_GONE;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
@@ -9,6 +14,7 @@ import io.rtmlocks.lock.model.JournalPage;
 import io.rtmlocks.lock.model.JournalQuery;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.ErrorCode;
+import io.rtmlocks.wire.Field;
 import io.vertx.core.Future;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -16,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations that read the journal of a channel. */
 final class JournalActions {
-
-    private static final int LIMIT_DEFAULT = 100;
-    private static final int LIMIT_MAX = 1_000;
 
     private JournalActions() {}
 
@@ -28,7 +31,7 @@ final class JournalActions {
 
     static Future<Response> holds(ApiCall call) throws BadFrameException {
         JournalQuery.Period period =
-                new JournalQuery.Period(timeOf(call, "from", 0), timeOf(call, "to", Long.MAX_VALUE));
+                new JournalQuery.Period(timeOf(call, FROM_TIME, 0), timeOf(call, TO_TIME, Long.MAX_VALUE));
         if (period.fromUtcMillis() > period.toUtcMillis()) {
             throw new Problem(ErrorCode.MALFORMED, "'from' must not be after 'to'");
         }
@@ -37,8 +40,9 @@ final class JournalActions {
 
     private static Future<Response> read(ApiCall call, JournalQuery.@Nullable Period period) throws BadFrameException {
         ChannelKey channel = call.fields().channel();
-        String lockName = call.fields().has("lock") ? call.fields().lockName("lock") : "";
-        JournalQuery query = new JournalQuery(channel, lockName, period, cursorOf(call), limitOf(call));
+        String lockName = call.fields().text(JOURNAL_LOCK);
+        JournalQuery query = new JournalQuery(
+                channel, lockName, period, cursorOf(call), (int) call.fields().number(LIMIT));
         if (!call.access().rights().allowsJournal(channel.name())) {
             throw new Problem(
                     ErrorCode.FORBIDDEN, "your token does not grant the required rights for this channel: journal");
@@ -68,7 +72,7 @@ final class JournalActions {
 
     /** An empty cursor counts as none, which suits a loop that begins without one. */
     private static JournalQuery.@Nullable Cursor cursorOf(ApiCall call) throws BadFrameException {
-        String text = call.fields().message("after");
+        String text = call.fields().text(AFTER);
         JournalQuery.Cursor cursor = JournalQuery.Cursor.parse(text);
         if (cursor == null && !text.isEmpty()) {
             throw new Problem(ErrorCode.MALFORMED, "'after' must be the 'cursor' of an earlier page");
@@ -76,21 +80,12 @@ final class JournalActions {
         return cursor;
     }
 
-    private static int limitOf(ApiCall call) throws BadFrameException {
-        String text = call.fields().has("limit") ? call.fields().message("limit") : String.valueOf(LIMIT_DEFAULT);
-        int limit = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
-        if (limit < 1 || limit > LIMIT_MAX) {
-            throw new Problem(ErrorCode.MALFORMED, "'limit' must be a whole number from 1 to " + LIMIT_MAX);
-        }
-        return limit;
-    }
-
-    private static long timeOf(ApiCall call, String field, long defaultMillis) throws BadFrameException {
+    private static long timeOf(ApiCall call, Field field, long defaultMillis) throws BadFrameException {
         if (!call.fields().has(field)) {
             return defaultMillis;
         }
         // The plus of an offset arrives as a space unless the client has encoded it.
-        String text = call.fields().message(field).replace(' ', '+');
+        String text = call.fields().text(field).replace(' ', '+');
         try {
             return text.matches("[0-9]{1,18}")
                     ? Long.parseLong(text)
@@ -98,7 +93,7 @@ final class JournalActions {
         } catch (DateTimeParseException | ArithmeticException e) {
             throw new Problem(
                     ErrorCode.MALFORMED,
-                    "'" + field + "' must be a time such as 2026-03-03T09:00:00Z, or milliseconds since 1970");
+                    "'" + field.name() + "' must be a time such as 2026-03-03T09:00:00Z, or milliseconds since 1970");
         }
     }
 }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
+import static io.rtmlocks.wire.RequestFields.FOR;
+import static io.rtmlocks.wire.RequestFields.KEEP_AFTER_LEASE;
+import static io.rtmlocks.wire.RequestFields.LEASE_ID;
+import static io.rtmlocks.wire.RequestFields.LEASE_SECONDS;
+
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Commit;
@@ -29,7 +34,7 @@ final class LeaseActions {
         CallFields fields = call.fields();
         CallId caller = call.newCaller();
         Request.AcquireLock asked = fields.toLease(Lease.idOf(caller.caller()), call.userId());
-        String owner = fields.has("for") ? fields.userId("for") : call.userId();
+        String owner = fields.has(FOR) ? fields.text(FOR) : call.userId();
         Request.AcquireLock allowed = (Request.AcquireLock) call.authorize(asked);
         if (!owner.equals(call.userId())) {
             checkDelegation(call, asked.channel(), asked.hasList() ? asked.lockNames() : List.of(asked.lockName()));
@@ -54,13 +59,13 @@ final class LeaseActions {
 
     static Future<Response> extend(ApiCall call) throws BadFrameException {
         ChannelKey channel = call.fields().channel();
-        long seconds = call.fields().leaseSeconds();
+        long seconds = call.fields().number(LEASE_SECONDS);
         return send(call, id -> new Lease.Extend(channel, id, seconds)).map(Response::of);
     }
 
     static Future<Response> end(ApiCall call) throws BadFrameException {
         ChannelKey channel = call.fields().channel();
-        long keepSeconds = call.fields().keepSeconds();
+        long keepSeconds = call.fields().number(KEEP_AFTER_LEASE);
         return send(call, id -> new Lease.End(channel, id, keepSeconds)).map(Response.NO_CONTENT);
     }
 
@@ -75,7 +80,7 @@ final class LeaseActions {
      * first. It can only lose locks afterwards.
      */
     private static Future<Reply> send(ApiCall call, Function<String, Request> requestFor) throws BadFrameException {
-        String id = call.fields().leaseId();
+        String id = call.fields().text(LEASE_ID);
         Request request = requestFor.apply(id);
         Rights rights = call.access().rights();
         if (rights.allowsRequest(request)

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
+import static io.rtmlocks.wire.RequestFields.LOCK_NAME;
+import static io.rtmlocks.wire.RequestFields.NAMES_TO_READ;
+import static io.rtmlocks.wire.RequestFields.PUT_IF_EXISTS;
+
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
@@ -18,7 +22,7 @@ final class LockActions {
 
     /** Each named lock is read by itself, so the cost does not depend on the size of the channel. */
     static Future<Response> list(ApiCall call) throws BadFrameException {
-        List<String> names = call.fields().has("name") ? call.fields().lockNames("name") : List.of("");
+        List<String> names = call.fields().has(NAMES_TO_READ) ? call.fields().names(NAMES_TO_READ) : List.of("");
         List<Future<List<LockView>>> reads = new ArrayList<>();
         for (String name : names) {
             reads.add(read(call, name));
@@ -31,7 +35,7 @@ final class LockActions {
     }
 
     static Future<Response> get(ApiCall call) throws BadFrameException {
-        String name = call.fields().lockName();
+        String name = call.fields().text(LOCK_NAME);
         return read(call, name).map(locks -> {
             if (locks.isEmpty()) {
                 throw new Problem(ErrorCode.NO_SUCH_LOCK, "there is no lock '" + name + "' in the channel");
@@ -48,7 +52,7 @@ final class LockActions {
     }
 
     static Future<Response> set(ApiCall call) throws BadFrameException {
-        call.fields().putIfAbsent("ifExists", "update");
+        call.fields().putDefault(PUT_IF_EXISTS);
         return call.send(Operation.SET_LOCK).map(Response::of);
     }
 

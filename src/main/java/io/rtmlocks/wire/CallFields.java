@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import static io.rtmlocks.wire.RequestFields.LEASE_SECONDS;
+import static io.rtmlocks.wire.RequestFields.LEASE_TAKE_OVER;
+import static io.rtmlocks.wire.RequestFields.LOCK_NAME;
+import static io.rtmlocks.wire.RequestFields.LOCK_NAMES;
+import static io.rtmlocks.wire.RequestFields.MODE;
+import static io.rtmlocks.wire.RequestFields.REF;
+import static io.rtmlocks.wire.RequestFields.RETRY;
+import static io.rtmlocks.wire.RequestFields.TAKE_OVER;
+import static io.rtmlocks.wire.RequestFields.WAIT_MS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rtmlocks.lock.model.ChannelKey;
@@ -11,17 +20,14 @@ import io.rtmlocks.lock.model.Request;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a request to the HTTP API, from its URL and its body. Those that the protocol has as well are checked by {@link
- * RequestFrame}, when they are asked for.
+ * The fields of a request to the HTTP API, from its URL and its body. Each is checked against {@link RequestFields} when it is
+ * asked for.
  */
 public final class CallFields {
-
-    private static final int LEASE_ID_LENGTH_MAX = 64;
 
     private final FrameFields fields;
 
@@ -33,7 +39,7 @@ public final class CallFields {
      * @param body a JSON object, or empty
      * @param bodyFields those that the body may have
      */
-    public static CallFields read(String body, List<String> bodyFields, Map<String, Object> urlFields)
+    public static CallFields read(String body, List<Field> bodyFields, Map<String, Object> urlFields)
             throws BadFrameException {
         Map<String, Object> values = new HashMap<>();
         FrameFields fields = new FrameFields(values, 0, null);
@@ -42,7 +48,7 @@ public final class CallFields {
             throw fields.malformed(problem.replace("a frame", "the body").replace("the frame", "the body"));
         }
         for (String name : values.keySet()) {
-            if (!bodyFields.contains(name)) {
+            if (Field.named(name, bodyFields) == null) {
                 throw fields.malformed(
                         "the body has the unknown field '" + name + "'; this operation takes " + bodyFields);
             }
@@ -78,13 +84,13 @@ public final class CallFields {
         return new TreeMap<>(fields.values()).toString();
     }
 
-    public boolean has(String field) {
+    public boolean has(Field field) {
         return fields.has(field);
     }
 
-    /** Sets a default that differs from that of the protocol. */
-    public void putIfAbsent(String field, Object value) {
-        fields.values().putIfAbsent(field, value);
+    /** Applies the default of a field that has another one in the protocol. */
+    public void putDefault(Field field) {
+        fields.values().putIfAbsent(field.name(), field.defaultValue());
     }
 
     private RequestFrame as(Operation operation) {
@@ -98,13 +104,14 @@ public final class CallFields {
     /** An acquire with the terms of a lease. A list of one lock counts as that lock, so that it can take over. */
     public Request.AcquireLock toLease(String id, String takenBy) throws BadFrameException {
         Map<String, Object> values = new HashMap<>(fields.values());
-        long waitMillis = fields.number("waitMs", 0, RequestFrame.TIMEOUT_MILLIS_MAX);
-        values.put("retry", true);
+        long waitMillis = number(WAIT_MS);
+        values.put(RETRY.name(), true);
+        fields.check(LEASE_TAKE_OVER);
         Request.TakeOverTerms takeOver = as(Operation.ACQUIRE_LOCK).takeOver();
         boolean isHandover = takeOver != null && takeOver.isOwn() && takeOver.noticeSeconds() == 0;
-        if (isHandover && !"shared".equals(values.get("mode"))) {
+        if (isHandover && !"shared".equals(values.get(MODE.name()))) {
             // Unlike a session, a lease can take a list of locks from its own user.
-            values.remove("takeOver");
+            values.remove(TAKE_OVER.name());
         }
         Request.AcquireLock plain = (Request.AcquireLock)
                 new RequestFrame(new FrameFields(withoutListOfOne(values), 0, null), Operation.ACQUIRE_LOCK)
@@ -116,81 +123,52 @@ public final class CallFields {
             throw fields.refused(
                     "'waitMs' must be longer than 'noticeSeconds', because the request has to wait for the notice");
         }
-        Lease lease = new Lease(
-                id,
-                takenBy,
-                Objects.requireNonNullElse(fields.identifier("ref", RequestFrame.MESSAGE_LENGTH_MAX), ""),
-                Math.max(1, plain.lockNames().size()));
+        Lease lease =
+                new Lease(id, takenBy, text(REF), Math.max(1, plain.lockNames().size()));
         return new Request.AcquireLock(
                 plain.channel(),
                 plain.lockName(),
                 plain.lockNames(),
-                plain.terms().asLease(leaseSeconds(), lease),
+                plain.terms().asLease(number(LEASE_SECONDS), lease),
                 new Request.WaitTerms(waitMillis > 0, waitMillis, false),
                 plain.newLock(),
                 takeOver);
     }
 
     private static Map<String, Object> withoutListOfOne(Map<String, Object> values) {
-        if (values.get("lockNames") instanceof List<?> names && names.size() == 1 && !values.containsKey("lockName")) {
-            values.remove("lockNames");
-            values.put("lockName", names.get(0));
+        if (values.get(LOCK_NAMES.name()) instanceof List<?> names
+                && names.size() == 1
+                && !values.containsKey(LOCK_NAME.name())) {
+            values.remove(LOCK_NAMES.name());
+            values.put(LOCK_NAME.name(), names.get(0));
         }
         return values;
     }
 
-    /** A lease outlives its caller, so it has the same limit as a lock that is kept. */
-    public long leaseSeconds() throws BadFrameException {
-        if (!fields.has("seconds")) {
-            throw fields.refused("'seconds' is missing");
-        }
-        return fields.number("seconds", 1, RequestFrame.KEEP_SECONDS_MAX);
-    }
-
-    /** @return 0 for none */
-    public long keepSeconds() throws BadFrameException {
-        return fields.number("keepSeconds", 1, RequestFrame.KEEP_SECONDS_MAX);
-    }
-
-    public String leaseId() throws BadFrameException {
-        return Objects.requireNonNullElse(fields.text("leaseId", LEASE_ID_LENGTH_MAX), "");
-    }
-
     public Commit commit() throws BadFrameException {
-        return new StorageFields(fields).commit();
+        fields.check(RequestFields.OF_COMMIT);
+        return as(Operation.COMMIT_LOCK).commit();
     }
 
     public ChannelKey channel() throws BadFrameException {
         return as(Operation.GET_LOCK).channel();
     }
 
-    public String lockName() throws BadFrameException {
-        return lockName("lockName");
-    }
-
-    public String lockName(String field) throws BadFrameException {
-        return fields.legalName(field, ErrorCode.LOCK_NAME_NOT_LEGAL);
-    }
-
-    public List<String> lockNames(String field) throws BadFrameException {
-        return fields.lockNames(field);
-    }
-
-    public String userId(String field) throws BadFrameException {
-        return fields.legalName(field, ErrorCode.USER_ID_NOT_LEGAL);
-    }
-
     public @Nullable String ticket() throws BadFrameException {
         return as(Operation.SET_METADATA).ticket();
     }
 
-    /** @return 0 for a missing field */
-    public long number(String field, long min, long max) throws BadFrameException {
-        return fields.number(field, min, max);
+    /** @return 0 for an absent field without a default */
+    public long number(Field field) throws BadFrameException {
+        return fields.check(field).number(field);
     }
 
-    /** @return a short text, empty for a missing field */
-    public String message(String field) throws BadFrameException {
-        return fields.message(field);
+    /** @return a name or a text, which is empty for an absent field */
+    public String text(Field field) throws BadFrameException {
+        return fields.check(field).text(field);
+    }
+
+    public List<String> names(Field field) throws BadFrameException {
+        return fields.check(field).names(field);
     }
 }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import static io.rtmlocks.wire.RequestFields.CLOSE;
+import static io.rtmlocks.wire.RequestFields.CONNECTION_ID;
+import static io.rtmlocks.wire.RequestFields.PONG;
+import static io.rtmlocks.wire.RequestFields.RECEIVED;
+import static io.rtmlocks.wire.RequestFields.RESPONSE_TIMEOUT_MS;
+import static io.rtmlocks.wire.RequestFields.SENT;
+import static io.rtmlocks.wire.RequestFields.STREAM;
+
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,15 +34,6 @@ public record Envelope(
         boolean isPong,
         short closeCode) {
 
-    /** Proxies cut responses that take longer. */
-    private static final int TIMEOUT_MILLIS_MAX = 25_000;
-
-    /** Longer than every id of a connection. */
-    private static final int CONNECTION_LENGTH_MAX = 256;
-
-    private static final int CLOSE_CODE_MIN = 1_000;
-    private static final int CLOSE_CODE_MAX = 4_999;
-
     /** @throws BadFrameException with a reason for the author of the client */
     public static Envelope read(String line) throws BadFrameException {
         Map<String, Object> values = new HashMap<>();
@@ -43,14 +42,15 @@ public record Envelope(
         if (problem != null) {
             throw fields.malformed("invalid first line: " + problem);
         }
+        fields.check(RequestFields.OF_ENVELOPE);
         return new Envelope(
-                fields.text("connectionId", CONNECTION_LENGTH_MAX),
-                fields.number("sent", 0, RequestFrame.SAFE_INTEGER_MAX),
-                fields.has("received") ? (Long) fields.number("received", 0, RequestFrame.SAFE_INTEGER_MAX) : null,
-                fields.flag("stream", false),
-                fields.has("timeoutMs") ? fields.number("timeoutMs", 1, TIMEOUT_MILLIS_MAX) : TIMEOUT_MILLIS_MAX,
-                fields.flag("pong", false),
-                (short) fields.number("close", CLOSE_CODE_MIN, CLOSE_CODE_MAX));
+                fields.textOrNull(CONNECTION_ID),
+                fields.number(SENT),
+                fields.has(RECEIVED) ? (Long) fields.number(RECEIVED) : null,
+                fields.flag(STREAM),
+                fields.number(RESPONSE_TIMEOUT_MS),
+                fields.flag(PONG),
+                (short) fields.number(CLOSE));
     }
 
     /** The first line of a response with frames. */

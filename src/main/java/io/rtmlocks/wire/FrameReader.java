@@ -7,12 +7,15 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.rtmlocks.lock.model.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +34,13 @@ final class FrameReader {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** The fields that are lists or objects. */
-    private static final Set<String> NESTED = Set.of("data", "lockNames", "storage", "takeOver");
+    private static final Set<String> NESTED = Arrays.stream(Operation.values())
+            .flatMap(RequestFields::fieldsOf)
+            .filter(field -> field.isList()
+                    || field.type() instanceof FieldType.Items
+                    || field.type() instanceof FieldType.Group)
+            .map(Field::name)
+            .collect(Collectors.toUnmodifiableSet());
 
     /** A list of objects. */
     private static final int NESTED_LEVELS = 2;

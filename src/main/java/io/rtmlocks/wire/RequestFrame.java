@@ -1,11 +1,71 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import static io.rtmlocks.wire.RequestFields.ACQUIRE_ID;
+import static io.rtmlocks.wire.RequestFields.ANNOUNCES_LEAVE;
+import static io.rtmlocks.wire.RequestFields.ATTEMPT;
+import static io.rtmlocks.wire.RequestFields.COMPACT;
+import static io.rtmlocks.wire.RequestFields.CREATE;
+import static io.rtmlocks.wire.RequestFields.DATA;
+import static io.rtmlocks.wire.RequestFields.FENCING_TOKEN;
+import static io.rtmlocks.wire.RequestFields.HEARTBEAT_NUMBER;
+import static io.rtmlocks.wire.RequestFields.IF_EXISTS;
+import static io.rtmlocks.wire.RequestFields.KEEP;
+import static io.rtmlocks.wire.RequestFields.KEEP_SECONDS;
+import static io.rtmlocks.wire.RequestFields.KEY;
+import static io.rtmlocks.wire.RequestFields.LOCK_MAX_HOLD_SECONDS;
+import static io.rtmlocks.wire.RequestFields.LOCK_NAME;
+import static io.rtmlocks.wire.RequestFields.LOCK_NAMES;
+import static io.rtmlocks.wire.RequestFields.MAJOR_REVISION;
+import static io.rtmlocks.wire.RequestFields.MAX_HOLDERS;
+import static io.rtmlocks.wire.RequestFields.MAX_HOLD_SECONDS;
+import static io.rtmlocks.wire.RequestFields.MESSAGE;
+import static io.rtmlocks.wire.RequestFields.MIN_HOLD_SECONDS;
+import static io.rtmlocks.wire.RequestFields.MODE;
+import static io.rtmlocks.wire.RequestFields.NEW_MAX_HOLDERS;
+import static io.rtmlocks.wire.RequestFields.NEW_TTL;
+import static io.rtmlocks.wire.RequestFields.NOTE;
+import static io.rtmlocks.wire.RequestFields.NOTICE_SECONDS;
+import static io.rtmlocks.wire.RequestFields.OF_CHANNEL;
+import static io.rtmlocks.wire.RequestFields.ONLY;
+import static io.rtmlocks.wire.RequestFields.ONLY_IF_FREE;
+import static io.rtmlocks.wire.RequestFields.OWN;
+import static io.rtmlocks.wire.RequestFields.OWNER;
+import static io.rtmlocks.wire.RequestFields.REASON;
+import static io.rtmlocks.wire.RequestFields.RELOAD_MS;
+import static io.rtmlocks.wire.RequestFields.RENEW;
+import static io.rtmlocks.wire.RequestFields.RENEWABLE;
+import static io.rtmlocks.wire.RequestFields.RESUME_TOKEN;
+import static io.rtmlocks.wire.RequestFields.RETRY;
+import static io.rtmlocks.wire.RequestFields.REVISION;
+import static io.rtmlocks.wire.RequestFields.STORAGE;
+import static io.rtmlocks.wire.RequestFields.TAKE_OVER;
+import static io.rtmlocks.wire.RequestFields.THEN;
+import static io.rtmlocks.wire.RequestFields.TICKET;
+import static io.rtmlocks.wire.RequestFields.TIMEOUT_MS;
+import static io.rtmlocks.wire.RequestFields.TO;
+import static io.rtmlocks.wire.RequestFields.TOKEN;
+import static io.rtmlocks.wire.RequestFields.TTL;
+import static io.rtmlocks.wire.RequestFields.URGENT;
+import static io.rtmlocks.wire.RequestFields.USER_ID;
+import static io.rtmlocks.wire.RequestFields.VALUE;
+import static io.rtmlocks.wire.RequestFields.VISIBLE;
+import static io.rtmlocks.wire.RequestFields.WITH_HELD;
+import static io.rtmlocks.wire.RequestFields.WITH_LOCK;
+import static io.rtmlocks.wire.RequestFields.WITH_POSITION;
+import static io.rtmlocks.wire.RequestFields.WITH_QUEUE;
+import static io.rtmlocks.wire.RequestFields.WITH_QUEUE_EVENTS;
+import static io.rtmlocks.wire.RequestFields.WITH_STORAGE;
+import static io.rtmlocks.wire.RequestFields.WITH_WAITERS;
+
 import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.GrantTerms;
+import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +74,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The frame with one request of a client.
  *
- * <p>{@link #read} checks the shape (an object, {@code op}, {@code id}); the rest is checked when it is asked for, in the
- * order of protocol.md §4: channel type, channel, lock name, other parameters.
+ * <p>{@link #read} checks the shape (an object, {@code op}, {@code id}). The other fields are checked against {@link RequestFields} when
+ * they are asked for: those of a login or a heartbeat one by one, and those of a request for a shard all at once.
  */
 public final class RequestFrame {
 
@@ -27,14 +87,6 @@ public final class RequestFrame {
 
     /** The highest {@code attempt} of a login. */
     public static final int LOGIN_ATTEMPT_MAX = 1_000;
-
-    static final long TIMEOUT_MILLIS_MAX = 3_600_000;
-    private static final long RELOAD_MILLIS_MAX = 60_000;
-    private static final long HOLD_SECONDS_MAX = 31_536_000;
-    static final long KEEP_SECONDS_MAX = 86_400;
-    private static final long OWNERS_MAX = 1_000_000;
-    private static final long NOTICE_SECONDS_MAX = 60;
-    private static final int TOKEN_LENGTH_MAX = 8 * 1024;
 
     private final FrameFields fields;
     private final Operation operation;
@@ -78,72 +130,73 @@ public final class RequestFrame {
 
     /** @return the user who logs in */
     public String userId() throws BadFrameException {
-        return fields.legalName("userId", ErrorCode.USER_ID_NOT_LEGAL);
+        return fields.check(USER_ID).name(USER_ID);
     }
 
     /** @return the login token, which may be as long as the frame; null when there is none */
     public @Nullable String token() throws BadFrameException {
-        return fields.text("token");
+        return fields.check(TOKEN).textOrNull(TOKEN);
     }
 
     /** @return the token of a session to come back to, null when there is none */
     public @Nullable String resumeToken() throws BadFrameException {
-        return fields.text("resumeToken", TOKEN_LENGTH_MAX);
+        return fields.check(RESUME_TOKEN).textOrNull(RESUME_TOKEN);
     }
 
     /** @return how many logins the client has sent with this resume token, 0 if it does not say */
     public int loginAttempt() throws BadFrameException {
-        return (int) fields.number("attempt", 1, LOGIN_ATTEMPT_MAX);
+        return (int) fields.check(ATTEMPT).number(ATTEMPT);
     }
 
     /** Whether a login says that its session owns locks or waits for some. */
     public boolean isUrgent() throws BadFrameException {
-        return fields.flag("urgent", false);
+        return fields.check(URGENT).flag(URGENT);
     }
 
     public LoginOptions loginOptions() throws BadFrameException {
         return new LoginOptions(
-                (int) fields.number("reloadMs", 0, RELOAD_MILLIS_MAX),
-                fields.flag("announcesLeave", false),
-                fields.flag("withHeld", false));
+                (int) fields.check(RELOAD_MS).number(RELOAD_MS),
+                fields.check(ANNOUNCES_LEAVE).flag(ANNOUNCES_LEAVE),
+                fields.check(WITH_HELD).flag(WITH_HELD));
     }
 
     /** @return the ticket of the user in whose name a storage is written to, null when there is none */
     public @Nullable String ticket() throws BadFrameException {
-        return fields.text("ticket", TOKEN_LENGTH_MAX);
+        return fields.check(TICKET).textOrNull(TICKET);
     }
 
     /** @return the number of the heartbeat that the client acknowledges */
     public long heartbeatNumber() throws BadFrameException {
-        if (!fields.has("n")) {
-            throw fields.malformed("'n' is missing");
-        }
-        return fields.number("n", 0, SAFE_INTEGER_MAX);
+        return fields.check(HEARTBEAT_NUMBER).number(HEARTBEAT_NUMBER);
     }
 
     /** @return whether the user sees the page that acknowledges the heartbeat */
     public boolean isVisible() throws BadFrameException {
-        return fields.flag("visible", false);
+        return fields.check(VISIBLE).flag(VISIBLE);
     }
 
     /** @return how many locks the request is about, for rate limits: at least 1 */
     public int lockCount() {
-        return fields.get("lockNames") instanceof List<?> list ? Math.max(1, list.size()) : 1;
+        return Math.max(1, fields.list(LOCK_NAMES).size());
     }
 
     /** How many items of storage the frame names, whether or not they are valid. */
     public int itemCount() {
-        return (fields.get("data") instanceof List<?> data ? data.size() : 0)
-                + (fields.get("storage") instanceof List<?> committed ? committed.size() : 0);
+        return fields.list(DATA).size() + fields.list(STORAGE).size();
     }
 
     public boolean has(String field) {
-        return fields.has(field);
+        return fields.values().containsKey(field);
     }
 
     /** @return the channel, its type checked before its name */
     public ChannelKey channel() throws BadFrameException {
-        return new ChannelKey(fields.channelType(), fields.legalName("channel", ErrorCode.CHANNEL_NOT_LEGAL));
+        return fields.check(OF_CHANNEL).channel();
+    }
+
+    /** @return whether a request to subscribe, which {@link #toRequest} has checked, asks for compact events */
+    public boolean isCompact() {
+        return fields.flag(COMPACT);
     }
 
     /**
@@ -153,32 +206,27 @@ public final class RequestFrame {
      * @throws IllegalStateException for an operation that concerns no channel
      */
     public Request toRequest() throws BadFrameException {
-        ChannelKey channel = channel();
+        ChannelKey channel = fields.check(RequestFields.of(operation)).channel();
         return switch (operation) {
-            case SUBSCRIBE -> subscribe(channel);
+            case SUBSCRIBE ->
+                new Request.Subscribe(
+                        channel, fields.flag(WITH_LOCK), fields.flag(WITH_STORAGE), fields.flag(WITH_QUEUE_EVENTS));
             case UNSUBSCRIBE -> new Request.Unsubscribe(channel);
             case SET_LOCK -> set(channel);
             case ACQUIRE_LOCK -> acquire(channel);
-            case ASK_FOR_LOCK -> new Request.AskForLock(channel, lockName(), fields.message("message"));
-            case CANCEL_ACQUIRE -> new Request.CancelAcquire(channel, lockName(), acquireId());
-            case CHANGE_WAIT -> new Request.ChangeWait(channel, lockName(), acquireId(), takeOver());
+            case ASK_FOR_LOCK -> new Request.AskForLock(channel, lockName(), fields.text(MESSAGE));
+            case CANCEL_ACQUIRE -> new Request.CancelAcquire(channel, lockName(), fields.number(ACQUIRE_ID));
+            case CHANGE_WAIT -> new Request.ChangeWait(channel, lockName(), fields.number(ACQUIRE_ID), takeOver());
             case RELEASE_LOCK -> release(channel);
-            case COMMIT_LOCK -> commit(channel);
+            case COMMIT_LOCK ->
+                new Request.CommitLock(
+                        channel, firstLockName(), fields.number(FENCING_TOKEN), fields.names(LOCK_NAMES), commit());
             case REVOKE_LOCK ->
                 new Request.RevokeLock(
-                        channel,
-                        lockName(),
-                        fields.identifier("owner", Integer.MAX_VALUE),
-                        new Revocation("", fields.message("reason")));
-            case REMOVE_LOCK -> new Request.RemoveLock(channel, lockName(), fields.flag("onlyIfFree", false));
-            case GET_LOCK ->
-                new Request.GetLock(
-                        channel,
-                        fields.flag("withQueue", false),
-                        "",
-                        0,
-                        fields.has("only") ? fields.legalName("only", ErrorCode.LOCK_NAME_NOT_LEGAL) : "");
-            case GET_TICKET -> new Request.GetLock(channel, false, lockName(), fencingToken());
+                        channel, lockName(), fields.textOrNull(OWNER), new Revocation("", fields.text(REASON)));
+            case REMOVE_LOCK -> new Request.RemoveLock(channel, lockName(), fields.flag(ONLY_IF_FREE));
+            case GET_LOCK -> new Request.GetLock(channel, fields.flag(WITH_QUEUE), "", 0, fields.name(ONLY));
+            case GET_TICKET -> new Request.GetLock(channel, false, lockName(), fields.number(FENCING_TOKEN));
             case GET_METADATA -> new Request.GetMetadata(channel);
             case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA -> write(channel);
             case LOGIN, LOGOUT, RENEW_TOKEN, PING, HEARTBEAT ->
@@ -186,172 +234,102 @@ public final class RequestFrame {
         };
     }
 
-    private Request subscribe(ChannelKey channel) throws BadFrameException {
-        Request request = new Request.Subscribe(
-                channel,
-                fields.flag("withLock", true),
-                fields.flag("withStorage", false),
-                fields.flag("withQueue", false));
-        fields.flag("compact", false);
-        return request;
-    }
+    // The methods below read fields that have been checked.
 
-    /** @return whether a request to subscribe, which {@link #toRequest} has checked, asks for compact events */
-    public boolean isCompact() {
-        return Boolean.TRUE.equals(fields.get("compact"));
-    }
-
-    private Request set(ChannelKey channel) throws BadFrameException {
-        String lockName = lockName();
-        long ttlSeconds = ttlSeconds();
-        String ifExists = fields.word("ifExists", "error", "keep", "update");
+    private Request set(ChannelKey channel) {
+        String ifExists = fields.name(IF_EXISTS);
         return new Request.SetLock(
                 channel,
-                lockName,
-                ttlSeconds,
-                "keep".equals(ifExists),
-                "update".equals(ifExists),
-                fields.limit("maxHoldSeconds", 0, HOLD_SECONDS_MAX),
-                fields.limit("maxHolders", 0, OWNERS_MAX),
-                -fields.choice("renewable"));
+                lockName(),
+                fields.limit(TTL),
+                ifExists.equals("keep"),
+                ifExists.equals("update"),
+                fields.limit(LOCK_MAX_HOLD_SECONDS),
+                fields.limit(MAX_HOLDERS),
+                -fields.choice(RENEWABLE));
     }
 
-    private Request acquire(ChannelKey channel) throws BadFrameException {
-        List<String> lockNames = lockNames();
+    private Request acquire(ChannelKey channel) {
         return new Request.AcquireLock(
                 channel,
-                lockNames.isEmpty() ? lockName() : lockNames.get(0),
-                lockNames,
+                firstLockName(),
+                fields.names(LOCK_NAMES),
                 grantTerms(),
-                new Request.WaitTerms(
-                        fields.flag("retry", false),
-                        fields.number("timeoutMs", 1, TIMEOUT_MILLIS_MAX),
-                        fields.flag("withPosition", false)),
-                new Request.NewLock(
-                        fields.flag("create", false), ttlSeconds(), fields.number("maxHolders", 0, OWNERS_MAX)),
-                takeOverOfAcquire());
+                new Request.WaitTerms(fields.flag(RETRY), fields.number(TIMEOUT_MS), fields.flag(WITH_POSITION)),
+                new Request.NewLock(fields.flag(CREATE), fields.limit(NEW_TTL), fields.number(NEW_MAX_HOLDERS)),
+                takeOver());
     }
 
-    private boolean isShared() throws BadFrameException {
-        return fields.word("mode", "exclusive", "shared").equals("shared");
+    private GrantTerms grantTerms() {
+        return new GrantTerms(
+                isShared(),
+                fields.number(MAX_HOLD_SECONDS),
+                fields.flag(WITH_WAITERS),
+                fields.number(KEEP_SECONDS),
+                fields.number(MIN_HOLD_SECONDS),
+                fields.textOrNull(NOTE),
+                !fields.flag(RENEW),
+                null,
+                null);
     }
 
     /** @return null when the request takes nothing over */
-    Request.@Nullable TakeOverTerms takeOver() throws BadFrameException {
-        if (!fields.has("takeOver")) {
+    Request.@Nullable TakeOverTerms takeOver() {
+        if (!fields.has(TAKE_OVER)) {
             return null;
         }
-        FrameFields takeOver =
-                fields.object(fields.get("takeOver"), "'takeOver' must be an object {noticeSeconds?, reason?}");
-        return new Request.TakeOverTerms(
-                takeOver.number("noticeSeconds", 0, NOTICE_SECONDS_MAX),
-                takeOver.message("reason"),
-                takeOver.flag("own", false));
+        FrameFields terms = fields.object(fields.get(TAKE_OVER));
+        return new Request.TakeOverTerms(terms.number(NOTICE_SECONDS), terms.text(REASON), terms.flag(OWN));
     }
 
-    private Request.@Nullable TakeOverTerms takeOverOfAcquire() throws BadFrameException {
-        Request.TakeOverTerms terms = takeOver();
-        if (terms != null && (isShared() || !lockNames().isEmpty())) {
-            throw fields.refused("'takeOver' cannot be used with several locks or with the mode \"shared\"");
-        }
-        if (terms != null && terms.noticeSeconds() > 0 && !fields.flag("retry", false)) {
-            throw fields.refused("'noticeSeconds' requires 'retry', because the request has to wait");
-        }
-        return terms;
+    private Request release(ChannelKey channel) {
+        return new Request.ReleaseLock(
+                channel,
+                firstLockName(),
+                fields.number(FENCING_TOKEN),
+                fields.names(LOCK_NAMES),
+                fields.name(TO),
+                fields.flag(KEEP),
+                fields.number(ACQUIRE_ID));
     }
 
-    /** Only an exclusive lock can outlive its session, and only for one of the two reasons. */
-    private GrantTerms grantTerms() throws BadFrameException {
-        boolean isShared = isShared();
-        long maxHoldSeconds = fields.number("maxHoldSeconds", 1, HOLD_SECONDS_MAX);
-        boolean withWaiters = fields.flag("withWaiters", false);
-        long keepSeconds = fields.number("keepSeconds", 1, KEEP_SECONDS_MAX);
-        long minHoldSeconds = fields.number("minHoldSeconds", 1, KEEP_SECONDS_MAX);
-        if (keepSeconds > 0 && minHoldSeconds > 0) {
-            throw fields.refused("'keepSeconds' and 'minHoldSeconds' cannot be used together");
-        }
-        if (keepSeconds + minHoldSeconds > 0 && isShared) {
-            String field = keepSeconds > 0 ? "keepSeconds" : "minHoldSeconds";
-            throw fields.refused("'" + field + "' cannot be used with the mode \"shared\"");
-        }
-        String note = fields.text("note", MESSAGE_LENGTH_MAX);
-        boolean keepsTimes = !fields.flag("renew", true);
-        return new GrantTerms(
-                isShared, maxHoldSeconds, withWaiters, keepSeconds, minHoldSeconds, note, keepsTimes, null, null);
+    Commit commit() {
+        return new Commit(
+                changes(STORAGE),
+                fields.number(MAJOR_REVISION),
+                fields.name(THEN).equals("remove"));
     }
 
-    /** @return the list of locks of a request that may have a fencing token instead */
-    private List<String> ownedLockNames() throws BadFrameException {
-        List<String> lockNames = lockNames();
-        if (!lockNames.isEmpty() && fields.has("fencingToken")) {
-            throw fields.refused("'fencingToken' can be used with 'lockName', but not with 'lockNames'");
-        }
-        return lockNames;
-    }
-
-    private Request commit(ChannelKey channel) throws BadFrameException {
-        List<String> lockNames = ownedLockNames();
-        String lockName = lockNames.isEmpty() ? lockName() : lockNames.get(0);
-        return new Request.CommitLock(channel, lockName, fencingToken(), lockNames, new StorageFields(fields).commit());
-    }
-
-    private Request release(ChannelKey channel) throws BadFrameException {
-        List<String> lockNames = ownedLockNames();
-        String to = fields.has("to") ? fields.legalName("to", ErrorCode.MALFORMED) : "";
-        if (!lockNames.isEmpty() && !to.isEmpty()) {
-            throw fields.refused("'to' can be used with 'lockName', but not with 'lockNames'");
-        }
-        String lockName = lockNames.isEmpty() ? lockName() : lockNames.get(0);
-        boolean keep = fields.flag("keep", false);
-        return new Request.ReleaseLock(channel, lockName, fencingToken(), lockNames, to, keep, acquireId());
-    }
-
-    /** @return the list of locks, empty when the request has none */
-    private List<String> lockNames() throws BadFrameException {
-        if (!fields.has("lockNames")) {
-            return List.of();
-        }
-        if (fields.has("lockName")) {
-            throw fields.refused("'lockName' and 'lockNames' cannot be used together");
-        }
-        return fields.lockNames("lockNames");
-    }
-
-    private Request write(ChannelKey channel) throws BadFrameException {
-        boolean isGuarded = fields.has("lockName");
-        if (fields.has("lockNames")) {
-            throw fields.refused("a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'");
-        }
-        if (isGuarded && ticket() != null) {
-            throw fields.refused("'lockName' and 'ticket' cannot be used together in a write");
-        }
-        String guardLockName = isGuarded ? lockName() : "";
-        if (!isGuarded && fields.has("fencingToken")) {
-            throw fields.refused("'fencingToken' requires 'lockName'");
-        }
-        boolean isRemoval = operation == Operation.REMOVE_METADATA;
-        StorageFields storage = new StorageFields(fields);
+    /** Only a removal can lack its data, and it then removes all keys. */
+    private Request write(ChannelKey channel) {
         return new Request.WriteMetadata(
                 channel,
                 operation,
-                isRemoval && !fields.has("data") ? null : storage.changes("data", isRemoval),
-                storage.majorRevision(),
-                new Request.LockGuard(guardLockName, fencingToken(), isShared(), ""));
+                fields.has(DATA) ? changes(DATA) : null,
+                fields.number(MAJOR_REVISION),
+                new Request.LockGuard(lockName(), fields.number(FENCING_TOKEN), isShared(), ""));
     }
 
-    private String lockName() throws BadFrameException {
-        return fields.legalName("lockName", ErrorCode.LOCK_NAME_NOT_LEGAL);
+    private List<Metadata.Change> changes(Field field) {
+        List<?> items = fields.list(field);
+        List<Metadata.Change> changes = new ArrayList<>(items.size());
+        for (Object each : items) {
+            FrameFields item = fields.object(each);
+            changes.add(new Metadata.Change(item.text(KEY), item.text(VALUE), item.number(REVISION)));
+        }
+        return changes;
     }
 
-    private long ttlSeconds() throws BadFrameException {
-        return fields.limit("ttl", -SAFE_INTEGER_MAX, SAFE_INTEGER_MAX);
+    private boolean isShared() {
+        return fields.name(MODE).equals("shared");
     }
 
-    private long acquireId() throws BadFrameException {
-        return fields.number("acquireId", 1, SAFE_INTEGER_MAX);
+    private String lockName() {
+        return fields.name(LOCK_NAME);
     }
 
-    private long fencingToken() throws BadFrameException {
-        return fields.fencingToken();
+    /** The first name of a list stands for the request. */
+    private String firstLockName() {
+        return fields.has(LOCK_NAMES) ? fields.list(LOCK_NAMES).get(0).toString() : lockName();
     }
 }

@@ -8,6 +8,7 @@ import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.wire.Field;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -92,11 +93,18 @@ class HttpApiTest {
                         == count);
     }
 
+    private static List<String> names(List<Field> fields) {
+        return fields.stream().map(Field::name).toList();
+    }
+
     @Test
     void description_isServed_andHasTheRoutesWithTheirFields() throws IOException {
         Map<String, List<String>> routes = Route.ALL.stream()
                 .collect(Collectors.toMap(
-                        Route::name, route -> ApiDescription.sorted(route.queryFields(), route.bodyFields())));
+                        Route::name,
+                        route -> ApiDescription.sorted(
+                                names(route.fields().query()),
+                                names(route.fields().body()))));
 
         assertThat(ApiDescription.fieldsByOperation()).isEqualTo(routes);
         assertThat(new ApiClient(url, null).get("openapi.yaml").body())

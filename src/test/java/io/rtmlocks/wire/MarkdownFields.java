@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.wire;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Generates the tables of fields in the reference pages. */
+final class MarkdownFields {
+
+    static final Path REFERENCE = Path.of("src/docs/reference");
+
+    private static final Pattern LINKED_PAGE = Pattern.compile("]\\(([^)#]+)");
+
+    private MarkdownFields() {}
+
+    static List<String> table(FieldSelection selection, Path page) {
+        List<String> lines =
+                new ArrayList<>(List.of("", "| field | values | default | meaning |", "|---|---|---|---|"));
+        for (Field field : selection.options()) {
+            lines.add("| `%s` | %s | %s | %s |"
+                    .formatted(field.name(), values(field.type()), defaultOf(field), description(field, page)));
+        }
+        lines.add("");
+        return lines;
+    }
+
+    private static String values(FieldType type) {
+        String limits = FieldText.limits(type);
+        if (type instanceof FieldType.Word word) {
+            return word.listed().replaceAll("\"\\w+\"", "`$0`");
+        } else if (type instanceof FieldType.Flag) {
+            return "boolean";
+        } else if (type instanceof FieldType.Name) {
+            return "name";
+        } else if (type instanceof FieldType.Names) {
+            return limits;
+        } else if (type instanceof FieldType.Group) {
+            return "object";
+        } else if (type instanceof FieldType.Items) {
+            return "list of items";
+        }
+        return (type instanceof FieldType.Text ? "string" : "integer") + (limits.isEmpty() ? "" : ", " + limits);
+    }
+
+    private static String defaultOf(Field field) {
+        if (field.defaultValue() == null) {
+            return field.isRequired() ? "required" : "";
+        }
+        return '`' + FieldText.literal(field.defaultValue()) + '`';
+    }
+
+    private static String description(Field field, Path page) {
+        return LINKED_PAGE.matcher(field.description()).replaceAll(link -> {
+            Path target = REFERENCE.resolve(link.group(1));
+            return "](" + page.getParent().relativize(target).toString().replace('\\', '/');
+        });
+    }
+}
