@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a frame as a request with its defaults, or refuses it as a gateway does (protocol.md §1, §3 and §4). */
+/** Reads a frame as a request with its defaults, or refuses it as a gateway does (protocol.md). */
 import { BUSY, UNDECIDED } from "../base/errors.js";
 
 const RETRYABLE = [...UNDECIDED, BUSY];

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The service in one process: connections and logins (protocol.md §2), above sessions and channels.
+ * The service in one process: connections and logins (protocol/sessions.md), above sessions and channels.
  *
  * A connection has `deliver(frame)`, `endFromServer(code, reason)` and `ping()`, and calls `accept`, `receive`, `onPong` and `ended`.
  * Each call is one step, which delivers all frames that follow from it.

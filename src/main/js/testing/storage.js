@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The storage of a channel (protocol.md §6): a write takes effect as a whole or not at all. */
+/** The storage of a channel (protocol/storage.md): a write takes effect as a whole or not at all. */
 import { Refusal, utf8Length } from "./requests.js";
 
 const KEYS_MAX = 500;

@@ -7,7 +7,7 @@ import io.rtmlocks.lock.model.Operation;
 
 /**
  * What operations cost an {@link Allowance} or a {@link JunkShare}. The unit is the work for a release, some tens of microseconds
- * (protocol.md §4).
+ * (protocol/limits.md).
  */
 public final class Cost {
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requests without a reply, in the order made. Each takes effect at most once: it is sent again with its id, by which the service
- * recognises it (protocol.md §4, rule 6).
+ * recognises it (protocol/lock-rules.md, rule 6).
  *
  * <pre>
  * state   | input                                      | next state
@@ -89,7 +89,7 @@ final class Requests {
             "renewToken",
             "ping");
 
-    /** The service limits their rate (protocol.md §4). {@code acquireLock} has a limit of its own. */
+    /** The service limits their rate (protocol/limits.md). {@code acquireLock} has a limit of its own. */
     static final Set<String> LIMITED = Set.of(
             "setLock",
             "cancelAcquire",

@@ -22,7 +22,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a gateway takes on the work of a user, whichever transport brings it (protocol.md §4, "Allowance").
+ * Decides whether a gateway takes on the work of a user, whichever transport brings it (protocol/limits.md, "Allowance").
  *
  * <pre>
  * the user's allowance | limits.workPerSecond | the gateway                | a request, or a new login

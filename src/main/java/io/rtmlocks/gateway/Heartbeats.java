@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.IntSupplier;
 
 /**
- * Decides when a session gets a heartbeat, and what it says (protocol.md §2).
+ * Decides when a session gets a heartbeat, and what it says (protocol/heartbeats.md).
  *
  * <p>Every connection gets one each {@code heartbeatMs}. An owner gets two to four more in between, so that heartbeats alone keep a grant
  * with the default ttl valid and no client has to ask its shard. These are sent only while they prove something, because clients change

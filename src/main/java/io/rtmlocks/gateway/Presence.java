@@ -17,7 +17,7 @@ import io.rtmlocks.wire.CloseCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether sessions are online, and what the gateway reports to the shards (protocol.md §2).
+ * Whether sessions are online, and what the gateway reports to the shards (protocol/sessions.md).
  *
  * <pre>
  * session   | input                                | next state | report to the shards

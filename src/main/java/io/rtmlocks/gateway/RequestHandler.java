@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the requests for channels, and sends them to their shards.
  *
- * <p>Checks in the order of protocol.md §4, after login, shape and {@link Admission}: names, other parameters, right. The shard checks
+ * <p>Checks in the order of protocol/errors.md, after login, shape and {@link Admission}: names, other parameters, right. The shard checks
  * the rest: whether the lock exists, and who owns it.
  *
  */

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one {@code acquireLock}, for a lock or for a list of locks: the session gets all of them in one step, or none (protocol.md §4).
+ * Executes one {@code acquireLock}, for a lock or for a list of locks: the session gets all of them in one step, or none
+ * (protocol/lock-rules.md).
  *
  * <pre>
  * the locks                             | acquire                | effects, in order
@@ -103,7 +104,8 @@ final class Acquisition {
                     .filter(lock -> !isHandedOver(lock) && lock.owners.keptFor(session, false) == null)
                     .count();
         }
-        // Counted per shard, because a global count would need several Raft groups to decide each acquire. It is not checked again when a
+        // Counted per shard, because a global count would need several Raft groups to decide each acquire. It is not
+        // checked again when a
         // waiter gets the lock: a queue that skipped users would no longer be first come, first served.
         if (added > 0 && session.usage.locks + added > context.limits.locksPerUserMax()) {
             return Rejections.tooManyHeld(session, context.limits);

@@ -18,7 +18,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Executes a request of an online session: finds the channel or the lock that it names, and starts the transition (protocol.md §4). */
+/**
+ * Executes a request of an online session: finds the channel or the lock that it names, and starts the transition (protocol/lock-rules.md).
+ */
 final class RequestExecution {
 
     private final Session session;

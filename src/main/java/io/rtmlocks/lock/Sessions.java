@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a table, and what happens to their locks and waits when they go offline and come back (protocol.md §2).
+ * The sessions of a table, and what happens to their locks and waits when they go offline and come back (protocol/sessions.md).
  *
  * <pre>
  * session | input                           | next state | its locks               | its waits

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Who waits for whom in a channel (protocol.md §4, crossed locks).
+ * Who waits for whom in a channel (protocol/waiting.md, "Deadlocks").
  *
  * <pre>
  * node   | needs

@@ -34,8 +34,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions and connections above the {@link LockTable} of a node: as in protocol.md §2, but without limits, login tokens and shards that
- * fail. {@code gateway/Presence} has the table of a session's states. Confined to the clock's event loop, except {@link #open}.
+ * Sessions and connections above the {@link LockTable} of a node: as in protocol/sessions.md, but without limits, login tokens and shards
+ * that fail. {@code gateway/Presence} has the table of a session's states. Confined to the clock's event loop, except {@link #open}.
  */
 final class MemoryGateway implements Transport {
     private static final String NAME = "node-1";

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-/** Every code with which the service closes a WebSocket, and what the client does next (protocol.md §2). */
+/** Every code with which the service closes a WebSocket, and what the client does next (protocol/errors.md). */
 public enum CloseCode {
     DONE(1000, "done"),
     DRAINING(1001, "this node is draining: reconnect to another node now"),

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first line of an HTTP request that carries frames (protocol.md §1): to which connection they belong, and how many frames each side
+ * The first line of an HTTP request that carries frames (protocol/http.md): to which connection they belong, and how many frames each side
  * has.
  *
  * @param connection the id of the connection, null to open one

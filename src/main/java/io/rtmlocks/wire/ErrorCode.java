@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 
-/** Every error number that crosses the wire, and whether the same request may succeed later (protocol.md §4, §6). */
+/** Every error number that crosses the wire, and whether the same request may succeed later (protocol/errors.md). */
 public enum ErrorCode {
     NOT_LOGGED_IN(-10002, false),
     TOKEN_INVALID(-10005, false),

@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which names of users, channels and locks are legal (protocol.md §3): Unicode text without control characters, 1 to
+ * Which names of users, channels and locks are legal (protocol/frames.md): Unicode text without control characters, 1 to
  * {@value #BYTES_MAX} bytes of UTF-8, other than {@value #OPERATOR}. Names are compared as given, without normalisation.
  */
 public final class NameRules {

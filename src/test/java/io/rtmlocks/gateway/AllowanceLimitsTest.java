@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The allowance of a user and of an address, as clients meet it (protocol.md §4). */
+/** The allowance of a user and of an address, as clients meet it (protocol/limits.md). */
 @Tag(Tags.SLOW)
 class AllowanceLimitsTest {
 

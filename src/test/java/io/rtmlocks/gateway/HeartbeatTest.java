@@ -8,7 +8,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which frames keep a session online, and what heartbeats say (protocol.md §2). */
+/** Which frames keep a session online, and what heartbeats say (protocol/heartbeats.md). */
 class HeartbeatTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(

@@ -9,7 +9,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Each limit refuses the client that exceeds it, and no other (protocol.md §4). */
+/** Each limit refuses the client that exceeds it, and no other (protocol/limits.md). */
 class LimitsTest {
 
     private RunningNode node;

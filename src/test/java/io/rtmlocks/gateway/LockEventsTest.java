@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The events that subscribers get: their fields and their order (protocol.md §5). */
+/** The events that subscribers get: their fields and their order (protocol/events.md). */
 class LockEventsTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits("lock.ttlMinSeconds", "1");
@@ -204,7 +204,7 @@ class LockEventsTest {
         assertThat(watcher.subscribe().getLong("seq")).isEqualTo(3);
     }
 
-    /** Requests before the unsubscribe still take effect, and their events come (protocol.md §1). */
+    /** Requests before the unsubscribe still take effect, and their events come (protocol/frames.md). */
     @Test
     void unsubscribeRightAfterAChange_isAnsweredAfterItsEvent() {
         watcher.subscribe();

@@ -8,7 +8,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The replies of the lock operations, with every rule and error (protocol.md §3, §4). */
+/** The replies of the lock operations, with every rule and error (protocol.md). */
 class LockOperationsTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits();

@@ -9,7 +9,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A page that leaves may say at its login how long the next one needs (protocol.md §2). */
+/** A page that leaves may say at its login how long the next one needs (protocol/sessions.md). */
 class PageReloadTest {
 
     private static final int GOING_AWAY = 1001;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every mistake in a request has its error, and changes nothing (protocol.md §1, §3, §4, §6). */
+/** Every mistake in a request has its error, and changes nothing (protocol.md). */
 class RequestValidationTest {
 
     private static final int NOT_LOGGED_IN = -10002;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A session moves between nodes: one node has it at a time, and its locks, losses and waits move with it (protocol.md §2). */
+/** A session moves between nodes: one node has it at a time, and its locks, losses and waits move with it (protocol/sessions.md). */
 class SessionTakeoverTest {
     private static final int NODES = 3;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sessions outlive their connections: they are resumed, taken over and logged out (protocol.md §2). */
+/** Sessions outlive their connections: they are resumed, taken over and logged out (protocol/sessions.md). */
 class SessionTest {
 
     private RunningNode node = RunningNode.withoutRateLimits("lock.ttlMinSeconds", "1", "session.leaveGraceMs", "500");

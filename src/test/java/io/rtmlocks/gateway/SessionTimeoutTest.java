@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What happens before and after the deadlines of a session: for its login, its return and its waits (protocol.md §2). */
+/** What happens before and after the deadlines of a session: for its login, its return and its waits (protocol/sessions.md). */
 class SessionTimeoutTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             1, "lock.ttlMinSeconds", "1", "session.leaveGraceMs", "500", "session.loginWithinMs", "100");

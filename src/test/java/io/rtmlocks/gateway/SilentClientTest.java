@@ -8,7 +8,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client on a real socket falls silent, and sends frames again (protocol.md §2). */
+/** A client on a real socket falls silent, and sends frames again (protocol/sessions.md). */
 class SilentClientTest {
 
     private static final int OFFLINE_AFTER_MS = 600;

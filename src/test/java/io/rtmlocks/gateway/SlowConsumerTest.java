@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A client that reads slowly gets a snapshot for the events that it missed, and does not slow down others (protocol.md §5). */
+/** A client that reads slowly gets a snapshot for the events that it missed, and does not slow down others (protocol/events.md). */
 @Tag(Tags.SLOW)
 class SlowConsumerTest {
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The storage of a channel, guarded by its locks (protocol.md §6). */
+/** The storage of a channel, guarded by its locks (protocol/storage.md). */
 class StorageTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Login tokens: who may log in, and with which rights (protocol.md §2, §4). */
+/** Login tokens: who may log in, and with which rights (protocol.md). */
 class TokenLoginTest {
 
     private static final String SECRET = "a secret that is long enough to sign";

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Frames, the order of replies, and the ends of connections (protocol.md §1, §2). */
+/** Frames, the order of replies, and the ends of connections (protocol.md). */
 class TransportTest {
 
     private static final int FRAME_BYTES_MAX = 64 * 1024;

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simple model of protocol.md §2 to §6: a few flat lists, searched from start to end.
+ * A simple model of protocol.md: a few flat lists, searched from start to end.
  *
  * <p>It computes the effects that a {@link LockTable} must have, without the sentences in refusals. {@link
  * OracleStorage} models the storage, {@link OracleCircles} the waits that cross.

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Records the frames that a client gets in its session, and checks them against the protocol (protocol.md §1, §4, §5, §6). */
+/** Records the frames that a client gets in its session, and checks them against the protocol (protocol.md). */
 final class ClientObservations {
 
     private final Simulation simulation;

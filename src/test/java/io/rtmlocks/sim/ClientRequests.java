@@ -250,7 +250,7 @@ final class ClientRequests {
         }
     }
 
-    /** A change of a subscription is not resent after a later one, which it would undo (protocol.md §3). */
+    /** A change of a subscription is not resent after a later one, which it would undo (protocol/events.md). */
     private void sendLater(PendingRequest request, long millis) {
         scheduler.after(millis, () -> {
             if (pendingRequests.get(request.id()) != request) {
@@ -379,7 +379,7 @@ final class ClientRequests {
         }
     }
 
-    /** A shard that is not upgraded does not note which releases it has refused (protocol.md §4, rule 6). */
+    /** A shard that is not upgraded does not note which releases it has refused (protocol/lock-rules.md, rule 6). */
     private boolean mayBeDecidedAgain(PendingRequest request) {
         return request.op().equals("releaseLock")
                 && simulation.hasLittleMemory()

@@ -198,8 +198,8 @@ final class CommittedHistory {
     }
 
     /**
-     * Whether the request may take effect again (protocol.md §4, rule 6). The earlier release counts the age of a reply also while its
-     * session cannot be reached.
+     * Whether the request may take effect again (protocol/lock-rules.md, rule 6). The earlier release counts the age of a reply also while
+     * its session cannot be reached.
      */
     boolean mayHaveForgotten(RequestKey request) {
         return shardMillis - earlierReplyMillis.getOrDefault(request, shardMillis)

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that a client believes to own, and how long it may trust each (protocol.md §2): until its ttl can have passed, until its
- * {@linkplain GrantEnds latest end}, and only while none of the client's {@linkplain Releases releases} can have ended it.
+ * The locks that a client believes to own, and how long it may trust each (protocol/heartbeats.md): until its ttl can have passed, until
+ * its {@linkplain GrantEnds latest end}, and only while none of the client's {@linkplain Releases releases} can have ended it.
  */
 final class HeldLocks {
 

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** After a reload, the simulated client resends an acquire of the earlier page only if a login reply lists it (protocol.md §2). */
+/** After a reload, the simulated client resends an acquire of the earlier page only if a login reply lists it (protocol/sessions.md). */
 class ReloadedClientTest {
 
     private static final HeldLocks.LockRef LOCK = new HeldLocks.LockRef(Simulation.CHANNELS.get(0), "l");

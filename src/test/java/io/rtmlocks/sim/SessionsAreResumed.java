@@ -10,9 +10,9 @@ import java.util.Set;
 
 /**
  * A client that returns while its session is remembered gets its locks and queue places back, unless a late login without {@code attempt}
- * has outdated its resume token, or its user is just being signed out (protocol.md §2). A complete login reply lists every wait that the
- * session has had throughout the login. Both rules are about what the shards had when the login was sent, because a node that was cut off
- * can deliver a request later.
+ * has outdated its resume token, or its user is just being signed out (protocol/sessions.md). A complete login reply lists every wait that
+ * the session has had throughout the login. Both rules are about what the shards had when the login was sent, because a node that was cut
+ * off can deliver a request later.
  */
 final class SessionsAreResumed implements Invariant {
 

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session of this gateway: one client instance, which outlives its connections (protocol.md §2).
+ * A session of this gateway: one client instance, which outlives its connections (protocol/sessions.md).
  *
  * <p>The shards know which locks it holds and waits for. The gateway knows its logins, its requests without a reply, the frames that its
  * client has not received, and whether it is online.

@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The connections of clients over HTTP (protocol.md §1): finds the one that a request belongs to, here or at another gateway. Confined to
+ * The connections of clients over HTTP (protocol/http.md): finds the one that a request belongs to, here or at another gateway. Confined to
  * the gateway's context.
  */
 public final class HttpConnections {

@@ -7,7 +7,7 @@ import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 
 /**
- * Detects that a client sends nothing (protocol.md §2): its connection becomes idle, later it expires.
+ * Detects that a client sends nothing (protocol/sessions.md): its connection becomes idle, later it expires.
  *
  * <p>A browser answers pings also for a page whose code stands still. So the client's last reply to a heartbeat decides
  * whether pongs count. Some clients reply to no heartbeat.

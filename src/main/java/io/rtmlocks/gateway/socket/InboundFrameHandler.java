@@ -119,7 +119,7 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter implements 
         context.fireChannelRead(frame instanceof CloseWebSocketFrame close ? noted(close) : frame);
     }
 
-    /** Notes how the client closes (protocol.md §2). Vert.x drops the frame when the connection ends while reading is paused. */
+    /** Notes how the client closes (protocol/sessions.md). Vert.x drops the frame when the connection ends while reading is paused. */
     private CloseWebSocketFrame noted(CloseWebSocketFrame close) {
         closure = ClientSocket.Closure.ofClientCode((short) close.statusCode());
         if (close.statusCode() <= CODE_MAX) {

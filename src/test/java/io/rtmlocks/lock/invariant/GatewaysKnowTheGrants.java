@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** From the effects for a session alone, its gateway knows exactly which grants it has while it is online (protocol.md §2, heartbeat). */
+/**
+ * From the effects for a session alone, its gateway knows exactly which grants it has while it is online (protocol/heartbeats.md,
+ * heartbeat).
+ */
 final class GatewaysKnowTheGrants implements Invariant {
 
     private final Map<String, Set<GrantRef>> reported = new HashMap<>();

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 
-/** A request takes effect if and only if its session is online with the same epoch (protocol.md §2). */
+/** A request takes effect if and only if its session is online with the same epoch (protocol/sessions.md). */
 final class OnlyCurrentEpochIsAccepted implements Invariant {
 
     /** Checks a command at its first effect, so that this invariant finds the fault before its consequences break others. */

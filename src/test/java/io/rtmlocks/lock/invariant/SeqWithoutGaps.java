@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * The lock events of a channel are numbered without gaps, and every view of the channel has the last number
- * (protocol.md §5). A channel without locks may be evicted; its numbers may be higher then, never lower.
+ * (protocol/events.md). A channel without locks may be evicted; its numbers may be higher then, never lower.
  */
 final class SeqWithoutGaps implements Invariant {
 
