@@ -100,9 +100,8 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return differences;
     }
 
-    /** A node of an earlier release sends only {@code whyNotReady}. */
     private static JsonObject respondingNode(String address, JsonObject reply) {
-        JsonObject service = reply.getJsonObject("service", new JsonObject());
+        JsonObject service = reply.getJsonObject("service");
         String notReadyReason = reply.getString("whyNotReady");
         List<JsonObject> shards = objects(reply, "shards").toList();
         long lag = shards.stream().mapToLong(each -> each.getLong("lag")).max().orElse(0);
@@ -110,8 +109,8 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                 .put("answers", true)
                 .put("ready", notReadyReason.isEmpty())
                 .put("why", notReadyReason)
-                .put("status", service.getString("status", notReadyReason.isEmpty() ? "ready" : "not ready"))
-                .put("problems", service.getJsonArray("problems", new JsonArray()))
+                .put("status", service.getString("status"))
+                .put("problems", service.getJsonArray("problems"))
                 .mergeIn(select(reply, "release", "clientsUrl", "managementUrl"))
                 .put("connections", reply.getInteger("connections", 0))
                 .put("httpConnections", reply.getInteger("httpConnections", 0))

@@ -144,10 +144,6 @@ record Users(AdminNode node, NodeQueries queries) {
                                 + " shards did not answer in time. They follow as soon as they are back; repeat the request to make sure");
             case UNAVAILABLE ->
                 throw new AdminException(503, "this node has not reached the cluster yet, and nothing was changed");
-            case UPGRADING ->
-                throw new AdminException(
-                        503,
-                        "some nodes run an older release that cannot block users, so nothing changed: use /disconnect until the upgrade");
             case FULL ->
                 throw new AdminException(
                         409,

@@ -156,7 +156,7 @@ public record Rights(
                 isUnrestricted, rules.stream().map(RightsRule::onAllLocks).toList(), locksMax);
     }
 
-    /** Without the rights of the HTTP API, which a node of an earlier release could not read. */
+    /** Without the rights of the HTTP API, which no shard checks. */
     public Rights forShards() {
         return rules.stream().allMatch(rule -> Right.OF_SESSIONS.containsAll(rule.rights()))
                 ? this

@@ -61,8 +61,8 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
         return versions.values().stream().reduce(FormatVersion.OWN, Math::min);
     }
 
-    /** The highest version that every node of the cluster knows, 0 while a node is down: it may come back with an earlier release. */
+    /** The highest version that every node of the cluster knows. One that is down may come back with the previous release. */
     public int clusterVersion() {
-        return isComplete ? commonVersion() : 0;
+        return isComplete ? commonVersion() : Math.min(commonVersion(), FormatVersion.PREVIOUS);
     }
 }

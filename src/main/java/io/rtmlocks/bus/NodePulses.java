@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * no other work and over a connection that carries nothing else, so no load delays it.
  *
  * <p>Pulses are read by the event loop of the bus, which can be busy itself. Silence is therefore measured on a clock that runs only while
- * that loop keeps reading. Nodes of earlier releases send no pulses, and are always silent.
+ * that loop keeps reading.
  *
  * <p>A node whose port refuses a connection is <i>gone</i>: it counts as silent at once. A firewall or a proxy can refuse for a node that
  * runs, so the next pulse withdraws that, and further refusals of the node are then ignored for a while. Thread-safe.
@@ -93,7 +93,7 @@ public final class NodePulses {
         List<NodeMessage> pulse = List.of(new Pulse(bus.nodeAddress()));
         for (String node : nodes.addresses()) {
             int version = nodes.versionFor(node);
-            if (version >= Pulse.SINCE && !bus.isLocal(node)) {
+            if (!bus.isLocal(node)) {
                 Outbox.send(eventBus, addressOf(node), NodeMessageCodec.encode(pulse, version), () -> onRefused(node));
             }
         }

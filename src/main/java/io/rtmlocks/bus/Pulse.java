@@ -8,10 +8,8 @@ import io.rtmlocks.version.Since;
  *
  * @param node the address of the sender
  */
-@Since(Pulse.SINCE)
+@Since(15)
 public record Pulse(String node) implements NodeMessage {
-
-    static final int SINCE = 15;
 
     @Override
     public void deliver(NodeBus bus) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param loginCount the number of logins of the session, the one at the new gateway included
  * @param gateway the new gateway
  * @param attempt that of the login, 0 if it named none
- * @param hopsLeft how many gateways may still be asked, this one included; 0 from an earlier release
+ * @param hopsLeft how many gateways may still be asked, this one included
  */
 public record SessionTakeover(
         String sessionId,
@@ -57,7 +57,7 @@ public record SessionTakeover(
      * @param wasKnown whether it had the session
      * @param acknowledgedLosses the lost locks of which the client is known to have been notified
      * @param queuedFrames what came for the client after its connection had ended, and before the shards knew that
-     * @param location null unless it had the session in its latest state, and from an earlier release
+     * @param location null unless it had the session in its latest state
      * @param laterGateway the gateway that keeps the session because it has had a later attempt of the same login; else empty
      */
     public record Confirmed(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import java.util.Objects;
 import io.rtmlocks.cluster.ClusterMap.ClusterNode;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
@@ -100,11 +101,9 @@ public final class ClusterState {
         MemberReport report = MemberReport.decode(bytes);
         beginSizes.put(report.member(), report.beginSize());
         Map<Integer, MemberReport.ShardStatus> changed =
-                report.changes() == null ? Map.of() : statusExchange.onChanges(report.member(), report.changes());
+                statusExchange.onChanges(report.member(), Objects.requireNonNull(report.changes()));
         for (int shard = 0; shard < protocols.size(); shard++) {
-            MemberReport.ShardStatus status = shard < report.shardStatuses().size()
-                    ? report.shardStatuses().get(shard)
-                    : changed.get(shard);
+            MemberReport.ShardStatus status = changed.get(shard);
             if (status != null) {
                 protocols.get(shard).onStatus(report.member(), status);
             }
@@ -131,16 +130,14 @@ public final class ClusterState {
     public byte[] report(String receiver, boolean isDraining, int version) {
         List<MemberReport.ShardStatus> statuses =
                 protocols.stream().map(BootstrapProtocol::status).toList();
-        MemberReport.Changes changes =
-                version < MemberReport.CHANGES_SINCE ? null : statusExchange.changesFor(receiver, statuses);
         return new MemberReport(
                         self,
-                        changes == null ? statuses : List.of(),
+                        List.of(),
                         isDraining,
                         beginSize,
                         zone,
                         roster.leaving(),
-                        changes)
+                        statusExchange.changesFor(receiver, statuses))
                 .encode(version);
     }
 

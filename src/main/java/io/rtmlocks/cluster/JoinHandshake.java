@@ -77,7 +77,7 @@ final class JoinHandshake {
         this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         this.cluster = cluster;
         this.keys = keys;
-        this.requiredVersion = requiredVersion;
+        this.requiredVersion = Math.max(requiredVersion, FormatVersion.PREVIOUS);
     }
 
     /** One of the nodes refused the other. The message contains the reason. */
@@ -207,7 +207,11 @@ final class JoinHandshake {
         if (shards != cluster.shards()) {
             return "its cluster.shards is " + shards + " and not " + cluster.shards() + SAME_EVERYWHERE;
         }
-        if (otherVersion < Math.max(requiredVersion, FormatVersion.OLDEST)) {
+        if (otherVersion < FormatVersion.PREVIOUS) {
+            return "its release has format " + otherVersion + ", and a rolling upgrade starts from format " + FormatVersion.PREVIOUS
+                    + ": upgrade all nodes to that format first, or stop all nodes and upgrade them together";
+        }
+        if (otherVersion < requiredVersion) {
             return "its release is too old for this cluster: upgrade it to the release that this node runs";
         }
         return otherRequiredVersion > FormatVersion.OWN

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a member, which it sends periodically to each other one.
  *
- * @param shardStatuses the status of each shard on this member, in the order of the shards; empty if there are {@code changes}
+ * @param shardStatuses always empty; components are encoded by position, so it cannot be removed
  * @param isDraining whether the member hands over its leadership, because it is about to stop or has a full disk
  * @param beginSize with how many nodes the member begins a new cluster, 0 if it only joins
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are to give away their replicas
- * @param changes null in the report for a member of an earlier release, and in that of such a member
+ * @param changes never null between nodes that share a cluster
  */
 record MemberReport(
         Member member,
@@ -28,9 +28,6 @@ record MemberReport(
         String zone,
         List<Member> leaving,
         @Since(15) @Nullable Changes changes) {
-
-    /** The {@link io.rtmlocks.version.FormatVersion} since which a report has only the shards that changed. */
-    static final int CHANGES_SINCE = 15;
 
     private static final BinaryCodec<MemberReport> CODEC = BinaryCodec.of(MemberReport.class);
     private static final int KIND = 6;
@@ -54,7 +51,7 @@ record MemberReport(
             int term,
             @Nullable ReplicaGroup group) {
 
-        /** In place of the term of a replica that has stopped. Earlier releases of format 15 see a voter that does not lead. */
+        /** In place of the term of a replica that has stopped. The previous release sees a voter that does not lead. */
         static final int STOPPED = -1;
 
         boolean isStopped() {

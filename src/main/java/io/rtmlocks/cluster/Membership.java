@@ -202,7 +202,7 @@ public final class Membership {
 
     /** The {@link FormatVersion} that a member knows. */
     int versionOf(Member member) {
-        return find(member).map(HazelcastConfig::versionOf).orElse(FormatVersion.OLDEST);
+        return find(member).map(HazelcastConfig::versionOf).orElse(FormatVersion.PREVIOUS);
     }
 
     JoinAuthenticator authenticator() {

@@ -19,8 +19,6 @@ public record BlockResult(Outcome outcome, @Nullable UserBlock block, int missin
         UNCONFIRMED,
         /** The gateway has not reached a shard since it started. */
         UNAVAILABLE,
-        /** Some nodes run a release that knows no blocks. */
-        UPGRADING,
         /** There is no room for one more block. */
         FULL,
         /** The user has no block to lift. */

@@ -155,8 +155,7 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /**
-     * One more gateway of the same node. It should not {@link #listen} before it reaches all shards: until then nodes of an earlier release
-     * may lead them, which know one gateway a node.
+     * One more gateway of the same node.
      *
      * @param number from 1
      */
@@ -373,8 +372,7 @@ public final class GatewayVerticle extends VerticleBase {
     private Future<Void> closeAll() {
         isDraining = true;
         gateway.calls().drain();
-        boolean isPromised = gateway.shardSender().isKnownEverywhere(Command.SessionOffline.RETURN_SINCE);
-        int returnMs = isPromised ? gateway.config().returnMs() : 0;
+        int returnMs = gateway.config().returnMs();
         List.copyOf(connections).forEach(connection -> connection.closeForDrain(returnMs));
         return server.httpConnections().allInformed();
     }

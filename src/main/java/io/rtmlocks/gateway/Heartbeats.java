@@ -117,8 +117,7 @@ final class Heartbeats {
         boolean isConfirmed = shardSender.isConfirmedOnline(session);
         boolean isListed = isConfirmed
                 && session.options().withHeld()
-                && !session.shards().isPartlyReported()
-                && shardSender.reportsGrants(session);
+                && !session.shards().isPartlyReported();
         return new FrameDelivery.Standing(
                 isConfirmed, isListed ? session.grants().listed() : null, spreadMillis(nodeClients.getAsInt()));
     }

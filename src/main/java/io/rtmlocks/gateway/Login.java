@@ -345,7 +345,6 @@ final class Login implements PendingLogin {
     }
 
     private void reply(ClientSession session, LoginResult result) {
-        gateway.presence().cancelForbiddenWaits(session);
         gateway.meters().login(result);
         Config config = gateway.config();
         connection.succeed(requestId, Operation.LOGIN, out -> {
@@ -357,7 +356,7 @@ final class Login implements PendingLogin {
                     .number("offlineAfterMs", config.session().offlineAfterMs())
                     .text("node", config.node().name());
             if (result == LoginResult.RESUMED) {
-                out.list("held", held).list("waiting", allowedWaits(session));
+                out.list("held", held).list("waiting", waiting);
             }
             if (session.shards().isPartlyReported()) {
                 out.flag("partial", true);
@@ -372,14 +371,5 @@ final class Login implements PendingLogin {
         gateway.publicUrls().sendTo(session);
         connection.scheduleTokenExpiry(session.access(), false);
         connection.socket().resumeReading();
-    }
-
-    private List<QueuedRequest> allowedWaits(ClientSession session) {
-        return waiting.stream()
-                .filter(wait -> {
-                    PendingRequest pending = session.requests().get(wait.requestId());
-                    return pending == null || !pending.isRightRevoked();
-                })
-                .toList();
     }
 }

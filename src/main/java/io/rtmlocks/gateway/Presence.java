@@ -138,24 +138,11 @@ final class Presence {
         session.shards().awaitLogout(onShardsReplied);
     }
 
-    /** Ends subscriptions and waits that the new token does not allow. */
+    /** Ends the subscriptions that the new token does not allow. The shards end such waits. */
     void renewAccess(ClientSession session, Access access) {
         subscriptions.endForbidden(session, access.rights());
         session.renewAccess(access);
-        cancelForbiddenWaits(session);
         shardSender.announceRights(session);
-    }
-
-    /** Asks the shards that do not judge waits themselves to end those that the session has no right to. */
-    void cancelForbiddenWaits(ClientSession session) {
-        Rights rights = session.rights();
-        for (PendingRequest wait : session.requests().waits()) {
-            if (!rights.allowsRequest(wait.request())
-                    && !shardSender.streamOf(wait.request().channel()).hasExplicitGrants()) {
-                wait.revokeRight();
-                shardSender.cancelWait(session, wait.request());
-            }
-        }
     }
 
     /** A shard does not count the session as online in its epoch, so the session is announced in a later one. */
@@ -190,8 +177,7 @@ final class Presence {
     void onOfflineApplied(ClientSession session, int shard) {
         if (session.isOnline()) {
             onSessionNotOnline(session, shard, session.epoch());
-        } else if (shardSender.stream(shard).hasExplicitGrants()
-                && !session.grants().hasAnyIn(shard)
+        } else if (!session.grants().hasAnyIn(shard)
                 && !session.delivery().owesLoss()
                 && session.requests().all().stream()
                         .noneMatch(each -> shardSender.shardOf(each.request().channel()) == shard)) {

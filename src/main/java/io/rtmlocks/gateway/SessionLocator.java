@@ -206,13 +206,10 @@ final class SessionLocator {
         }
     }
 
-    /** A shard of an earlier release tells whether it knows a session only when the session is announced to it. */
     private void sendSearch(int shard, List<ClientSession> due) {
         List<ClientSession> uncertain =
                 due.stream().filter(each -> each.shards().isUncertain(shard)).toList();
-        if (!shardSender.stream(shard).answersReads()) {
-            uncertain.forEach(session -> settle(session, shard, true));
-        } else if (!uncertain.isEmpty()) {
+        if (!uncertain.isEmpty()) {
             searches.put(++lastSearch, new Search(shard, uncertain));
             shardSender.send(
                     shard,

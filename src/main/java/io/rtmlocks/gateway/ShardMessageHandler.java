@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.budget.Cost;
@@ -126,8 +127,9 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
 
     @Override
     public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
-        shardSender.onLeaderAnnouncement(announcement, gateway.timers().millis());
-        if (shardSender.hasShard(announcement.shard())) {
+        // A leader of the previous release announces itself also while its table has an older format.
+        if (shardSender.hasShard(announcement.shard()) && announcement.version() >= FormatVersion.PREVIOUS) {
+            shardSender.onLeaderAnnouncement(announcement, gateway.timers().millis());
             gateway.signOuts().onAnnouncement(announcement);
         }
     }
@@ -196,9 +198,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
 
     private void onReply(ClientSession session, PendingRequest pending, StampedReply stampedReply) {
         Rejection rejection = stampedReply.reply().rejection();
-        if (pending.isRightRevoked() && !(pending.isWaitingAcquire() && rejection == null)) {
-            refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
-        } else if (rejection != null) {
+        if (rejection != null) {
             gateway.meters().limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
         } else if (pending.request().operation() == Operation.GET_TICKET) {

@@ -119,8 +119,8 @@ final class SignOuts {
     }
 
     Future<BlockResult> signOut(SignOut request) {
-        if (!sync.isLoaded() || !shardSender.isKnownAnywhere(UserBlock.SINCE)) {
-            return refused(sync.isLoaded() ? BlockResult.Outcome.UPGRADING : BlockResult.Outcome.UNAVAILABLE);
+        if (!sync.isLoaded()) {
+            return refused(BlockResult.Outcome.UNAVAILABLE);
         }
         UserBlock former = blocks.of(request.userId());
         UserBlock block = request.toBlock(former, timers.utcMillis(), tokenLifeMillisMax);

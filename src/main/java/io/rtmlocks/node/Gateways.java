@@ -37,13 +37,11 @@ import java.util.function.Supplier;
  */
 final class Gateways {
 
-    private static final int CHECK_INTERVAL_MILLIS = 250;
 
     /** Any free port, for servers that share it. */
     private static final int FREE_SHARED_PORT = -1;
 
     private final Vertx vertx;
-    private final NodeClocks clocks;
     private final Config.HttpSettings http;
     private final Authenticator authenticator;
     private final GatewayVerticle first;
@@ -52,7 +50,6 @@ final class Gateways {
 
     Gateways(Vertx vertx, Config config, NodeKeys keys, NodeBus bus, NodeClocks clocks, Meters meters) {
         this.vertx = vertx;
-        this.clocks = clocks;
         this.http = config.http();
         int connectionsMax =
                 ProcessLimits.current().connectionsMax(config.limits().connections());
@@ -101,22 +98,10 @@ final class Gateways {
         return first.listen(port, service)
                 .compose(v -> Future.all(all.stream()
                         .skip(1)
-                        .map(each -> listenIfConnected(each, port, service))
+                        .map(each -> each.listen(port, service))
                         .toList()))
                 .onSuccess(listening -> url = http.url(first.port()))
                 .mapEmpty();
-    }
-
-    /** Completes at once if the gateway does not reach all shards yet, and retries in the background. */
-    private Future<Void> listenIfConnected(GatewayVerticle gateway, int port, Supplier<ServiceState> service) {
-        return gateway.shardHealth().compose(shards -> {
-            if (shards.withoutLeader() == 0) {
-                return gateway.listen(port, service);
-            }
-            new AlignedTimers(vertx, clocks.nanos())
-                    .scheduleOnce(CHECK_INTERVAL_MILLIS, () -> listenIfConnected(gateway, port, service));
-            return Future.succeededFuture();
-        });
     }
 
     /** That of the whole node. */

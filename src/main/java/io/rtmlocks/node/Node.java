@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.shard.HostedShards;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.rtmlocks.admin.Admin;
@@ -252,6 +253,10 @@ public final class Node {
     /** The connections of clients. Unlike {@link #counts}, this takes no time of an event loop. */
     public int clientCount() {
         return parts.gateways().clientCount();
+    }
+
+    public HostedShards shards() {
+        return parts.shards();
     }
 
     public Vertx vertx() {

@@ -31,9 +31,6 @@ final class LogCompaction {
     /** What an entry takes in memory beside its commands. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
 
-    /** The {@link io.rtmlocks.version.FormatVersion} since which every release can restore any number of entries. */
-    private static final int LONG_LOG_SINCE = 15;
-
     private final RaftNodeImpl node;
     private final RaftSettings settings;
     private final ShardStateMachine stateMachine;
@@ -98,8 +95,7 @@ final class LogCompaction {
         long freedBytes = bytesSinceSnapshot
                 + entriesSinceSnapshot * ENTRY_OVERHEAD_BYTES
                 + forgotten * SnapshotWriter.CACHED_REPLY_BYTES;
-        return SnapshotTask.isWorthwhile(freedBytes, snapshotBytes)
-                || (hasManyEntries && stateMachine.version() < LONG_LOG_SINCE);
+        return SnapshotTask.isWorthwhile(freedBytes, snapshotBytes);
     }
 
     private void replaceEntries(SnapshotEntry snapshot) {

@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between two replicas, with both endpoints and the bootstrap id. Empty content is a request to restart; one
- * byte announces the sender's endpoint. A checksum at the end keeps a damaged vote from counting. Every release writes the same components.
+ * A message between two replicas, with both endpoints and the bootstrap id. Content of one byte announces the sender's
+ * endpoint. A checksum at the end keeps a damaged vote from counting. Every release writes the same components.
  */
 @SuppressWarnings("ArrayRecordComponent") // opened, and never compared
 record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoint receiver, byte[] content) {
@@ -57,11 +57,6 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
         } catch (BadMessageException e) {
             return null;
         }
-    }
-
-    /** Whether the leader asks the receiver to begin anew. Only leaders of earlier releases do. */
-    boolean isRestartRequest() {
-        return content.length == 0;
     }
 
     boolean isEndpointAnnouncement() {

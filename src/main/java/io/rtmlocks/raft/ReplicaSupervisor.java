@@ -268,9 +268,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
             return;
         }
         byte[] content = envelope.content();
-        if (envelope.isRestartRequest()) {
-            onRestartRequest();
-        } else if (!(TableTransfer.isMessage(content)
+        if (!(TableTransfer.isMessage(content)
                 ? tableTransfer.onMessage(envelope.sender(), content)
                 : log.onMessage(content))) {
             droppedMessages++;
@@ -281,14 +279,6 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     public void onNodeGone() {
         if (log != null) {
             log.onNodeGone();
-        }
-    }
-
-    /** The request is no committed removal, so only a replica without files follows it. */
-    private void onRestartRequest() {
-        halt(new IllegalStateException("a leader of an earlier release cannot bring this replica up to date"));
-        if (storage == null) {
-            restart();
         }
     }
 

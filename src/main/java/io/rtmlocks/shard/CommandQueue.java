@@ -61,8 +61,7 @@ final class CommandQueue {
         // The session may get the lock that it releases from a command in this queue. A lease exists before its id is
         // known.
         boolean isFutileOrRead = command.isReadOnly() || command.request() instanceof Request.OfLease;
-        return table.version() >= FormatVersion.READS
-                && command.caller().requestId() != 0
+        return command.caller().requestId() != 0
                 && (demand == Demand.GROWTH || (demand == Demand.OTHER && isFutileOrRead));
     }
 

@@ -58,20 +58,13 @@ final class GatewayStreams {
     boolean isAllowed(String gateway, Command.ClientRequest command) {
         CommandBatch.GrantedRights granted = rightsOf(gateway, command.caller().sessionId());
         return command.call() != null
-                || (granted == null ? Rights.NONE : granted.rights()).allowsRequest(command.request())
-                || isWaitCancelledByGateway(command);
+                || (granted == null ? Rights.NONE : granted.rights()).allowsRequest(command.request());
     }
 
     /** @return the rights that the gateway has last named for the session, null for none */
     CommandBatch.@Nullable GrantedRights rightsOf(String gateway, String sessionId) {
         GatewayStream stream = byGateway.get(gateway);
         return stream == null ? null : stream.rightsBySession.get(sessionId);
-    }
-
-    /** Not a request of the client: in a cluster with an earlier release, gateways end the waits that a session has lost the right to. */
-    private static boolean isWaitCancelledByGateway(Command.ClientRequest command) {
-        return command.request() instanceof Request.CancelAcquire
-                && command.caller().requestId() == 0;
     }
 
     /** @return the user of a session that the gateway has announced in its stream, null for another session */

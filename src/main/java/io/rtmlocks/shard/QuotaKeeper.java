@@ -114,7 +114,7 @@ final class QuotaKeeper {
      * @param append appends a command to the log, returns whether the log accepted it
      */
     void renew(LockTable table, Predicate<Command> append) {
-        StateQuota quota = isRenewing || table.version() < FormatVersion.STATE_BUDGET ? null : renewal(table);
+        StateQuota quota = isRenewing ? null : renewal(table);
         if (quota != null) {
             isRenewing = true;
             if (!append.test(new Command.QuotaChanged(quota))) {

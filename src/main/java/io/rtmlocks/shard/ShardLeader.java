@@ -141,8 +141,13 @@ final class ShardLeader {
         return queue.size();
     }
 
+    /** A table that is new, or comes from older data, serves nobody until {@link SettingsKeeper} has raised its version. */
+    private boolean isServing() {
+        return table.version() >= FormatVersion.PREVIOUS;
+    }
+
     void onCommands(CommandBatch batch) {
-        if (!gatewayStreams.acceptNext(batch)) {
+        if (!isServing() || !gatewayStreams.acceptNext(batch)) {
             bus.send(batch.gateway(), batch.refused());
             return;
         }
@@ -215,7 +220,7 @@ final class ShardLeader {
     private void append(CommandBatch batch, Command command) {
         String gateway = batch.gateway();
         quota.beforeAppend(command);
-        ShardLog.AppendResult result = command.isReadOnly() && table.version() >= FormatVersion.READS
+        ShardLog.AppendResult result = command.isReadOnly()
                 ? log.read(gateway, command)
                 : log.append(gateway, command);
         if (result != ShardLog.AppendResult.ACCEPTED) {
@@ -364,6 +369,9 @@ final class ShardLeader {
     }
 
     private void announce() {
+        if (!isServing()) {
+            return;
+        }
         Map<String, List<LeaderAnnouncement.StreamPosition>> positionsByNode = gatewayStreams.positionsByNode();
         for (String node : bus.liveNodes().addresses()) {
             List<LeaderAnnouncement.StreamPosition> positions = positionsByNode.getOrDefault(node, List.of());

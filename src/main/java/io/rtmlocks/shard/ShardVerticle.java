@@ -318,6 +318,10 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return shard;
     }
 
+    public ShardLog log() {
+        return log;
+    }
+
     /** Whether the replica voted at the last refresh. */
     public boolean isVoter() {
         return replica.isVoter();

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * it began. A verdict is a command for the log.
  *
  * <p>The leader asks when rights arrive and when a session comes online, and again after commands that may have been under way at that
- * moment. While the table has an earlier format there are no verdicts, and gateways cancel the waits
- * that they know to be forbidden.
+ * moment.
  */
 final class WaitRights {
 
@@ -31,16 +30,8 @@ final class WaitRights {
         this.streams = streams;
     }
 
-    private boolean isInForce() {
-        return table.version() >= FormatVersion.EXPLICIT_GRANTS;
-    }
-
-    private boolean canForbid(CommandBatch.GrantedRights granted) {
-        return !granted.rights().isUnrestricted() && isInForce();
-    }
-
     List<Command.WaitForbidden> onRights(CommandBatch.GrantedRights granted) {
-        return canForbid(granted) ? judge(table.waitsOf(granted.sessionId()), granted) : List.of();
+        return granted.rights().isUnrestricted() ? List.of() : judge(table.waitsOf(granted.sessionId()), granted);
     }
 
     /** @return the command; if it brings a session online, with the verdicts that the table applies in the same step */
@@ -64,7 +55,7 @@ final class WaitRights {
                 && (client.request().mayWait() || client.request().takeOver() != null)) {
             CommandBatch.GrantedRights granted =
                     streams.rightsOf(gateway, client.caller().sessionId());
-            if (granted != null && canForbid(granted)) {
+            if (granted != null && !granted.rights().isUnrestricted()) {
                 LockTable.Wait wait = table.waitOf(granted.sessionId(), client.request());
                 return wait == null ? List.of() : judge(List.of(wait), granted);
             }
@@ -80,7 +71,7 @@ final class WaitRights {
     @Nullable
     Command inPlaceOf(Command.ClientRequest forbidden) {
         Request request = forbidden.request();
-        return request.mayWait() && isInForce()
+        return request.mayWait()
                 ? new Command.WaitForbidden(forbidden.caller(), request.channel(), request.lockName(), false)
                 : null;
     }

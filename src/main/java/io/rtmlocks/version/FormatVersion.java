@@ -18,9 +18,12 @@ public final class FormatVersion {
     public static final int CURRENT = 16;
 
     /**
-     * The oldest version that can stand in a message. The release with version 12 writes this one into its Raft messages and into
-     * those to a node whose version it does not know yet.
+     * The format of the previous release, and the oldest that shares a cluster with this build. A leader raises an older table to it before
+     * it serves, so only the table itself and its log need to know earlier formats.
      */
+    public static final int PREVIOUS = 15;
+
+    /** The oldest version that can stand in the header of a message or a stored record. */
     public static final int OLDEST = 11;
 
     /**

@@ -272,7 +272,7 @@ class NodeProcessIT {
         assertThat(node.waitFor()).isEqualTo(ExitStatus.OK);
 
         Map<String, String> earlier = new HashMap<>(settings);
-        earlier.put("JAVA_TOOL_OPTIONS", "-Drtm.format.version=" + (FormatVersion.CURRENT - 1));
+        earlier.put("JAVA_TOOL_OPTIONS", "-Drtm.format.version=" + FormatVersion.PREVIOUS);
 
         assertThat(start(earlier, "serve").waitFor()).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(Files.readString(logFile())).contains("the folder was written by a newer release: run that release");

@@ -16,7 +16,7 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.ops.Scrape;
-import io.rtmlocks.raft.RestartRequest;
+import io.rtmlocks.raft.ReplicaRestart;
 import io.rtmlocks.webhook.Receiver;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
@@ -106,12 +106,8 @@ class ClusterWiringIT {
         TestClient alice = cluster.login(0, "alice");
         long token = acquire(alice, channelOf(0), "l").getLong("fencingToken");
         acquire(cluster.login(0, "carol"), channelOf(1), "l");
-        Map<Node, byte[]> requests = new HashMap<>();
-        for (Node node : List.of(cluster.node(1), cluster.node(2))) {
-            requests.put(node, awaitMessage(node, messages -> RestartRequest.forReceiverOf(messages, 0)));
-        }
 
-        requests.forEach((node, request) -> node.vertx().eventBus().send(node.busAddress(), request));
+        List.of(1, 2).forEach(node -> ReplicaRestart.of(cluster.node(node).shards(), 0));
 
         await().until(alice::isClosed);
         TestClient bob = cluster.login(1, "bob");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.Config;
@@ -157,12 +158,29 @@ class JoinHandshakeTest {
     }
 
     @Test
+    void releaseBeforeThePreviousOne_isRefusedWithTheRoute() throws Exception {
+        CompletableFuture<Integer> requiredVersion = CompletableFuture.supplyAsync(() -> assertDoesNotThrow(() -> {
+            try (Socket socket = server.accept()) {
+                byte[] greeting = socket.getInputStream()
+                        .readNBytes(JoinHandshake.HELLO.length + IDENTITY_BYTES + JoinHandshake.NONCE_BYTES);
+                socket.getOutputStream().write(forgedIdentity(FormatVersion.PREVIOUS - 1));
+                socket.getInputStream().readAllBytes();
+                return ByteBuffer.wrap(greeting).getInt(JoinHandshake.HELLO.length + IDENTITY_BYTES - Integer.BYTES);
+            }
+        }));
+
+        assertThat(connect(CLUSTER, "secret"))
+                .contains("has format 14", "upgrade all nodes to that format first, or stop all nodes");
+        assertThat(requiredVersion.get()).as("by which the other node refuses too").isEqualTo(FormatVersion.PREVIOUS);
+    }
+
+    @Test
     void acceptorWithoutProof_isRefused() throws Exception {
         CompletableFuture<String> accepted = CompletableFuture.supplyAsync(() -> outcome(() -> {
             try (Socket socket = server.accept()) {
                 socket.getInputStream()
                         .readNBytes(JoinHandshake.HELLO.length + IDENTITY_BYTES + JoinHandshake.NONCE_BYTES);
-                socket.getOutputStream().write(forgedIdentity());
+                socket.getOutputStream().write(forgedIdentity(FormatVersion.CURRENT));
                 socket.getInputStream().readNBytes(JoinHandshake.NONCE_BYTES);
                 socket.getOutputStream().write(JoinHandshake.WELCOME);
                 socket.getOutputStream().write(new byte[JoinHandshake.NONCE_BYTES]);
@@ -273,13 +291,13 @@ class JoinHandshakeTest {
         }
     }
 
-    private static byte[] forgedIdentity() {
+    private static byte[] forgedIdentity(int version) {
         return ByteBuffer.allocate(IDENTITY_BYTES + JoinHandshake.NONCE_BYTES)
                 .put((byte) 1)
                 .put((byte) 'c')
                 .putInt(CLUSTER.size())
                 .putInt(CLUSTER.shards())
-                .putInt(FormatVersion.CURRENT)
+                .putInt(version)
                 .array();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingUpgradeIT {
 
     private static final int CHANNELS = 12;
-    private static final int FORMAT_THAT_IS_NOT_PRINTED = 12;
     private static final String OPTIONS = "JAVA_TOOL_OPTIONS";
 
     @TempDir
@@ -50,7 +50,7 @@ class RollingUpgradeIT {
         }
         if (earlierJar == null) {
             System.out.println("The Git history lacks " + PreviousRelease.COMMIT + ", so this build imitates it.");
-            settings.put(OPTIONS, "-Drtm.format.version=" + formatOf(null));
+            settings.put(OPTIONS, "-Drtm.format.version=" + FormatVersion.PREVIOUS);
         } else {
             settings.put(ProcessCluster.JAR, earlierJar);
         }
@@ -60,7 +60,6 @@ class RollingUpgradeIT {
             for (int i = 0; i < CHANNELS; i++) {
                 tokens.put("held" + i, acquire(alice, "held" + i));
             }
-            boolean earlierHasChangeWait = formatOf(earlierJar) >= FormatVersion.EXPLICIT_GRANTS;
             for (int node = 0; node < cluster.size(); node++) {
                 cluster.drain(node);
                 cluster.configure(node, OPTIONS, "");
@@ -69,7 +68,7 @@ class RollingUpgradeIT {
                 cluster.awaitReady(node);
 
                 alice = resume(cluster, node, alice, tokens);
-                checkChangeWait(alice, earlierHasChangeWait || node == cluster.size() - 1);
+                checkNewRequest(alice, node == cluster.size() - 1);
                 for (int other = 0; other < cluster.size(); other++) {
                     useEveryOperation(cluster.login(other, "u" + other), "after" + node + "at" + other);
                 }
@@ -79,17 +78,6 @@ class RollingUpgradeIT {
                         "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
             }
         }
-    }
-
-    /** @param earlierJar null for this build with the format before the current one */
-    private static int formatOf(String earlierJar) throws IOException {
-        if (earlierJar == null) {
-            return FormatVersion.CURRENT - 1;
-        }
-        Process version = new ProcessBuilder("java", "-jar", earlierJar, "version").start();
-        Matcher format = Pattern.compile("format (\\d+)")
-                .matcher(new String(version.getInputStream().readAllBytes(), UTF_8));
-        return format.find() ? Integer.parseInt(format.group(1)) : FORMAT_THAT_IS_NOT_PRINTED;
     }
 
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */
@@ -105,16 +93,12 @@ class RollingUpgradeIT {
         return client;
     }
 
-    /** Changing a wait is new since version 14. The shards use it within a second after the upgrade. */
-    private static void checkChangeWait(TestClient client, boolean allNodesHaveIt) {
+    /** Only the current format can move a list of locks. The shards use it within a second after the upgrade. */
+    private static void checkNewRequest(TestClient client, boolean allNodesHaveIt) {
         Awaitility.await().untilAsserted(() -> {
-            JsonObject reply = client.call("changeWait", "channel", "held0", "lockName", "l");
-            assertThat(causeOf(reply)).as(reply.encode()).isEqualTo(allNodesHaveIt ? "NOT_WAITING" : "UPGRADING");
+            JsonObject reply = client.call("acquireLock", "channel", "new", "lockNames", List.of("a", "b"), "takeOver", JsonObject.of("own", true));
+            assertThat(reply.getInteger("errorCode")).as(reply.encode()).isEqualTo(allNodesHaveIt ? -14008 : -14009);
         });
-    }
-
-    private static String causeOf(JsonObject reply) {
-        return reply.getJsonObject("detail", new JsonObject()).getString("cause");
     }
 
     private static void useEveryOperation(TestClient client, String channel) {

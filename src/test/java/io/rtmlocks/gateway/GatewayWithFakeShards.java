@@ -114,11 +114,11 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     }
 
     /** All shards have a leader, which announces itself once. */
-    void announceFirstLeaders(int version) {
+    void announceFirstLeaders() {
         if (!hasLeaders) {
             hasLeaders = true;
             for (int shard = 0; shard < SHARDS; shard++) {
-                bus.broadcast(new LeaderAnnouncement(shard, "", 1, LEADER, List.of(), version));
+                bus.broadcast(new LeaderAnnouncement(shard, "", 1, LEADER, List.of(), FormatVersion.CURRENT));
             }
             awaitProcessed();
         }
@@ -166,7 +166,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     TestClient login(String userId) {
         TestClient client = connect();
         client.login(userId);
-        announceFirstLeaders(FormatVersion.CURRENT);
+        announceFirstLeaders();
         return client;
     }
 

@@ -38,7 +38,7 @@ class LeaseRetryTest {
 
     @BeforeEach
     void announceLeaders() {
-        gateway.announceFirstLeaders(FormatVersion.CURRENT);
+        gateway.announceFirstLeaders();
     }
 
     @AfterEach

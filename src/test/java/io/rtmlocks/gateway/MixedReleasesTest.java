@@ -23,9 +23,6 @@ class MixedReleasesTest {
     private static final Predicate<Command> ACQUIRE = command ->
             command instanceof Command.ClientRequest client && client.request() instanceof Request.AcquireLock;
 
-    /** The version that added {@code takeOver}. */
-    private static final int VERSION = 13;
-
     private final GatewayWithFakeShards gateway = new GatewayWithFakeShards(TIMEOUT_MS, TIMEOUT_MS);
     private TestClient alice;
 
@@ -41,7 +38,7 @@ class MixedReleasesTest {
     }
 
     private JsonObject takeOver() {
-        return alice.request("acquireLock", "channel", "c", "lockName", "a", "takeOver", new JsonObject());
+        return alice.request("acquireLock", "channel", "c", "lockNames", List.of("a", "b"), "takeOver", JsonObject.of("own", true));
     }
 
     /** The gateway may reply to later requests before the shard has this one. */
@@ -55,7 +52,7 @@ class MixedReleasesTest {
 
     @Test
     void newRequest_isRefusedUntilTheShardKnowsIt() {
-        gateway.announceLeader(2, VERSION - 1);
+        gateway.announceLeader(2, FormatVersion.PREVIOUS);
 
         JsonObject refused = TestClient.assertRefused(-14009, alice.call(takeOver()));
         assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("UPGRADING");
@@ -67,61 +64,22 @@ class MixedReleasesTest {
         expectAcquiresInShard(1);
     }
 
-    /** A release must never be refused, so it goes without the field. */
-    @Test
-    void acquireId_isLeftOutUntilTheShardKnowsIt() {
-        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS - 1);
-
-        alice.sendLock("releaseLock", "a", "acquireId", 7);
-        alice.sendLock("acquireLock", "a");
-        expectAcquiresInShard(1);
-
-        assertThat(gateway.receivedCommands())
-                .anyMatch(command -> command instanceof Command.ClientRequest client
-                        && client.request() instanceof Request.ReleaseLock release
-                        && release.acquireId() == 0);
-    }
-
     @Test
     void knownRequest_isSent() {
-        gateway.announceLeader(2, VERSION - 1);
+        gateway.announceLeader(2, FormatVersion.PREVIOUS);
 
         alice.send("acquireLock", "channel", "c", "lockName", "a");
 
         expectAcquiresInShard(1);
     }
 
-    /** If the wait was lost on its way, the cancel that the earlier release needs finds nothing, and the wait gets no reply from it. */
     @Test
-    void waitForbiddenBeforeUpgrade_goesToTheUpgradedShard() {
-        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS - 1);
-        alice.send("acquireLock", "channel", "c", "lockName", "l", "retry", true);
-        alice.call("renewToken", "token", "c=get");
+    void leaderWithAnOlderTable_getsNothingUntilItHasRaisedTheVersion() {
+        gateway.announceLeader(9, FormatVersion.PREVIOUS - 1);
+        gateway.announceLeader(2, FormatVersion.PREVIOUS);
 
-        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS);
-
-        expectAcquiresInShard(2);
-    }
-
-    /** A gateway also takes a shard for an earlier one until it hears from its first leader. */
-    @Test
-    void waitWhoseCancelWasLost_andThatIsAllowedAgain_goesOnInTheUpgradedShard() {
-        gateway.announceLeader(2, FormatVersion.EXPLICIT_GRANTS - 1);
-        long wait = alice.sendLock("acquireLock", "l", "retry", true);
-        alice.callSuccessfully("renewToken", "token", "c=get");
-        alice.callSuccessfully("renewToken", "token", "c=acquire");
-
-        gateway.announceLeader(3, FormatVersion.EXPLICIT_GRANTS);
-        TestClient resumed = gateway.connect();
-        resumed.continueRequestIdsOf(alice);
-        long login = resumed.send("login", "userId", "alice", "resumeToken", alice.resumeToken);
-        expectAcquiresInShard(3);
-        List<Command.SessionOnline> announcements = gateway.received(Command.SessionOnline.class);
-        long epoch = announcements.get(announcements.size() - 1).epoch();
-        LockView.QueuedRequest place =
-                new LockView.QueuedRequest(GatewayWithFakeShards.CHANNEL, "l", wait, 1, null, 0, false);
-        gateway.deliver(3, 0, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of(place)));
-
-        assertThat(resumed.reply(login).getJsonArray("waiting")).hasSize(1);
+        // Had the gateway taken the first leader, the second one's term would be out of date.
+        JsonObject refused = TestClient.assertRefused(-14009, alice.call(takeOver()));
+        assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("UPGRADING");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.lock.model.Effect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.model.Command;
@@ -107,7 +108,7 @@ class SessionEndTest {
             TestClient alice = other.connectOverHttp();
             alice.ignoreHeartbeats();
             alice.login("alice");
-            other.announceFirstLeaders(FormatVersion.CURRENT);
+            other.announceFirstLeaders();
             acquire(alice);
             awaitCommands(other, Command.SessionOffline.class, 1);
 
@@ -154,18 +155,6 @@ class SessionEndTest {
         assertEvicts(awaitDepartures(1).get(0), new Revocation("", ""));
     }
 
-    /** No block follows that would free the locks. */
-    @Test
-    void disconnect_shardOfAnEarlierRelease_logsTheSessionOut() {
-        TestClient alice = gateway.login("alice");
-        gateway.announceLeader(2, UserBlock.SINCE - 1);
-        acquire(alice);
-
-        gateway.disconnectAll();
-
-        assertThat(awaitDepartures(1)).singleElement().isInstanceOf(Command.SessionLogout.class);
-    }
-
     /** The client may use the same token at another node by now, and the shards cannot tell which login was the later one. */
     @Test
     void clientLeavesBeforeTheShardsHaveSeenItsLogin_sessionIsNotLoggedOut() {
@@ -178,7 +167,11 @@ class SessionEndTest {
             alice.close(1000);
             Awaitility.await().until(() -> other.counts().connections() == 0);
 
-            other.announceFirstLeaders(FormatVersion.READS - 1);
+            other.announceFirstLeaders();
+            Command.FindSessions search = Awaitility.await()
+                    .until(() -> other.received(Command.FindSessions.class), found -> !found.isEmpty())
+                    .get(0);
+            other.deliver(1, 0, new Effect.SessionsFound(search.search(), search.sessionIds()));
 
             Awaitility.await().until(() -> other.disconnectAll() == 1);
             other.announceLeader(2);

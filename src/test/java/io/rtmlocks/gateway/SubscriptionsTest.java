@@ -45,8 +45,8 @@ class SubscriptionsTest {
         gateway.deliver(stream, messages++, effect);
     }
 
-    private void startStream(int version) {
-        gateway.announceLeader((int) ++stream, version);
+    private void startStream() {
+        gateway.announceLeader((int) ++stream);
         messages = 0;
     }
 
@@ -133,7 +133,7 @@ class SubscriptionsTest {
         subscribeAt(alice, 1);
         subscribeAt(bob, 1);
 
-        startStream(FormatVersion.CURRENT);
+        startStream();
         publish(2);
         answerNextRead(2);
 
@@ -230,7 +230,7 @@ class SubscriptionsTest {
     void newStream_snapshotsCountOnceTheShardHasConfirmedTheSession() {
         registerAlice();
         subscribeAt(alice, 1);
-        startStream(FormatVersion.CURRENT);
+        startStream();
         long epoch = nextCommand(Command.SessionOnline.class).epoch();
 
         answerNextRead(7);
@@ -267,34 +267,5 @@ class SubscriptionsTest {
         TestClient.assertRefused(-14010, alice.reply(heldBack));
         alice.awaitReplies();
         assertThat(alice.received()).isEmpty();
-    }
-
-    @Test
-    void shardOfAnEarlierRelease_givesEachSessionItsOwnSnapshot() {
-        startStream(FormatVersion.READS - 1);
-
-        long id = subscribe(alice);
-        confirmAlice();
-        assertThat(nextRequest()).isEqualTo(new Request.Subscribe(CHANNEL, true, false, false));
-        deliver(snapshot(alice.sessionId, 4));
-        publish(5);
-
-        assertThat(alice.reply(id).getLong("seq")).isEqualTo(4);
-        assertSnapshot(alice, 4);
-        assertThat(alice.lockEvent("SET").getLong("seq")).isEqualTo(5);
-    }
-
-    /** A snapshot of its own would subscribe the session again. */
-    @Test
-    void shardOfAnEarlierRelease_isAskedForNoSnapshotDuringAnUnsubscribe() {
-        shardOfAnEarlierRelease_givesEachSessionItsOwnSnapshot();
-        long id = alice.send("unsubscribe", "channel", "c");
-        assertThat(nextRequest()).isInstanceOf(Request.Unsubscribe.class);
-
-        publish(7);
-        reply(id, new Reply.Unsubscribed(CHANNEL));
-        alice.sendLock("setLock", "l");
-
-        assertThat(nextRequest()).isInstanceOf(Request.SetLock.class);
     }
 }

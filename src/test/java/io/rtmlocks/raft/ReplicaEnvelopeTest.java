@@ -25,21 +25,16 @@ class ReplicaEnvelopeTest {
         assertThat(envelope.sender()).isEqualTo(SENDER);
         assertThat(envelope.receiver()).isEqualTo(RECEIVER);
         assertThat(envelope.content()).containsExactly(1, 2, 3);
-        assertThat(envelope.isRestartRequest() || envelope.isEndpointAnnouncement())
+        assertThat(envelope.isEndpointAnnouncement())
                 .isFalse();
     }
 
     @Test
-    void restartRequestAndAnnouncement_areDistinguished() {
-        ReplicaEnvelope restartRequest = Objects.requireNonNull(
-                ReplicaEnvelope.decode(new ReplicaEnvelope("c", SENDER, RECEIVER, new byte[0]).encode()));
+    void announcement_isRecognized() {
         ReplicaEnvelope announcement = Objects.requireNonNull(ReplicaEnvelope.decode(
                 new ReplicaEnvelope("c", SENDER, RECEIVER, ReplicaEnvelope.ENDPOINT_ANNOUNCEMENT).encode()));
 
-        assertThat(restartRequest.isRestartRequest()).isTrue();
-        assertThat(restartRequest.isEndpointAnnouncement()).isFalse();
         assertThat(announcement.isEndpointAnnouncement()).isTrue();
-        assertThat(announcement.isRestartRequest()).isFalse();
     }
 
     @Test

@@ -16,7 +16,6 @@ public record Vote(int shard, ReplicaEndpoint voter, int term, ReplicaEndpoint c
     public static @Nullable Vote in(ReplicaMessage message) {
         ReplicaEnvelope envelope = ReplicaEnvelope.decode(message.bytes());
         if (envelope == null
-                || envelope.isRestartRequest()
                 || envelope.isEndpointAnnouncement()
                 || TableTransfer.isMessage(envelope.content())) {
             return null;

@@ -66,10 +66,8 @@ final class ClientObservations {
     /** A repeated request gets the same reply. */
     void checkSameOutcome(long id, String text) {
         String first = outcomeById.get(id);
-        CommittedHistory.RequestKey request = new CommittedHistory.RequestKey(client.sessionId(), id);
         if (first != null
-                && !first.equals(text)
-                && simulation.histories().stream().noneMatch(each -> each.mayHaveForgotten(request))) {
+                && !first.equals(text)) {
             throw new InvariantViolation(
                     "OneOutcome", client.name() + " heard " + first + ", and when it asked again " + text);
         }

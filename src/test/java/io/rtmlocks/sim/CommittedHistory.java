@@ -48,9 +48,6 @@ final class CommittedHistory {
     private final Map<Command, Integer> sizesAtReadRequest = new IdentityHashMap<>();
     private final int earlierVersion;
 
-    /** When the shard first replied to each request, on its own clock, while it behaved as the earlier release does. */
-    private final Map<RequestKey, Long> earlierReplyMillis = new HashMap<>();
-
     private long shardMillis;
     private int traceHash = 1;
 
@@ -146,9 +143,6 @@ final class CommittedHistory {
             String frame = FrameWriter.reply(replied.requestId(), replied.stampedReply());
             RequestKey request = new RequestKey(replied.sessionId(), replied.requestId());
             repliesByRequest.computeIfAbsent(request, key -> new HashSet<>()).add(frame);
-            if (!isUpgraded()) {
-                earlierReplyMillis.putIfAbsent(request, shardMillis);
-            }
         } else if (effect instanceof Effect.LockEventPublished published) {
             LockEvent event = published.event();
             recordEffect(new EventKey(event.channel(), event.seq(), false), FrameWriter.event(event));
@@ -190,20 +184,6 @@ final class CommittedHistory {
     /** The time that the table has counted, over all its leaders. */
     long shardMillis() {
         return shardMillis;
-    }
-
-    /** Whether the first reply to the request is from before the upgrade. */
-    boolean isFromEarlierRelease(RequestKey request) {
-        return earlierReplyMillis.containsKey(request);
-    }
-
-    /**
-     * Whether the request may take effect again (protocol/lock-rules.md, rule 6). The earlier release counts the age of a reply also while
-     * its session cannot be reached.
-     */
-    boolean mayHaveForgotten(RequestKey request) {
-        return shardMillis - earlierReplyMillis.getOrDefault(request, shardMillis)
-                > SimulatedNode.REPLY_RETENTION_MILLIS;
     }
 
     boolean hasReply(RequestKey request) {

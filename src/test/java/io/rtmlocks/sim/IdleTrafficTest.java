@@ -44,18 +44,12 @@ class IdleTrafficTest {
 
     @Test
     void memberReports_doNotGrowWithNodesOrShards() throws BadMessageException {
-        assertThat(idleReportBytes(LARGE, FormatVersion.CURRENT))
-                .isLessThan(idleReportBytes(SMALL, FormatVersion.CURRENT) + 10);
-    }
-
-    @Test
-    void memberOfAnEarlierRelease_getsEveryShardInEachReport() throws BadMessageException {
-        assertThat(idleReportBytes(SMALL, FormatVersion.EXPLICIT_GRANTS))
-                .isGreaterThan(10 * idleReportBytes(SMALL, FormatVersion.CURRENT));
+        assertThat(idleReportBytes(LARGE))
+                .isLessThan(idleReportBytes(SMALL) + 10);
     }
 
     /** @return the size of the last report of a cluster that has begun */
-    private static int idleReportBytes(int size, int version) throws BadMessageException {
+    private static int idleReportBytes(int size) throws BadMessageException {
         Config config = Config.of(Map.of("cluster.shards", "" + size * SHARDS_PER_NODE));
         List<Member> members =
                 names(size).stream().map(name -> new Member(name, "first")).toList();
@@ -68,7 +62,7 @@ class IdleTrafficTest {
             for (int from = 0; from < size; from++) {
                 for (int to = 0; to < size; to++) {
                     if (to != from) {
-                        report = nodes.get(from).report(members.get(to).name(), false, version);
+                        report = nodes.get(from).report(members.get(to).name(), false, FormatVersion.CURRENT);
                         nodes.get(to).onReport(report);
                     }
                 }

@@ -130,8 +130,7 @@ final class Invariants {
             boolean isApplied = effects.stream().anyMatch(effect -> effect instanceof Effect.StorageEventPublished);
             if (command instanceof Command.ClientRequest client
                     && isApplied
-                    && !appliedWrites.add(RequestKey.of(client))
-                    && !simulation.histories().get(shard).mayHaveForgotten(RequestKey.of(client))) {
+                    && !appliedWrites.add(RequestKey.of(client))) {
                 fail("%s was done before", client);
             }
         }

@@ -8,7 +8,7 @@ import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.ops.Scrape;
-import io.rtmlocks.raft.RestartRequest;
+import io.rtmlocks.raft.ReplicaRestart;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.webhook.WebhookEndpoint;
 import io.vertx.core.Future;
@@ -57,7 +57,6 @@ public final class SimulatedCluster {
     private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
     private final Map<String, Handler<Object>> repliers = new HashMap<>();
     private final List<SimulatedWebSocket> sockets = new ArrayList<>();
-    private BiConsumer<String, byte[]> messageObserver = (address, message) -> {};
 
     /** @param settings of every node, keys and values in turn; with any {@code data.dir}, each node gets a simulated disk */
     public static SimulatedCluster of(int size, String... settings) {
@@ -155,20 +154,10 @@ public final class SimulatedCluster {
 
     /** Makes the replicas of a shard on these nodes give up their state at the same moment. */
     public void restartReplicas(int shard, int... numbers) {
-        Map<String, byte[]> requests = new HashMap<>();
-        messageObserver = (address, message) ->
-                RestartRequest.forReceiverOf(message, shard).ifPresent(request -> requests.put(address, request));
-        await(
-                "a message to each replica",
-                () -> IntStream.of(numbers).mapToObj(this::addressOf).allMatch(requests::containsKey));
-        messageObserver = (address, message) -> {};
         for (int number : numbers) {
-            nodes.get(number).platform().receive(addressOf(number), requests.get(addressOf(number)));
+            ScriptedNode node = nodes.get(number);
+            node.process().run(() -> ReplicaRestart.of(node.core().shards(), shard));
         }
-    }
-
-    private String addressOf(int number) {
-        return nodes.get(number).core().bus().address();
     }
 
     // --- clients
@@ -313,7 +302,6 @@ public final class SimulatedCluster {
     // --- for the nodes
 
     void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
-        messageObserver.accept(address, message);
         for (ScriptedNode node : nodes.values()) {
             if (node.platform().hasConsumer(address)) {
                 network.connect(sender, node.process());

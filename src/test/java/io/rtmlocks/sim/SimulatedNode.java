@@ -114,9 +114,7 @@ final class SimulatedNode {
                 Simulation.BOOTSTRAP.encode());
         TableLimits limits = limits(nodeId).withJournal(simulation.receiver().settingsOf(nodeId));
         Webhooks webhooks = new Webhooks(
-                simulation.versionOf(process.name()) < FormatVersion.JOURNAL
-                        ? Map.of()
-                        : simulation.receiver().endpointsFor(process),
+                simulation.receiver().endpointsFor(process),
                 METERS,
                 clocks);
         bus.setLimits(limits);

@@ -90,7 +90,7 @@ final class Simulation {
     /** One seed in eight runs twice as long and uses small logs with many snapshots. */
     private final boolean isLongRun;
 
-    /** The format that each node has until it starts again. One seed in four is a rolling upgrade, from one or two formats back. */
+    /** The format that each node has until it starts again. One seed in four is a rolling upgrade. */
     private final int firstVersion;
 
     /** In one seed of three, each node has several gateways. */
@@ -157,11 +157,7 @@ final class Simulation {
         this.hasDisks = hasDisks;
         this.isElastic = isElastic;
         this.isLongRun = Math.floorMod(seed, 8) == 1;
-        this.firstVersion = switch (Math.floorMod(seed, 8)) {
-            case 2 -> FormatVersion.CURRENT - 1;
-            case 6 -> FormatVersion.CURRENT - 2;
-            default -> FormatVersion.CURRENT;
-        };
+        this.firstVersion = Math.floorMod(seed, 4) == 2 ? FormatVersion.PREVIOUS : FormatVersion.CURRENT;
         this.hasSeveralGateways = Math.floorMod(seed, 3) == 0;
         this.hasClientsOverHttp = Math.floorMod(seed, 4) == 3;
         this.isOverloaded = Math.floorMod(seed, 5) == 4;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The shard does not know of a subscriber that takes shared snapshots. A snapshot of its own goes through the log, in the name of its
- * session. It needs one while the cluster has nodes of an earlier release, and if it is one of many owners of a shared lock.
+ * session. It needs one if it is one of many owners of a shared lock.
  */
 final class Subscriber {
 
@@ -153,7 +153,7 @@ final class Subscriber {
 
     private void fetchSnapshot() {
         ShardStream stream = services.shardSender().stream(feed.shard());
-        boolean isShared = stream.answersReads() && !needsOwnSnapshot;
+        boolean isShared = !needsOwnSnapshot;
         boolean isReady = first == null ? session.keepsUp() : session.isOnline();
         if (state != State.STALE || !isReady || !stream.hasLeader() || (mayHaveLeft && !isShared)) {
             return;

@@ -152,12 +152,10 @@ public final class Subscriptions {
         }
     }
 
-    /** In a shard that answers no reads, the step through the log also keeps an earlier snapshot from passing for the new one. */
     private boolean mayOwnIn(ClientSession session, ChannelKey channel) {
         int shard = shardSender.shardOf(channel);
         return session.shards().mayBeKnown(shard)
                 && (session.shards().isUnconfirmed(shard)
-                        || !shardSender.stream(shard).answersReads()
                         || session.grants().in(channel).findAny().isPresent());
     }
 

@@ -140,7 +140,6 @@ public final class PendingRequests {
         private long outputBytesMax;
         private boolean isQueued;
         private boolean hasReply;
-        private boolean isRightRevoked;
         private boolean isPossiblyApplied;
         private long stream = NOT_SENT;
         private long messageNumber;
@@ -213,19 +212,6 @@ public final class PendingRequests {
 
         public boolean hasReply() {
             return hasReply;
-        }
-
-        /** The session has lost the right to this request. It fails as forbidden, unless it has got a lock already. */
-        public void revokeRight() {
-            isRightRevoked = true;
-        }
-
-        public void restoreRight() {
-            isRightRevoked = false;
-        }
-
-        public boolean isRightRevoked() {
-            return isRightRevoked;
         }
 
         /** The gateway sent the request to its shard, in this message of this stream. */

@@ -63,9 +63,9 @@ public final class SessionLogins {
         return usedAttempt > 0 && usedAttempt < attempt && usedToken.equals(previousResumeToken);
     }
 
-    /** Whether the login at another gateway has the token of the last one, or a later token. Earlier releases need a later one. */
+    /** Whether the login at another gateway has the token of the last one, or a later token. */
     public boolean mayYieldTo(SessionTakeover takeover) {
-        return count < takeover.loginCount() || (count == takeover.loginCount() && takeover.hopsLeft() > 0);
+        return count <= takeover.loginCount();
     }
 
     /** Whether the login at another gateway was sent before the last one. */

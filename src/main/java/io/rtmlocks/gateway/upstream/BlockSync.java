@@ -61,9 +61,8 @@ public final class BlockSync {
     public void onAnnouncement(LeaderAnnouncement announcement) {
         int shard = announcement.shard();
         boolean isEqual = announcement.blocksDigest() == blocks.digest();
-        boolean differs = !isEqual && announcement.version() >= UserBlock.SINCE;
-        shardsToRead.set(shard, differs && (differingShards.get(shard) || !isLoaded));
-        differingShards.set(shard, differs);
+        shardsToRead.set(shard, !isEqual && (differingShards.get(shard) || !isLoaded));
+        differingShards.set(shard, !isEqual);
         isLoaded |= isEqual;
     }
 

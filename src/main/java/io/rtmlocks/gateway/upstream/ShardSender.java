@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardSender {
 
-    /** Nodes that know only earlier versions would count the sessions of a node's second gateway as offline. */
-    private static final int SEVERAL_GATEWAYS_SINCE = 13;
-
     private static final long NOT_CONNECTED = Long.MAX_VALUE;
 
     private final NodeBus bus;
@@ -114,7 +111,7 @@ public final class ShardSender {
         Caller caller = session.caller(pending == null ? 0 : pending.id());
         int version = stream(shard).version();
         long outputBytesMax = pending == null ? 0 : pending.outputBytesMax(version);
-        add(shard, new Command.ClientRequest(caller, request.forVersion(version), null, outputBytesMax), pending);
+        add(shard, new Command.ClientRequest(caller, request, null, outputBytesMax), pending);
     }
 
     /** Sends or repeats a call. */
@@ -146,7 +143,7 @@ public final class ShardSender {
      * @return the stamp of the block, 0 for none
      */
     long sendBlockOf(String userId, int shard) {
-        UserBlock block = stream(shard).version() < UserBlock.SINCE ? null : blocks.of(userId);
+        UserBlock block = blocks.of(userId);
         if (block != null && stream(shard).blocksDigest() != blocks.digest()) {
             sendBlock(shard, block);
         }
@@ -171,66 +168,38 @@ public final class ShardSender {
     }
 
     public void sendBlock(int shard, UserBlock block) {
-        if (stream(shard).version() >= UserBlock.SINCE) {
-            send(shard, new Command.UserBlocked(block));
-        }
+        send(shard, new Command.UserBlocked(block));
     }
 
     /** @param returnMillis for how long the session's locks and waits stay at least; 0 for their ttl */
     public void announceOffline(ClientSession session, long returnMillis) {
-        Command.SessionOffline offline = new Command.SessionOffline(session.id(), session.epoch(), returnMillis);
-        announceDeparture(session, offline::forVersion);
+        announceDeparture(session, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
     }
 
     public void announceLogout(ClientSession session) {
         announceLogout(session, null);
     }
 
-    /**
-     * Shards begin to use a new version one by one, so a sign-out can meet a shard that cannot evict yet. A logout would release the locks
-     * there without a {@code LOCK_LOST}. The session goes offline instead, and the shard evicts it when it gets the user's block.
-     *
-     * @param eviction null unless an operator ends the session
-     */
+    /** @param eviction null unless an operator ends the session */
     public void announceLogout(ClientSession session, @Nullable Revocation eviction) {
-        Command.SessionLogout logout = new Command.SessionLogout(session.id(), session.epoch(), eviction);
-        Command offline = new Command.SessionOffline(session.id(), session.epoch());
-        boolean isSignOut = eviction != null && blocks.of(session.userId()) != null;
-        announceDeparture(
-                session, version -> isSignOut && version < UserBlock.SINCE ? offline : logout.forVersion(version));
+        announceDeparture(session, new Command.SessionLogout(session.id(), session.epoch(), eviction));
     }
 
-    /** @param commandFor gives the command for a shard of a version */
-    private void announceDeparture(ClientSession session, IntFunction<Command> commandFor) {
+    private void announceDeparture(ClientSession session, Command departure) {
         for (int shard : session.shards().registered()) {
-            stream(shard).addDeparture(session.id(), session.epoch(), commandFor);
-            add(shard, commandFor.apply(stream(shard).version()), null);
+            stream(shard).addDeparture(session.id(), session.epoch(), departure);
+            add(shard, departure, null);
         }
     }
 
     /** Repeats the session's pending requests to this shard, except those it has no right to any more. A shard judges waits itself. */
     public void resendPending(ClientSession session, int shard) {
         for (PendingRequest pending : session.requests().all()) {
-            if (shardOf(pending.request().channel()) != shard) {
-                continue;
-            }
-            if (pending.isWaitingAcquire() && stream(shard).hasExplicitGrants()) {
-                if (session.rights().allowsRequest(pending.request())) {
-                    // A cancel from before the shard's version was known may never have arrived.
-                    pending.restoreRight();
-                }
-                send(session, pending);
-            } else if (pending.isRightRevoked() && pending.isWaitingAcquire()) {
-                cancelWait(session, pending.request());
-            } else if (session.rights().allowsRequest(pending.request())) {
+            Request request = pending.request();
+            if (shardOf(request.channel()) == shard && (pending.isWaitingAcquire() || session.rights().allowsRequest(request))) {
                 send(session, pending);
             }
         }
-    }
-
-    /** Ends the wait of this request. */
-    public void cancelWait(ClientSession session, Request acquire) {
-        send(session, new Request.CancelAcquire(acquire.channel(), acquire.lockName()), null);
     }
 
     /** Tells all shards that know the session its present rights. The commands before this were sent under the former ones. */
@@ -271,10 +240,7 @@ public final class ShardSender {
 
     public void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
         bus.onVersionUsed(announcement.version());
-        boolean isKnownToLeader = bus.isFirstGateway() || announcement.version() >= SEVERAL_GATEWAYS_SINCE;
-        if (hasShard(announcement.shard()) && isKnownToLeader) {
-            stream(announcement.shard()).onLeaderAnnouncement(announcement, nowMillis);
-        }
+        stream(announcement.shard()).onLeaderAnnouncement(announcement, nowMillis);
     }
 
     public void onTick(long nowMillis) {
@@ -298,22 +264,6 @@ public final class ShardSender {
                 .filter(stream -> stream.isLeaderLost(nowMillis))
                 .count();
         return !bus.liveNodes().hasQuorum() || 2 * lost > streams.size();
-    }
-
-    /** Whether every shard may use what is new in this {@link io.rtmlocks.version.FormatVersion}. */
-    public boolean isKnownEverywhere(int version) {
-        return streams.stream().allMatch(stream -> stream.version() >= version);
-    }
-
-    /** Whether a shard uses this version, so that all nodes know it. */
-    public boolean isKnownAnywhere(int version) {
-        return bus.usedVersion() >= version;
-    }
-
-    /** Whether all shards that know the session report each change of its grants. */
-    public boolean reportsGrants(ClientSession session) {
-        return session.shards().registered().stream()
-                .allMatch(shard -> stream(shard).hasExplicitGrants());
     }
 
     boolean isAnyLeaderLost(long nowMillis) {

@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * CONNECTED | a command                                           | CONNECTED  | sent at the end of the turn
  * CONNECTED | another leader announces itself in a later term     | CONNECTED  | new stream
  * CONNECTED | a leader announces itself after a new bootstrap     | CONNECTED  | new stream
- * CONNECTED | the shard begins to state grants and to judge waits | CONNECTED  | new stream
  * CONNECTED | a message of the leader is lost                     | CONNECTED  | new stream
  * CONNECTED | the leader has not received all messages yet        | CONNECTED  | an empty one, which reveals a gap
  * CONNECTED | the node refuses: it does not lead, or found a gap  | NO LEADER  |
@@ -130,16 +129,6 @@ public final class ShardStream {
         return version;
     }
 
-    /** See {@link FormatVersion#EXPLICIT_GRANTS}. */
-    public boolean hasExplicitGrants() {
-        return version >= FormatVersion.EXPLICIT_GRANTS;
-    }
-
-    /** See {@link FormatVersion#READS}. */
-    public boolean answersReads() {
-        return version >= FormatVersion.READS;
-    }
-
     /** Whether the leader has acknowledged a message that was sent a short time ago, and all that it has announced has arrived. */
     boolean isAcknowledged(long nowMillis) {
         return leader != null
@@ -186,14 +175,10 @@ public final class ShardStream {
         rights.add(change);
     }
 
-    /**
-     * Repeats a command in each new stream until the shard confirms it.
-     *
-     * @param commandFor gives the command for the version that the shard has then; before its first leader, that is not known
-     */
-    void addDeparture(String sessionId, long epoch, IntFunction<Command> commandFor) {
+    /** Repeats a command in each new stream until the shard confirms it. */
+    void addDeparture(String sessionId, long epoch, Command command) {
         unconfirmedDepartures.merge(
-                sessionId, new Departure(epoch, commandFor), (known, added) -> known.epoch > epoch ? known : added);
+                sessionId, new Departure(epoch, command), (known, added) -> known.epoch > epoch ? known : added);
     }
 
     public void onDepartureConfirmed(String sessionId, long epoch) {
@@ -275,8 +260,7 @@ public final class ShardStream {
         lastAnnouncementMillis = nowMillis;
         boolean isNew = !isSameBootstrap
                 || announcement.term() > term
-                || !announcement.leader().equals(leader)
-                || (!hasExplicitGrants() && announcement.version() >= FormatVersion.EXPLICIT_GRANTS);
+                || !announcement.leader().equals(leader);
         bootstrapId = announcement.bootstrapId();
         term = announcement.term();
         leader = announcement.leader();
@@ -321,7 +305,7 @@ public final class ShardStream {
         probeNumber = UNKNOWN;
         acknowledgedSentMillis = UNKNOWN;
         startBatch();
-        unconfirmedDepartures.values().forEach(departure -> add(departure.commandFor.apply(version), null));
+        unconfirmedDepartures.values().forEach(departure -> add(departure.command, null));
         resync.run();
         sendProbe();
         flush();
@@ -386,5 +370,5 @@ public final class ShardStream {
         sendProbe();
     }
 
-    private record Departure(long epoch, IntFunction<Command> commandFor) {}
+    private record Departure(long epoch, Command command) {}
 }

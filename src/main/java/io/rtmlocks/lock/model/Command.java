@@ -174,11 +174,6 @@ public sealed interface Command {
             this(sessionId, epoch, null);
         }
 
-        /** The command without what a table of this version does not know. */
-        public SessionLogout forVersion(int version) {
-            return version >= UserBlock.SINCE ? this : new SessionLogout(sessionId, epoch);
-        }
-
         @Override
         public void accept(Visitor visitor) {
             visitor.sessionLogout(this);

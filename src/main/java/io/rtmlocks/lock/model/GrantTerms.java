@@ -42,10 +42,6 @@ public record GrantTerms(
         this(isShared, maxHoldSeconds, withWaiters, keepSeconds, minHoldSeconds, note, false, null, null);
     }
 
-    GrantTerms forEarlierFormat() {
-        return new GrantTerms(isShared, maxHoldSeconds, withWaiters, keepSeconds, minHoldSeconds, note);
-    }
-
     public GrantTerms withProfile(Profile newProfile) {
         return new GrantTerms(
                 isShared,

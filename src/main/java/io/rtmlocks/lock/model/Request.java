@@ -65,11 +65,6 @@ public sealed interface Request {
                 : operation().isStorage();
     }
 
-    /** The request without the fields that a table of this version would have to ignore. */
-    default Request forVersion(int version) {
-        return this;
-    }
-
     /**
      * Whether an acquire came after the one that a release, a cancel or a change of a wait means. Such a request may be delayed or
      * repeated, and must not end what the session has asked for since.
@@ -151,12 +146,6 @@ public sealed interface Request {
 
         public AcquireLock withTerms(GrantTerms newTerms) {
             return new AcquireLock(channel, lockName, lockNames, newTerms, waiting, newLock, takeOver, locksMax);
-        }
-
-        /** A gateway that has not heard from the shard yet leaves the request whole: it is refused if need be, and sent again. */
-        @Override
-        public Request forVersion(int version) {
-            return version == 0 || version >= FormatVersion.GRANT_HISTORY ? this : withTerms(terms.forEarlierFormat());
         }
 
         @Override
@@ -245,11 +234,6 @@ public sealed interface Request {
         }
 
         @Override
-        public Request forVersion(int version) {
-            return version >= FormatVersion.EXPLICIT_GRANTS ? this : new CancelAcquire(channel, lockName);
-        }
-
-        @Override
         public Operation operation() {
             return Operation.CANCEL_ACQUIRE;
         }
@@ -271,13 +255,6 @@ public sealed interface Request {
             @Since(13) boolean keep,
             @Since(14) long acquireId)
             implements Request {
-
-        @Override
-        public Request forVersion(int version) {
-            return version >= FormatVersion.EXPLICIT_GRANTS
-                    ? this
-                    : new ReleaseLock(channel, lockName, fencingToken, lockNames, to, keep, 0);
-        }
 
         @Override
         public Operation operation() {
@@ -329,11 +306,6 @@ public sealed interface Request {
 
         public GetLock(ChannelKey channel, boolean withQueue, String lockName, long fencingToken) {
             this(channel, withQueue, lockName, fencingToken, "");
-        }
-
-        @Override
-        public Request forVersion(int version) {
-            return version >= FormatVersion.READS ? this : new GetLock(channel, withQueue, lockName, fencingToken);
         }
 
         @Override
