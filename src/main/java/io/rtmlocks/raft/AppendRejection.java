@@ -2,9 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.state.FollowerState;
-import io.microraft.impl.state.LeaderState;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.RaftMessage;
 
@@ -22,22 +19,19 @@ record AppendRejection(AppendEntriesFailureResponse response, long commitIndex) 
      * Sends the leader's entries again, from an earlier one on. A rejection may arrive after the follower has accepted the same entries in
      * a second request, and is ignored then.
      */
-    void handle(RaftNodeImpl node) {
-        LeaderState leader = node.state().leaderState();
-        FollowerState follower = leader == null ? null : leader.getFollowerStateOrNull(getSender());
+    void handle(RaftInternals raft) {
+        RaftInternals.Follower follower = raft.follower(getSender());
         if (follower == null) {
             return;
         }
-        if (getTerm() > node.state().term()) {
-            node.toFollower(getTerm());
+        if (getTerm() > raft.term()) {
+            raft.toFollower(getTerm());
             return;
         }
-        follower.responseReceived(
-                response.getFlowControlSequenceNumber(), node.getClock().millis());
+        follower.onResponse(response.getFlowControlSequenceNumber());
         long previousIndex = response.getExpectedNextIndex() - 1;
         if (response.getExpectedNextIndex() == follower.nextIndex() && previousIndex > follower.matchIndex()) {
-            follower.nextIndex(Math.min(previousIndex, Math.max(commitIndex, follower.matchIndex()) + 1));
-            node.sendAppendEntriesRequest(getSender());
+            follower.sendEntriesFrom(Math.min(previousIndex, Math.max(commitIndex, follower.matchIndex()) + 1));
         }
     }
 

@@ -2,7 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
@@ -29,7 +28,7 @@ final class DurableTransport implements Transport {
     private static final long RECENT_MILLIS = TimeUnit.SECONDS.toMillis(RaftSettings.HEARTBEAT_PERIOD_SECONDS) / 5;
 
     private final RaftPorts.Transport transport;
-    private final Supplier<RaftNodeImpl> node;
+    private final Supplier<RaftInternals> raft;
     private final Supplier<SpareFollower> spare;
     private final Consumer<Runnable> whenDurable;
 
@@ -39,11 +38,11 @@ final class DurableTransport implements Transport {
     /** @param whenDurable runs an action when everything that the replica has written is durable */
     DurableTransport(
             RaftPorts.Transport transport,
-            Supplier<RaftNodeImpl> node,
+            Supplier<RaftInternals> raft,
             Supplier<SpareFollower> spare,
             Consumer<Runnable> whenDurable) {
         this.transport = transport;
-        this.node = node;
+        this.raft = raft;
         this.spare = spare;
         this.whenDurable = whenDurable;
     }
@@ -71,7 +70,7 @@ final class DurableTransport implements Transport {
 
     /** An empty request soon after entries is omitted, unless the leader waits for its response or it commits a change of the group. */
     private boolean canOmit(RaftEndpoint follower, AppendEntriesRequest request) {
-        long nowMillis = node.get().getClock().millis();
+        long nowMillis = raft.get().clockMillis();
         if (!request.getLogEntries().isEmpty()) {
             entriesSentMillis.put(follower, nowMillis);
             return false;
@@ -79,12 +78,12 @@ final class DurableTransport implements Transport {
         entriesSentMillis.values().removeIf(sentMillis -> nowMillis - sentMillis >= RECENT_MILLIS);
         return entriesSentMillis.containsKey(follower)
                 && request.getFlowControlSequenceNumber() == 0
-                && request.getCommitIndex() > node.get().getCommittedMembers().getLogIndex();
+                && request.getCommitIndex() > raft.get().node().getCommittedMembers().getLogIndex();
     }
 
     private RaftMessage withCommitIndex(RaftMessage message) {
         return message instanceof AppendEntriesFailureResponse rejection
-                ? new AppendRejection(rejection, node.get().state().commitIndex())
+                ? new AppendRejection(rejection, raft.get().commitIndex())
                 : message;
     }
 

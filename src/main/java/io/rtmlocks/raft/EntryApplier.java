@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.microraft.impl.RaftNodeImpl;
 import io.rtmlocks.log.AppliedMark;
 import io.rtmlocks.log.LoadedTable;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
@@ -55,7 +54,7 @@ final class EntryApplier {
     /** @param entry null for a change of the group */
     private record Committed(long index, @Nullable ShardLogEntry entry) {}
 
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final RaftSettings settings;
     private final RaftPorts.ShardExecutor executor;
     private final ScaledExecutor tasks;
@@ -74,7 +73,7 @@ final class EntryApplier {
 
     /** @param store null if the replica keeps everything in memory */
     EntryApplier(
-            RaftNodeImpl node,
+            RaftInternals raft,
             RaftSettings settings,
             RaftPorts.ShardExecutor executor,
             ScaledExecutor tasks,
@@ -82,14 +81,14 @@ final class EntryApplier {
             @Nullable RaftStateStore store,
             AppliedMark mark,
             Host host) {
-        this.node = node;
+        this.raft = raft;
         this.settings = settings;
         this.executor = executor;
         this.tasks = tasks;
         this.stateMachine = stateMachine;
         this.host = host;
         this.slices = (delayMillis, task) -> executor.schedule(delayMillis, () -> runOrHalt(task));
-        this.compaction = new LogCompaction(node, settings, stateMachine, store, slices);
+        this.compaction = new LogCompaction(raft, settings, stateMachine, store, slices);
         this.mark = mark;
     }
 
@@ -106,7 +105,7 @@ final class EntryApplier {
             if (loadingIndex != 0) {
                 return;
             }
-            boolean isOneOfMany = node.state().commitIndex() - index >= settings.entriesPerMessageMax();
+            boolean isOneOfMany = raft.commitIndex() - index >= settings.entriesPerMessageMax();
             int count = host.isServing() ? backlog.size() : isOneOfMany ? 0 : 2;
             for (int i = 0; i < count && !backlog.isEmpty(); i++) {
                 applyNext();

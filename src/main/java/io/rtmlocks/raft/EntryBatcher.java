@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.microraft.impl.RaftNodeImpl;
+import io.microraft.RaftNode;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.ShardLogEntry.Proposal;
@@ -20,7 +20,7 @@ final class EntryBatcher {
         void onCompleted(List<Proposal> proposals, boolean isApplied);
     }
 
-    private final RaftNodeImpl node;
+    private final RaftNode node;
     private final RaftSettings settings;
     private final RaftPorts ports;
     private final Listener listener;
@@ -30,7 +30,7 @@ final class EntryBatcher {
     /** Whether it waits for a round, or for the commit of its entry in one. */
     private boolean isInRound;
 
-    EntryBatcher(RaftNodeImpl node, RaftSettings settings, RaftPorts ports, Listener listener) {
+    EntryBatcher(RaftNode node, RaftSettings settings, RaftPorts ports, Listener listener) {
         this.node = node;
         this.settings = settings;
         this.ports = ports;

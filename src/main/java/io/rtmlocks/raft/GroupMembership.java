@@ -2,7 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.impl.RaftNodeImpl;
 import io.microraft.report.RaftGroupMembers;
 import io.microraft.report.RaftNodeReport;
 import io.rtmlocks.log.ReplicaGroup;
@@ -13,15 +12,15 @@ import java.util.Set;
 /** The members of a Raft group as one replica knows them, and the plan that {@link MembershipRepair} follows while it leads. */
 final class GroupMembership {
 
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final MembershipRepair repair;
 
     /** The latest committed group that any node has reported. */
     private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
 
-    GroupMembership(RaftNodeImpl node, int learnerLagEntriesMax) {
-        this.node = node;
-        this.repair = new MembershipRepair(node, learnerLagEntriesMax);
+    GroupMembership(RaftInternals raft, int learnerLagEntriesMax) {
+        this.raft = raft;
+        this.repair = new MembershipRepair(raft, learnerLagEntriesMax);
     }
 
     void onReport(RaftNodeReport report) {
@@ -41,12 +40,12 @@ final class GroupMembership {
 
     /** @return all members known to this replica, learners included */
     List<ReplicaEndpoint> members() {
-        return ReplicaEndpoint.listOf(node.getCommittedMembers().getMembers());
+        return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getMembers());
     }
 
     /** @return the voting members */
     List<ReplicaEndpoint> voters() {
-        return ReplicaEndpoint.listOf(node.getCommittedMembers().getVotingMembers());
+        return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getVotingMembers());
     }
 
     /**
@@ -54,8 +53,8 @@ final class GroupMembership {
      * nodes would conclude that the group has lost a voter.
      */
     boolean isVoter() {
-        RaftGroupMembers effective = node.getEffectiveMembers();
-        RaftEndpoint self = node.getLocalEndpoint();
+        RaftGroupMembers effective = raft.node().getEffectiveMembers();
+        RaftEndpoint self = raft.node().getLocalEndpoint();
         return voters().contains(self)
                 || (effective.getVotingMembers().contains(self)
                         && effectiveGroup().equals(reportedGroup));
@@ -67,17 +66,17 @@ final class GroupMembership {
      */
     boolean isStranded() {
         List<ReplicaEndpoint> effective =
-                ReplicaEndpoint.listOf(node.getEffectiveMembers().getVotingMembers());
+                ReplicaEndpoint.listOf(raft.node().getEffectiveMembers().getVotingMembers());
         return !effective.equals(voters())
                 && effective.stream().filter(each -> !repair.isEarlier(each)).count() <= effective.size() / 2;
     }
 
     /** The last group in the log, committed or not. Elections and commits need its majority. */
     ReplicaGroup effectiveGroup() {
-        return ReplicaEndpoint.groupOf(node.getEffectiveMembers());
+        return ReplicaEndpoint.groupOf(raft.node().getEffectiveMembers());
     }
 
     ReplicaGroup group() {
-        return ReplicaEndpoint.groupOf(node.getCommittedMembers());
+        return ReplicaEndpoint.groupOf(raft.node().getCommittedMembers());
     }
 }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+import static io.rtmlocks.raft.RaftInternals.MODEL;
 
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.log.RaftLog;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotEntry;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
@@ -31,7 +29,7 @@ final class LogCompaction {
     /** What an entry takes in memory beside its commands. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
 
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final RaftSettings settings;
     private final ShardStateMachine stateMachine;
     private final @Nullable RaftStateStore store;
@@ -45,18 +43,18 @@ final class LogCompaction {
 
     /** @param store null if the replica keeps everything in memory */
     LogCompaction(
-            RaftNodeImpl node,
+            RaftInternals raft,
             RaftSettings settings,
             ShardStateMachine stateMachine,
             @Nullable RaftStateStore store,
             Slices slices) {
-        this.node = node;
+        this.raft = raft;
         this.settings = settings;
         this.stateMachine = stateMachine;
         this.store = store;
         this.snapshots = new SnapshotTask(slices, settings.snapshotChunkBytes());
-        this.capacity = new LogCapacity(node, settings.pendingCommandsMax());
-        this.retainedEntriesMax = RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(settings.snapshotEveryEntries());
+        this.capacity = new LogCapacity(raft, settings.pendingCommandsMax());
+        this.retainedEntriesMax = RaftInternals.retainedEntriesMax(settings.snapshotEveryEntries());
         capacity.onSnapshot();
     }
 
@@ -73,9 +71,9 @@ final class LogCompaction {
     /** @param index of the last applied entry; MicroRaft must not have applied a later one, which might have changed the group */
     void startIfDue(long index) {
         if (!snapshots.isRunning() && isDue() && !stateMachine.lacksEarlierCommand()) {
-            int term = node.state().log().getLogEntry(index).getTerm();
+            int term = raft.entry(index).getTerm();
             RaftGroupMembersView members =
-                    node.state().committedGroupMembers().populate(MODEL.createRaftGroupMembersViewBuilder());
+                    raft.committedMembers();
             countFromHere();
             snapshots.start(stateMachine.scan(), written -> {
                 snapshotBytes = written.bytes();
@@ -99,8 +97,7 @@ final class LogCompaction {
     }
 
     private void replaceEntries(SnapshotEntry snapshot) {
-        RaftLog log = node.state().log();
-        log.setSnapshot(snapshot, lastDiscardedIndex(log, snapshot.getIndex()));
+        raft.setSnapshot(snapshot, lastDiscardedIndex(snapshot.getIndex()));
         capacity.onSnapshot();
         if (store != null) {
             store.saveSnapshot(snapshot);
@@ -126,11 +123,11 @@ final class LogCompaction {
     }
 
     /** @return index of the last entry to discard */
-    private long lastDiscardedIndex(RaftLog log, long snapshotIndex) {
+    private long lastDiscardedIndex(long snapshotIndex) {
         long index = snapshotIndex;
         long remainingBytes = settings.snapshotEveryBytes() / RETAINED_BYTES_DIVISOR;
-        while (snapshotIndex - index < retainedEntriesMax && log.containsLogEntry(index)) {
-            remainingBytes -= log.getLogEntry(index).getOperation() instanceof ShardLogEntry batch ? batch.bytes() : 0;
+        while (snapshotIndex - index < retainedEntriesMax && raft.hasEntry(index)) {
+            remainingBytes -= raft.entry(index).getOperation() instanceof ShardLogEntry batch ? batch.bytes() : 0;
             if (remainingBytes < 0) {
                 break;
             }

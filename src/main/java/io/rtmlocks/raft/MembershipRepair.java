@@ -6,9 +6,6 @@ import static io.rtmlocks.raft.QuorumCheck.isResponding;
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.task.MembershipChangeTask;
-import io.microraft.impl.util.OrderedFuture;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.rtmlocks.log.ReplicaGroup;
@@ -52,14 +49,14 @@ final class MembershipRepair {
     /** MicroRaft accepts no more. */
     private static final int LEARNERS_MAX = 2;
 
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final int lagEntriesMax;
     private Map<String, ReplicaEndpoint> endpointsByNode = Map.of();
     private long plannedIndex;
     private Set<String> plannedNodes = Set.of();
 
-    MembershipRepair(RaftNodeImpl node, int lagEntriesMax) {
-        this.node = node;
+    MembershipRepair(RaftInternals raft, int lagEntriesMax) {
+        this.raft = raft;
         this.lagEntriesMax = lagEntriesMax;
     }
 
@@ -175,7 +172,7 @@ final class MembershipRepair {
                                     && planned.contains(each.node())
                                     && isCurrent(each)
                                     && hasCaughtUp(each)
-                                    && isResponding(node, each)
+                                    && isResponding(raft, each)
                                     && !nodesOf(voters).contains(each.node())));
         }
 
@@ -192,7 +189,7 @@ final class MembershipRepair {
                     .filter(each -> planned.contains(each.node()) && isUp(each))
                     .findFirst()
                     .ifPresent(target -> {
-                        var unused = node.transferLeadership(target);
+                        var unused = raft.node().transferLeadership(target);
                     });
         }
 
@@ -205,7 +202,7 @@ final class MembershipRepair {
         /** Whether the member has accepted entries of this leader, and still responds. */
         private boolean isUp(ReplicaEndpoint member) {
             return !isEarlier(member)
-                    && (member.equals(report.getEndpoint()) || (matchIndex(member) > 0 && isResponding(node, member)));
+                    && (member.equals(report.getEndpoint()) || (matchIndex(member) > 0 && isResponding(raft, member)));
         }
 
         /**
@@ -230,9 +227,9 @@ final class MembershipRepair {
          */
         private boolean change(MembershipChangeMode mode, Stream<ReplicaEndpoint> endpoints) {
             Optional<ReplicaEndpoint> first = endpoints.findFirst();
-            first.ifPresent(endpoint -> node.getExecutor().execute(() -> {
-                if (node.state().leadershipTransferState() == null) {
-                    new MembershipChangeTask(node, new OrderedFuture<>(), endpoint, mode, membersIndex).run();
+            first.ifPresent(endpoint -> raft.execute(() -> {
+                if (!raft.isTransferringLeadership()) {
+                    raft.changeMembership(endpoint, mode, membersIndex);
                 }
             }));
             return first.isPresent();

@@ -3,10 +3,6 @@ package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftRole;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.handler.PreVoteRequestHandler;
-import io.microraft.impl.state.FollowerState;
-import io.microraft.impl.state.LeaderState;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
@@ -41,7 +37,7 @@ final class PeerLiveness {
 
     private static final int NO_TERM = -1;
 
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final RaftPorts ports;
     private final ScaledExecutor executor;
     private final long timeoutMillis;
@@ -50,8 +46,8 @@ final class PeerLiveness {
 
     private record LastMessage(int term, long atMillis) {}
 
-    PeerLiveness(RaftNodeImpl node, RaftPorts ports, RaftSettings settings, ScaledExecutor executor) {
-        this.node = node;
+    PeerLiveness(RaftInternals raft, RaftPorts ports, RaftSettings settings, ScaledExecutor executor) {
+        this.raft = raft;
         this.ports = ports;
         this.executor = executor;
         this.timeoutMillis = settings.heartbeatTimeoutMillis();
@@ -70,7 +66,7 @@ final class PeerLiveness {
         lastMessages.forEach((peer, last) -> {
             long overdueMillis = nowMillis - last.atMillis - (Times.BUSY_REPLICA_MILLIS - timeoutMillis);
             long silentMillis = Math.max(overdueMillis, ports.transport().silentMillis((ReplicaEndpoint) peer));
-            if (silentMillis < timeoutMillis && last.term == node.state().term()) {
+            if (silentMillis < timeoutMillis && last.term == raft.term()) {
                 executor.runBackdated(silentMillis, () -> markHeard(peer));
             }
         });
@@ -78,13 +74,13 @@ final class PeerLiveness {
 
     /** Gives the leader up if it is on a node that is gone. The other voters must agree, and the leader's next message undoes it. */
     void onNodeGone() {
-        if (node.state().role() != RaftRole.FOLLOWER
-                || !(node.getLeaderEndpoint() instanceof ReplicaEndpoint leader)
+        if (!raft.isFollower()
+                || !(raft.leaderEndpoint() instanceof ReplicaEndpoint leader)
                 || !ports.transport().isGone(leader)) {
             return;
         }
-        node.leader(null);
-        termOfGoneLeader = node.state().term();
+        raft.forgetLeader();
+        termOfGoneLeader = raft.term();
         ports.executor()
                 .schedule(
                         rankBeside(leader) * CANDIDACY_STEP_MILLIS, () -> executor.runUnlessStopped(this::askForVotes));
@@ -92,34 +88,33 @@ final class PeerLiveness {
 
     /** The place of this replica among the other voters. It depends on the shard, so that the new leaders spread over the nodes. */
     private int rankBeside(ReplicaEndpoint leader) {
-        List<String> voters = ReplicaEndpoint.listOf(node.getEffectiveMembers().getVotingMembers()).stream()
+        List<String> voters = ReplicaEndpoint.listOf(raft.node().getEffectiveMembers().getVotingMembers()).stream()
                 .filter(each -> !each.equals(leader))
                 .map(ReplicaEndpoint::node)
                 .sorted()
                 .toList();
-        int place = voters.indexOf(((ReplicaEndpoint) node.getLocalEndpoint()).node());
-        return Math.floorMod(place + node.getGroupId().hashCode(), Math.max(1, voters.size()));
+        int place = voters.indexOf(((ReplicaEndpoint) raft.node().getLocalEndpoint()).node());
+        return Math.floorMod(place + raft.node().getGroupId().hashCode(), Math.max(1, voters.size()));
     }
 
     private void askForVotes() {
         if (isLeaderGone()
-                && node.state().role() == RaftRole.FOLLOWER
-                && node.state().preCandidateState() == null) {
-            node.runPreVote();
+                && raft.isFollower()) {
+            raft.startPreVote();
         }
     }
 
     private boolean isLeaderGone() {
-        return termOfGoneLeader == node.state().term() && node.getLeaderEndpoint() == null;
+        return termOfGoneLeader == raft.term() && raft.leaderEndpoint() == null;
     }
 
     /** MicroRaft refuses a candidate for as long as the leader's latest heartbeat is recent, even if that leader is gone. */
     void onCandidate(RaftMessage request) {
         refresh();
         if (!isLeaderGone()) {
-            node.handle(request);
+            raft.node().handle(request);
         } else if (request instanceof VoteRequest vote) {
-            node.handle(RaftModelCodec.MODEL
+            raft.node().handle(RaftInternals.MODEL
                     .createVoteRequestBuilder()
                     .setGroupId(vote.getGroupId())
                     .setSender(vote.getSender())
@@ -129,17 +124,16 @@ final class PeerLiveness {
                     .setSticky(false)
                     .build());
         } else {
-            executor.runBackdated(-timeoutMillis, new PreVoteRequestHandler(node, (PreVoteRequest) request));
+            executor.runBackdated(-timeoutMillis, () -> raft.handleNow((PreVoteRequest) request));
         }
     }
 
     private void markHeard(RaftEndpoint peer) {
-        LeaderState leader = node.state().leaderState();
-        FollowerState follower = leader == null ? null : leader.getFollowerStateOrNull(peer);
+        RaftInternals.Follower follower = raft.follower(peer);
         if (follower != null) {
-            follower.responseReceived(NO_REQUEST, node.getClock().millis());
-        } else if (peer.equals(node.getLeaderEndpoint()) && node.state().isKnownMember(peer)) {
-            node.leaderHeartbeatReceived();
+            follower.onResponse(NO_REQUEST);
+        } else if (peer.equals(raft.leaderEndpoint()) && raft.isMember(peer)) {
+            raft.onLeaderHeard();
         }
     }
 }

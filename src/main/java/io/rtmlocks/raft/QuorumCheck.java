@@ -2,9 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.state.FollowerState;
-import io.microraft.impl.state.LeaderState;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import java.util.concurrent.TimeUnit;
@@ -13,33 +10,32 @@ import java.util.concurrent.TimeUnit;
  * Makes a leader step down when it has lost contact with a majority of the voters. MicroRaft 0.9 counts learners towards that majority, so
  * a leader that reaches only a learner would keep accepting commands that it can never commit.
  */
-record QuorumCheck(RaftNodeImpl node) {
+record QuorumCheck(RaftInternals raft) {
 
     void onReport(RaftNodeReport report) {
         if (report.getReason() == RaftNodeReportReason.PERIODIC) {
-            node.getExecutor().execute(this::check);
+            raft.execute(this::check);
         }
     }
 
     private void check() {
         if (hasLostQuorum()) {
-            node.toFollower(node.state().term());
+            raft.toFollower(raft.term());
         }
     }
 
     private boolean hasLostQuorum() {
-        long responding = node.state().votingMembers().stream()
-                .filter(each -> isResponding(node, each))
+        long responding = raft.voters().stream()
+                .filter(each -> isResponding(raft, each))
                 .count();
-        return node.state().leaderState() != null && responding < node.state().leaderElectionQuorumSize();
+        return raft.asLeader() != null && responding < raft.quorumSize();
     }
 
     /** Whether the member has responded to this leader within the heartbeat timeout. */
-    static boolean isResponding(RaftNodeImpl node, RaftEndpoint member) {
-        LeaderState leader = node.state().leaderState();
-        FollowerState follower = leader == null ? null : leader.getFollowerStateOrNull(member);
-        long timeoutMillis = TimeUnit.SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs());
-        return member.equals(node.getLocalEndpoint())
-                || (follower != null && node.getClock().millis() - follower.responseTimestamp() < timeoutMillis);
+    static boolean isResponding(RaftInternals raft, RaftEndpoint member) {
+        RaftInternals.Follower follower = raft.follower(member);
+        long timeoutMillis = TimeUnit.SECONDS.toMillis(raft.node().getConfig().getLeaderHeartbeatTimeoutSecs());
+        return member.equals(raft.node().getLocalEndpoint())
+                || (follower != null && follower.silentMillis() < timeoutMillis);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+import static io.rtmlocks.raft.RaftInternals.MODEL;
 import static io.rtmlocks.raft.RaftModelCodec.endpoint;
 import static io.rtmlocks.raft.RaftModelCodec.membersView;
 import static io.rtmlocks.raft.RaftModelCodec.nonNegativeInt;

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import static io.rtmlocks.raft.RaftModelCodec.MODEL;
+import static io.rtmlocks.raft.RaftInternals.MODEL;
 
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftRole;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.handler.AppendEntriesRequestHandler;
-import io.microraft.impl.handler.InstallSnapshotRequestHandler;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
@@ -49,7 +46,7 @@ import java.util.function.BooleanSupplier;
  * @param onRemoved called when the group has removed this endpoint; it must not handle another message then
  */
 record RaftMessageHandler(
-        RaftNodeImpl node,
+        RaftInternals raft,
         PeerLiveness liveness,
         SpareFollower spare,
         BooleanSupplier takesEntries,
@@ -61,58 +58,58 @@ record RaftMessageHandler(
             handle(request);
         } else if (message instanceof AppendEntriesSuccessResponse response) {
             spare.onResponse(response);
-            node.handle(response);
+            raft.node().handle(response);
         } else if (message instanceof InstallSnapshotRequest offer) {
             handle(offer);
         } else if (message instanceof AppendRejection rejection) {
-            rejection.handle(node);
+            rejection.handle(raft);
         } else if (message instanceof PreVoteResponse response && isTermStale(response)) {
-            node.toFollower(response.getTerm());
+            raft.toFollower(response.getTerm());
         } else if (message instanceof PreVoteRequest || message instanceof VoteRequest) {
             liveness.onCandidate(message);
         } else {
-            node.handle(message);
+            raft.node().handle(message);
         }
     }
 
     /** A voter that rejects the log of a pre-vote repeats its term, which is the next one. Only a later one is that of the voter. */
     private boolean isTermStale(PreVoteResponse response) {
         return !response.isGranted()
-                && response.getTerm() > node.state().term() + 1
-                && node.state().role() == RaftRole.FOLLOWER
-                && node.getLeaderEndpoint() == null;
+                && response.getTerm() > raft.term() + 1
+                && raft.isFollower()
+                && raft.leaderEndpoint() == null;
     }
 
     private void handle(AppendEntriesRequest request) {
         if (request.getLogEntries().stream().anyMatch(this::isOwnRemoval)) {
             onRemoved.run();
         } else if (request.getLogEntries().isEmpty() || takesEntries.getAsBoolean()) {
-            new AppendEntriesRequestHandler(node, request).run();
+            raft.handleNow(request);
         }
     }
 
     private boolean isOwnRemoval(LogEntry entry) {
         return entry.getOperation() instanceof UpdateRaftGroupMembersOp change
                 && change.getMode() == MembershipChangeMode.REMOVE_MEMBER
-                && change.getEndpoint().equals(node.getLocalEndpoint());
+                && change.getEndpoint().equals(raft.node().getLocalEndpoint());
     }
 
     private void handle(InstallSnapshotRequest offer) {
         if (!offer.isSenderLeader()) {
             return;
         }
-        if (offer.getSnapshotIndex() <= node.state().commitIndex()) {
+        if (offer.getSnapshotIndex() <= raft.commitIndex()) {
             handle(requestAfter(offer));
         } else if (hasLostVoteIn(offer)) {
             onRemoved.run();
         } else {
-            new InstallSnapshotRequestHandler(node, offer).run();
+            raft.handleNow(offer);
         }
     }
 
     private boolean hasLostVoteIn(InstallSnapshotRequest offer) {
-        return node.getCommittedMembers().getVotingMembers().contains(node.getLocalEndpoint())
-                && !offer.getGroupMembersView().getVotingMembers().contains(node.getLocalEndpoint());
+        return raft.node().getCommittedMembers().getVotingMembers().contains(raft.node().getLocalEndpoint())
+                && !offer.getGroupMembersView().getVotingMembers().contains(raft.node().getLocalEndpoint());
     }
 
     /** An empty append request that follows the snapshot. MicroRaft answers it with this replica's commit index. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import static io.rtmlocks.raft.RaftInternals.MODEL;
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
-import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
@@ -23,7 +23,6 @@ import java.util.List;
 /** Binary form of the parts of Raft messages: log entries, members and snapshot chunks. */
 final class RaftModelCodec {
 
-    static final RaftModelFactory MODEL = new DefaultRaftModelFactory();
 
     private static final BinaryCodec<ReplicaEndpoint> ENDPOINT = BinaryCodec.of(ReplicaEndpoint.class);
     private static final BinaryCodec<Members> MEMBERS = BinaryCodec.of(Members.class);

@@ -2,8 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.microraft.QueryPolicy;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.statemachine.NoOp;
 import io.rtmlocks.log.PendingReads;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,14 +13,14 @@ import java.util.function.Consumer;
  */
 final class ReadBarrier {
 
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final PendingReads reads;
     private final Consumer<String> onDropped;
     private boolean isUnderWay;
 
     /** @param onDropped gets each gateway whose reads could not be confirmed */
-    ReadBarrier(RaftNodeImpl node, PendingReads reads, Consumer<String> onDropped) {
-        this.node = node;
+    ReadBarrier(RaftInternals raft, PendingReads reads, Consumer<String> onDropped) {
+        this.raft = raft;
         this.reads = reads;
         this.onDropped = onDropped;
     }
@@ -31,7 +29,7 @@ final class ReadBarrier {
     void request() {
         if (!isUnderWay && reads.needConfirmation()) {
             isUnderWay = true;
-            node.getExecutor().execute(this::start);
+            raft.execute(this::start);
         }
     }
 
@@ -41,7 +39,7 @@ final class ReadBarrier {
             return;
         }
         long lastNumber = reads.lastNumber();
-        var unused = node.query(NoOp.INSTANCE, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
+        var unused = raft.confirmLeadership()
                 .whenComplete((result, failure) -> {
                     isUnderWay = false;
                     if (failure == null) {

@@ -3,9 +3,6 @@ package io.rtmlocks.raft;
 
 import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.state.LeaderState;
-import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReport;
@@ -69,7 +66,7 @@ public final class ReplicatedLog {
     private final ShardStateMachine stateMachine;
     private final Host host;
     private final ScaledExecutor executor;
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final RaftMessageHandler messageHandler;
     private final GroupMembership membership;
     private final EntryBatcher batcher;
@@ -111,48 +108,43 @@ public final class ReplicatedLog {
                 settings.timeScale(),
                 this::flush,
                 () -> liveness().refresh(),
-                failure -> node().failNode(failure));
+                failure -> raft().fail(failure));
         RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
         BatchStateMachine entries = new BatchStateMachine();
         RestoredRaftState restored = storage == null ? null : storage.restore(self);
-        this.node = (RaftNodeImpl) settings.nodeBuilder(self, initialMembers, store, restored)
+        this.raft = new RaftInternals(settings.nodeBuilder(self, initialMembers, store, restored)
                 .setGroupId(shard)
                 .setExecutor(executor)
-                .setTransport(new DurableTransport(ports.transport(), this::node, this::spare, this::whenDurable))
+                .setTransport(new DurableTransport(ports.transport(), this::raft, this::spare, this::whenDurable))
                 .setStateMachine(entries)
                 .setRaftNodeReportListener(this::onReport)
                 .setRandom(ports.random())
                 .setClock(executor.clock(ports.monotonicMillis()))
-                .build();
-        this.batcher = new EntryBatcher(node, settings, ports, this::complete);
-        this.spare = new SpareFollower(node, settings, ports, executor);
-        this.liveness = new PeerLiveness(node, ports, settings, executor);
-        this.messageHandler = new RaftMessageHandler(node, liveness, spare, this::takesEntries, this::onRemoved);
-        this.readBarrier = new ReadBarrier(node, reads, stateMachine::onCommandsDropped);
-        this.quorumCheck = new QuorumCheck(node);
-        this.membership = new GroupMembership(node, settings.learnerLagEntriesMax());
+                .build());
+        this.batcher = new EntryBatcher(raft.node(), settings, ports, this::complete);
+        this.spare = new SpareFollower(raft, settings, ports, executor);
+        this.liveness = new PeerLiveness(raft, ports, settings, executor);
+        this.messageHandler = new RaftMessageHandler(raft, liveness, spare, this::takesEntries, this::onRemoved);
+        this.readBarrier = new ReadBarrier(raft, reads, stateMachine::onCommandsDropped);
+        this.quorumCheck = new QuorumCheck(raft);
+        this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());
         this.mark = storage == null ? AppliedMark.none() : storage.onRestored(stateMachine.release());
-        this.applier = new EntryApplier(node, settings, ports.executor(), executor, stateMachine, store, mark, entries);
+        this.applier = new EntryApplier(raft, settings, ports.executor(), executor, stateMachine, store, mark, entries);
     }
 
     /** Marks the leader's own entries as replicated once they are durable. The leader may have sent them before. */
     private void flush() {
-        LeaderState leader = node.state().leaderState();
+        RaftInternals.Leader leader = raft.asLeader();
         if (leader == null) {
             return;
         }
-        leader.flushTaskSubmitted(false);
-        long lastIndex = node.state().log().lastLogOrSnapshotIndex();
-        whenDurable(() -> {
-            if (node.state().leaderState() == leader && lastIndex > leader.flushedLogIndex()) {
-                leader.flushedLogIndex(lastIndex);
-                node.tryAdvanceCommitIndex();
-            }
-        });
+        leader.onFlushStarted();
+        long lastIndex = raft.lastIndex();
+        whenDurable(() -> raft.onFlushed(leader, lastIndex));
     }
 
-    private RaftNodeImpl node() {
-        return node;
+    private RaftInternals raft() {
+        return raft;
     }
 
     private SpareFollower spare() {
@@ -177,7 +169,7 @@ public final class ReplicatedLog {
     }
 
     void start() {
-        var unused = node.start();
+        var unused = raft.node().start();
     }
 
     /** Stops at once. To the other replicas it looks like a crash. */
@@ -226,7 +218,7 @@ public final class ReplicatedLog {
     boolean onMessage(byte[] bytes) {
         try {
             RaftMessage message = RaftMessageCodec.decode(bytes);
-            boolean isOfShard = message.getGroupId().equals(node.getGroupId());
+            boolean isOfShard = message.getGroupId().equals(raft.node().getGroupId());
             if (isOfShard) {
                 liveness.onMessage(message);
                 executor.execute(() -> messageHandler.handle(message));
@@ -243,12 +235,12 @@ public final class ReplicatedLog {
 
     /** Whether this replica leads, and has not given the other one up. */
     boolean isResponding(ReplicaEndpoint follower) {
-        return QuorumCheck.isResponding(node, follower);
+        return QuorumCheck.isResponding(raft, follower);
     }
 
     /** Transfers leadership to another voter, if possible. Commands are dropped during the transfer. */
     void transferLeadership(ReplicaEndpoint target) {
-        var unused = node.transferLeadership(target);
+        var unused = raft.node().transferLeadership(target);
     }
 
     private void onReport(RaftNodeReport report) {
@@ -306,7 +298,7 @@ public final class ReplicatedLog {
     }
 
     int term() {
-        return node.getTerm().getTerm();
+        return raft.node().getTerm().getTerm();
     }
 
     /** @return the other voters for a leader, and the leader for a follower that knows it */
@@ -316,7 +308,7 @@ public final class ReplicatedLog {
                     .filter(each -> !each.equals(self))
                     .toList();
         }
-        return node.getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader ? List.of(leader) : List.of();
+        return raft.node().getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader ? List.of(leader) : List.of();
     }
 
     AppliedMark mark() {
@@ -338,7 +330,7 @@ public final class ReplicatedLog {
     }
 
     /** Receives the committed entries in order. */
-    private final class BatchStateMachine implements StateMachine, InternalCommitAware, EntryApplier.Host {
+    private final class BatchStateMachine implements RaftInternals.StateMachineOfAllEntries, EntryApplier.Host {
         @Override
         public @Nullable Object runOperation(long commitIndex, Object operation) {
             applier.onCommitted(commitIndex, (ShardLogEntry) operation);

@@ -3,8 +3,6 @@ package io.rtmlocks.raft;
 
 import io.microraft.exception.RaftNodeFatalException;
 import io.microraft.executor.RaftNodeExecutor;
-import io.microraft.impl.task.FlushTask;
-import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,7 +38,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
     private int failedElections;
 
     /**
-     * @param flushTask replaces MicroRaft's {@link FlushTask}, which assumes that everything written is durable
+     * @param flushTask replaces MicroRaft's flush task, which assumes that everything written is durable
      * @param beforePeriodicTask runs before each of the tasks in which MicroRaft judges timeouts
      * @param onFatalFailure called when a task fails in a way after which MicroRaft cannot go on
      */
@@ -109,7 +107,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
 
     @Override
     public void submit(Runnable task) {
-        execute(task instanceof FlushTask ? flushTask : task);
+        execute(RaftInternals.isFlush(task) ? flushTask : task);
     }
 
     @Override
@@ -120,7 +118,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
                 runUnlessStopped(beforePeriodicTask);
                 runUnlessStopped(task);
             });
-        } else if (task instanceof LeaderElectionTimeoutTask) {
+        } else if (RaftInternals.isElectionTimeout(task)) {
             scheduleElectionTimeout(task, delayMillis);
         } else {
             executor.schedule(delayMillis, () -> runUnlessStopped(task));

@@ -3,10 +3,6 @@ package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNodeStatus;
-import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.log.RaftLog;
-import io.microraft.impl.state.FollowerState;
-import io.microraft.impl.state.LeaderState;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.rtmlocks.log.ShardLogEntry;
@@ -36,7 +32,7 @@ final class SpareFollower {
 
     private static final long QUIET_MILLIS = 2 * LAG_MILLIS;
 
-    private final RaftNodeImpl node;
+    private final RaftInternals raft;
     private final RaftSettings settings;
     private final RaftPorts ports;
     private final ScaledExecutor executor;
@@ -51,23 +47,23 @@ final class SpareFollower {
 
     /** The two followers of one term and one list of members, and the most that either has acknowledged. */
     private static final class Followers {
-        private final LeaderState leader;
+        private final RaftInternals.Leader leader;
         private final long membersIndex;
         private final List<ReplicaEndpoint> both;
         private final String pair;
         private long index;
         private long query;
 
-        Followers(LeaderState leader, long membersIndex) {
+        Followers(RaftInternals.Leader leader, long membersIndex) {
             this.leader = leader;
             this.membersIndex = membersIndex;
-            this.both = ReplicaEndpoint.listOf(leader.getFollowerStates().keySet());
+            this.both = ReplicaEndpoint.listOf(leader.followers());
             this.pair = both.stream().map(ReplicaEndpoint::node).sorted().collect(Collectors.joining(" "));
         }
     }
 
-    SpareFollower(RaftNodeImpl node, RaftSettings settings, RaftPorts ports, ScaledExecutor executor) {
-        this.node = node;
+    SpareFollower(RaftInternals raft, RaftSettings settings, RaftPorts ports, ScaledExecutor executor) {
+        this.raft = raft;
         this.settings = settings;
         this.ports = ports;
         this.executor = executor;
@@ -75,23 +71,23 @@ final class SpareFollower {
 
     /** @return null unless this replica leads exactly two others, which both vote, and nothing is about to change that */
     private @Nullable Followers followers() {
-        LeaderState leader = node.state().leaderState();
+        RaftInternals.Leader leader = raft.asLeader();
         if (leader == null
-                || node.getStatus() != RaftNodeStatus.ACTIVE
-                || node.state().leadershipTransferState() != null
-                || leader.getFollowerStates().size() != 2
-                || node.state().votingMemberCount() != 3) {
+                || raft.node().getStatus() != RaftNodeStatus.ACTIVE
+                || raft.isTransferringLeadership()
+                || leader.followers().size() != 2
+                || raft.voters().size() != 3) {
             return null;
         }
-        long membersIndex = node.getEffectiveMembers().getLogIndex();
-        if (followers == null || followers.leader != leader || followers.membersIndex != membersIndex) {
+        long membersIndex = raft.node().getEffectiveMembers().getLogIndex();
+        if (followers == null || !followers.leader.equals(leader) || followers.membersIndex != membersIndex) {
             followers = new Followers(leader, membersIndex);
         }
         return followers;
     }
 
     void onResponse(AppendEntriesSuccessResponse response) {
-        Followers current = response.getTerm() == node.state().term() ? followers() : null;
+        Followers current = response.getTerm() == raft.term() ? followers() : null;
         if (current != null
                 && (response.getLastLogIndex() > current.index || response.getQuerySequenceNumber() > current.query)) {
             current.index = Math.max(current.index, response.getLastLogIndex());
@@ -129,26 +125,25 @@ final class SpareFollower {
             return false;
         }
         ReplicaEndpoint other = current.both.get(current.both.get(0).equals(follower) ? 1 : 0);
-        long commitIndex = node.state().commitIndex();
+        long commitIndex = raft.commitIndex();
         return other.node().equals(ports.rounds().fasterOf(current.pair))
-                && current.leader.getFollowerState(other).matchIndex() >= commitIndex
-                && current.leader.flushedLogIndex()
-                        >= (node.state().store() instanceof RaftStateStore ? commitIndex : 0)
-                && lacksLittle(current.leader.getFollowerState(follower));
+                && current.leader.matchIndexOf(other) >= commitIndex
+                && current.leader.flushedIndex()
+                        >= (raft.hasStore() ? commitIndex : 0)
+                && lacksLittle(current.leader.matchIndexOf(follower));
     }
 
-    private boolean lacksLittle(FollowerState follower) {
-        RaftLog log = node.state().log();
-        long lastIndex = log.lastLogOrSnapshotIndex();
-        if (follower.matchIndex() == 0 || lastIndex - follower.matchIndex() >= settings.entriesPerMessageMax()) {
+    private boolean lacksLittle(long matchIndex) {
+        long lastIndex = raft.lastIndex();
+        if (matchIndex == 0 || lastIndex - matchIndex >= settings.entriesPerMessageMax()) {
             return false;
         }
         long bytes = 0;
-        for (long index = follower.matchIndex() + 1; index <= lastIndex; index++) {
-            if (!log.containsLogEntry(index)) {
+        for (long index = matchIndex + 1; index <= lastIndex; index++) {
+            if (!raft.hasEntry(index)) {
                 return false;
             }
-            bytes += log.getLogEntry(index).getOperation() instanceof ShardLogEntry entry ? entry.bytes() : 0;
+            bytes += raft.entry(index).getOperation() instanceof ShardLogEntry entry ? entry.bytes() : 0;
         }
         return bytes < settings.batchBytesMax();
     }
@@ -168,13 +163,11 @@ final class SpareFollower {
     private void release() {
         RaftEndpoint follower = held;
         held = null;
-        LeaderState leader = node.state().leaderState();
-        FollowerState state = leader == null || follower == null ? null : leader.getFollowerStateOrNull(follower);
-        if (state != null) {
-            state.resetRequestBackoff();
+        RaftInternals.Follower spare = follower == null ? null : raft.follower(follower);
+        if (spare != null) {
             isReleasing = true;
             try {
-                node.sendAppendEntriesRequest(follower);
+                spare.sendEntriesWithoutBackoff();
             } finally {
                 isReleasing = false;
             }

@@ -57,7 +57,7 @@ class InstalledSnapshotTest {
 
     private static SnapshotEntry snapshot() {
         ReplicaEndpoint leader = new ReplicaEndpoint("n2", "i1");
-        RaftGroupMembersView members = RaftModelCodec.MODEL
+        RaftGroupMembersView members = RaftInternals.MODEL
                 .createRaftGroupMembersViewBuilder()
                 .setLogIndex(0)
                 .setMembers(List.of(leader))

@@ -41,7 +41,7 @@ class RestoredReplicaTest {
     }
 
     private static RaftGroupMembersView members(long index, ReplicaEndpoint... voters) {
-        return RaftModelCodec.MODEL
+        return RaftInternals.MODEL
                 .createRaftGroupMembersViewBuilder()
                 .setLogIndex(index)
                 .setMembers(List.of(voters))
@@ -55,7 +55,7 @@ class RestoredReplicaTest {
         SimulatedDisk disk = new SimulatedDisk();
         SimulatedThreads threads = new SimulatedThreads(1);
         RaftStateStore store = new RaftStateStore(open(disk, threads));
-        store.persistAndFlushLocalEndpoint(RaftModelCodec.MODEL
+        store.persistAndFlushLocalEndpoint(RaftInternals.MODEL
                 .createRaftEndpointPersistentStateBuilder()
                 .setLocalEndpoint(SELF)
                 .setVoting(false)

@@ -304,6 +304,18 @@ class ArchitectureTest {
     }
 
     @Test
+    void internalsOfMicroRaft_areUsedInOneAdapter() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.raft\\.RaftInternals(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.microraft..impl..")
+                .because("they may change with any version of the library: add a method to RaftInternals")
+                .check(MAIN);
+    }
+
+    @Test
     void javaDeserialization_isNotUsed() {
         noClasses()
                 .should()

@@ -1,0 +1,330 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.raft;
+
+import io.microraft.exception.RaftNodeFatalException;
+import io.microraft.MembershipChangeMode;
+import io.microraft.QueryPolicy;
+import io.microraft.RaftEndpoint;
+import io.microraft.RaftNode;
+import io.microraft.RaftRole;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.handler.AppendEntriesRequestHandler;
+import io.microraft.impl.handler.InstallSnapshotRequestHandler;
+import io.microraft.impl.handler.PreVoteRequestHandler;
+import io.microraft.impl.log.RaftLog;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.impl.state.LeaderState;
+import io.microraft.impl.statemachine.InternalCommitAware;
+import io.microraft.impl.statemachine.NoOp;
+import io.microraft.impl.task.FlushTask;
+import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.microraft.impl.task.MembershipChangeTask;
+import io.microraft.impl.util.ArrayRingbuffer;
+import io.microraft.impl.util.OrderedFuture;
+import io.microraft.model.RaftModelFactory;
+import io.microraft.model.impl.DefaultRaftModelFactory;
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.RaftGroupMembersView;
+import io.microraft.model.log.SnapshotEntry;
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.PreVoteRequest;
+import io.microraft.statemachine.StateMachine;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The adapter to MicroRaft's implementation classes, which may change with any version of the library. No other class names them. It
+ * decides nothing: each workaround has a class of its own, and consensus.md lists them. Confined to the shard's context.
+ */
+final class RaftInternals {
+
+    static final RaftModelFactory MODEL = new DefaultRaftModelFactory();
+
+    private static final Field RING = field(RaftLog.class, "log");
+    private static final Field SNAPSHOT_PERIOD = field(RaftNodeImpl.class, "commitCountToTakeSnapshot");
+
+    private final RaftNodeImpl node;
+
+    /** A state machine that is also told when one of MicroRaft's own entries is committed. */
+    interface StateMachineOfAllEntries extends StateMachine, InternalCommitAware {}
+
+    /** What a leader knows in one term. Two of them are equal if they are of the same term. */
+    record Leader(LeaderState state) {
+
+        Collection<RaftEndpoint> followers() {
+            return state.getFollowerStates().keySet();
+        }
+
+        long matchIndexOf(RaftEndpoint follower) {
+            return state.getFollowerState(follower).matchIndex();
+        }
+
+        /** The last entry that counts as stored on the leader itself. */
+        long flushedIndex() {
+            return state.flushedLogIndex();
+        }
+
+        /** MicroRaft asks for no other flush until this is called. */
+        void onFlushStarted() {
+            state.flushTaskSubmitted(false);
+        }
+    }
+
+    /** What a leader knows of one follower. */
+    record Follower(RaftNodeImpl node, RaftEndpoint endpoint, FollowerState state) {
+
+        long matchIndex() {
+            return state.matchIndex();
+        }
+
+        long nextIndex() {
+            return state.nextIndex();
+        }
+
+        /** On MicroRaft's clock. */
+        long silentMillis() {
+            return node.getClock().millis() - state.responseTimestamp();
+        }
+
+        /** @param requestNumber the flow control number of the request; the latest one ends the backoff */
+        void onResponse(long requestNumber) {
+            state.responseReceived(requestNumber, node.getClock().millis());
+        }
+
+        void sendEntriesFrom(long index) {
+            state.nextIndex(index);
+            node.sendAppendEntriesRequest(endpoint);
+        }
+
+        void sendEntriesWithoutBackoff() {
+            state.resetRequestBackoff();
+            node.sendAppendEntriesRequest(endpoint);
+        }
+    }
+
+    RaftInternals(RaftNode node) {
+        this.node = (RaftNodeImpl) node;
+    }
+
+    /** The public API of the same node. */
+    RaftNode node() {
+        return node;
+    }
+
+    // Tasks
+
+    static boolean isFlush(Runnable task) {
+        return task instanceof FlushTask;
+    }
+
+    static boolean isElectionTimeout(Runnable task) {
+        return task instanceof LeaderElectionTimeoutTask;
+    }
+
+    /** Runs the task in a later turn, unless the node has stopped. */
+    void execute(Runnable task) {
+        node.getExecutor().execute(task);
+    }
+
+    long clockMillis() {
+        return node.getClock().millis();
+    }
+
+    void fail(RaftNodeFatalException failure) {
+        node.failNode(failure);
+    }
+
+    /** Handles the request in this turn, whereas {@link RaftNode#handle} does so in a later one. */
+    void handleNow(AppendEntriesRequest request) {
+        new AppendEntriesRequestHandler(node, request).run();
+    }
+
+    void handleNow(InstallSnapshotRequest request) {
+        new InstallSnapshotRequestHandler(node, request).run();
+    }
+
+    void handleNow(PreVoteRequest request) {
+        new PreVoteRequestHandler(node, request).run();
+    }
+
+    // Elections
+
+    int term() {
+        return node.state().term();
+    }
+
+    boolean isFollower() {
+        return node.state().role() == RaftRole.FOLLOWER;
+    }
+
+    void toFollower(int term) {
+        node.toFollower(term);
+    }
+
+    @Nullable
+    RaftEndpoint leaderEndpoint() {
+        return node.getLeaderEndpoint();
+    }
+
+    void onLeaderHeard() {
+        node.leaderHeartbeatReceived();
+    }
+
+    void forgetLeader() {
+        node.leader(null);
+    }
+
+    /** Does nothing while a pre-vote is under way. */
+    void startPreVote() {
+        if (node.state().preCandidateState() == null) {
+            node.runPreVote();
+        }
+    }
+
+    // Leadership
+
+    /** @return null unless this replica leads */
+    @Nullable
+    Leader asLeader() {
+        LeaderState state = node.state().leaderState();
+        return state == null ? null : new Leader(state);
+    }
+
+    /** @return null unless this replica leads that one */
+    @Nullable
+    Follower follower(RaftEndpoint endpoint) {
+        LeaderState leader = node.state().leaderState();
+        FollowerState state = leader == null ? null : leader.getFollowerStateOrNull(endpoint);
+        return state == null ? null : new Follower(node, endpoint, state);
+    }
+
+    boolean isTransferringLeadership() {
+        return node.state().leadershipTransferState() != null;
+    }
+
+    /** The leader's entries up to this index are durable. Does nothing if its term is over. */
+    void onFlushed(Leader leader, long index) {
+        if (leader.equals(asLeader()) && index > leader.flushedIndex()) {
+            leader.state.flushedLogIndex(index);
+            node.tryAdvanceCommitIndex();
+        }
+    }
+
+    /** Completes when a round of heartbeats has confirmed that this replica still leads. */
+    CompletableFuture<?> confirmLeadership() {
+        return node.query(NoOp.INSTANCE, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty());
+    }
+
+    // Members
+
+    Collection<RaftEndpoint> voters() {
+        return node.state().votingMembers();
+    }
+
+    int quorumSize() {
+        return node.state().leaderElectionQuorumSize();
+    }
+
+    boolean isMember(RaftEndpoint endpoint) {
+        return node.state().isKnownMember(endpoint);
+    }
+
+    RaftGroupMembersView committedMembers() {
+        return node.state().committedGroupMembers().populate(MODEL.createRaftGroupMembersViewBuilder());
+    }
+
+    /** Starts the change in this turn. Its outcome shows in later reports. */
+    void changeMembership(RaftEndpoint endpoint, MembershipChangeMode mode, long membersIndex) {
+        new MembershipChangeTask(node, new OrderedFuture<>(), endpoint, mode, membersIndex).run();
+    }
+
+    // The log
+
+    boolean hasStore() {
+        return node.state().store() instanceof RaftStateStore;
+    }
+
+    long commitIndex() {
+        return node.state().commitIndex();
+    }
+
+    long lastIndex() {
+        return log().lastLogOrSnapshotIndex();
+    }
+
+    long snapshotIndex() {
+        return log().snapshotIndex();
+    }
+
+    boolean hasEntry(long index) {
+        return log().containsLogEntry(index);
+    }
+
+    LogEntry entry(long index) {
+        return log().getLogEntry(index);
+    }
+
+    /** How many entries MicroRaft would keep behind a snapshot, for followers that lag. */
+    static int retainedEntriesMax(int snapshotEveryEntries) {
+        return RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(snapshotEveryEntries);
+    }
+
+    void setSnapshot(SnapshotEntry snapshot, long lastDiscardedIndex) {
+        log().setSnapshot(snapshot, lastDiscardedIndex);
+    }
+
+    /** MicroRaft demands a snapshot at each multiple of this number of entries. */
+    void setSnapshotPeriod(int entries) {
+        set(SNAPSHOT_PERIOD, node, entries);
+    }
+
+    /** How many more entries fit into the ring that holds the log. */
+    long freeCapacity() {
+        return log().availableCapacity();
+    }
+
+    void doubleCapacity() {
+        ArrayRingbuffer<?> ring = (ArrayRingbuffer<?>) get(RING, log());
+        ArrayRingbuffer<Object> larger = new ArrayRingbuffer<>(Math.toIntExact(2 * ring.getCapacity()));
+        larger.setHeadSequence(ring.headSequence());
+        larger.setTailSequence(ring.tailSequence());
+        for (long sequence = ring.headSequence(); sequence <= ring.tailSequence(); sequence++) {
+            larger.set(sequence, ring.read(sequence));
+        }
+        set(RING, log(), larger);
+    }
+
+    private RaftLog log() {
+        return node.state().log();
+    }
+
+    private static Field field(Class<?> type, String name) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("this version of MicroRaft is not supported", e);
+        }
+    }
+
+    private static Object get(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void set(Field field, Object owner, Object value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
