@@ -30,15 +30,15 @@ public final class BufferBudget {
 
     private static final long TIGHT_MILLIS_MAX = 500;
 
-    private static final Comparator<Holder> CLOSING_ORDER = Comparator.<Holder, Boolean>comparing(
-                    holder -> holder.isLoggedIn)
-            .thenComparingLong(holder -> -holder.bytes);
+    private static final Comparator<Allocation> CLOSING_ORDER = Comparator.<Allocation, Boolean>comparing(
+                    allocation -> allocation.isLoggedIn)
+            .thenComparingLong(allocation -> -allocation.bytes);
 
     private final long bytesMax;
     private final LongSupplier monotonicMillis;
 
     /** Those that hold more than is free. */
-    private final Set<Holder> holders = new HashSet<>();
+    private final Set<Allocation> allocations = new HashSet<>();
 
     private long usedBytes;
     private long tightSinceMillis;
@@ -53,21 +53,21 @@ public final class BufferBudget {
     }
 
     /** @param evict closes the connection soon. It is called on any thread, at most once, and must not block */
-    public Holder newHolder(Runnable evict) {
-        return new Holder(evict);
+    public Allocation newAllocation(Runnable evict) {
+        return new Allocation(evict);
     }
 
     public synchronized long usedBytes() {
         return usedBytes;
     }
 
-    private void count(Holder holder, long bytes) {
-        usedBytes += bytes - holder.bytes;
-        holder.bytes = bytes;
+    private void count(Allocation allocation, long bytes) {
+        usedBytes += bytes - allocation.bytes;
+        allocation.bytes = bytes;
         if (bytes == 0) {
-            holders.remove(holder);
+            allocations.remove(allocation);
         } else {
-            holders.add(holder);
+            allocations.add(allocation);
         }
         boolean wasTight = isTight;
         isTight = usedBytes > bytesMax / 4 * 3;
@@ -80,9 +80,9 @@ public final class BufferBudget {
         if (!isTight || (usedBytes <= bytesMax && monotonicMillis.getAsLong() - tightSinceMillis < TIGHT_MILLIS_MAX)) {
             return;
         }
-        List<Holder> inOrder = holders.stream().sorted(CLOSING_ORDER).toList();
+        List<Allocation> inOrder = allocations.stream().sorted(CLOSING_ORDER).toList();
         for (int i = 0; usedBytes > bytesMax / 2; i++) {
-            Holder next = inOrder.get(i);
+            Allocation next = inOrder.get(i);
             next.bytesAtEviction = next.bytes;
             evictedBytes.addAndGet(next.bytes);
             next.isClosed = true;
@@ -92,14 +92,14 @@ public final class BufferBudget {
     }
 
     /** What one connection holds. Its methods are for the thread of that connection. */
-    public final class Holder {
+    public final class Allocation {
         private final Runnable evict;
         private volatile long bytes;
         private volatile long bytesAtEviction;
         private volatile boolean isClosed;
         private boolean isLoggedIn;
 
-        private Holder(Runnable evict) {
+        private Allocation(Runnable evict) {
             this.evict = evict;
         }
 

@@ -28,7 +28,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         void onBytes(int count);
 
         /** An estimate of the memory for what is incomplete or waits. */
-        long heldBytes();
+        long bufferedBytes();
 
         /** Whether enough is waiting. Call {@link ConnectionBuffers#update} when that ends. */
         boolean isFull();
@@ -54,7 +54,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private static final int RECHECK_MILLIS = 250;
 
     private final Channel channel;
-    private final BufferBudget.Holder holder;
+    private final BufferBudget.Allocation allocation;
     private final ConnectionGuard guard;
     private Intake intake;
     private long queuedBytes;
@@ -72,7 +72,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         this.channel = channel;
         this.intake = intake;
         this.guard = guard;
-        this.holder = budget.newHolder(() -> channel.eventLoop().execute(this::evict));
+        this.allocation = budget.newAllocation(() -> channel.eventLoop().execute(this::evict));
     }
 
     /**
@@ -109,7 +109,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     /** Those with a login are the last that the budget closes. */
     public void setLoggedIn(boolean isLoggedIn) {
-        holder.setLoggedIn(isLoggedIn);
+        allocation.setLoggedIn(isLoggedIn);
     }
 
     /** These bytes have been handed to Vert.x, which keeps them in a queue of its own while the connection cannot be written to. */
@@ -138,7 +138,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         if (stoppedReadBytes > STOPPED_READ_BYTES_MAX) {
             bytes.release();
             reset();
-        } else if (!holder.mayDecode()) {
+        } else if (!allocation.mayDecode()) {
             bytes.release();
             evict();
         } else {
@@ -189,7 +189,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        holder.close();
+        allocation.close();
         context.fireChannelInactive();
     }
 
@@ -200,10 +200,10 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     /** Counts again, and stops or resumes reading. */
     public void update() {
-        holder.hold(intake.heldBytes() + requestBytes + queuedBytes + unsentBytes());
+        allocation.hold(intake.bufferedBytes() + requestBytes + queuedBytes + unsentBytes());
         boolean wasStopped = isStopped;
-        isStopped = intake.isFull() || isJammed() || !holder.mayRead();
-        if (!wasStopped && !holder.mayRead() && !holder.isClosed()) {
+        isStopped = intake.isFull() || isJammed() || !allocation.mayRead();
+        if (!wasStopped && !allocation.mayRead() && !allocation.isClosed()) {
             guard.onStoppedForBudget();
         }
         // Vert.x switches reading on and off as well, but off only while the intake is full.
@@ -214,7 +214,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
             // If Vert.x has switched it on meanwhile, that read was dropped, and switching it on again starts none.
             channel.read();
         }
-        if (holder.isCounted() && !isRecheckScheduled) {
+        if (allocation.isCounted() && !isRecheckScheduled) {
             isRecheckScheduled = true;
             Future<?> unused = channel.eventLoop().schedule(this::recheck, RECHECK_MILLIS, TimeUnit.MILLISECONDS);
         }

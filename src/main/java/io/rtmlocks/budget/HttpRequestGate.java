@@ -51,8 +51,8 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
 
     private static final int LINGER_MILLIS = 1_000;
 
-    /** @param heldBytes an estimate of its memory */
-    private record Part(HttpObject message, int length, int heldBytes) {}
+    /** @param bufferedBytes an estimate of its memory */
+    private record Part(HttpObject message, int length, int bufferedBytes) {}
 
     private final Queue<Part> waiting = new ArrayDeque<>(2);
     private final ConnectionGuard guard;
@@ -67,7 +67,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private boolean isResponding;
     private boolean isAuthenticated;
     private boolean hasToken;
-    private long heldBytes;
+    private long bufferedBytes;
     private long requestBytes;
     private long responseBytes;
     private long discardedBytes;
@@ -119,8 +119,8 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     }
 
     @Override
-    public long heldBytes() {
-        return unparsedBytes * UNPARSED_FACTOR + waitingBytes + heldBytes;
+    public long bufferedBytes() {
+        return unparsedBytes * UNPARSED_FACTOR + waitingBytes + bufferedBytes;
     }
 
     @Override
@@ -137,7 +137,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         Part part = measure(http);
         unparsedBytes = Math.min(lastReadBytes, Math.max(0, unparsedBytes - part.length));
         waiting.add(part);
-        waitingBytes += part.heldBytes;
+        waitingBytes += part.bufferedBytes;
         letThrough();
     }
 
@@ -162,13 +162,13 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private void letThrough() {
         while (!waiting.isEmpty() && (!(waiting.element().message instanceof HttpRequest first) || hasTurn(first))) {
             Part next = waiting.remove();
-            waitingBytes -= next.heldBytes;
+            waitingBytes -= next.bufferedBytes;
             if (next.message instanceof HttpRequest head) {
                 beginRequest(head);
             }
             requestBytes += next.length;
             if (isResponding) {
-                heldBytes += next.heldBytes;
+                bufferedBytes += next.bufferedBytes;
             } else {
                 discard(next.length);
             }
@@ -226,7 +226,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
 
     private void endResponse() {
         isResponding = false;
-        heldBytes = 0;
+        bufferedBytes = 0;
         if (!isAuthenticated) {
             int sizeCost = Cost.ofBytesIn(requestBytes) + Cost.ofBytesCopied(responseBytes);
             guard.onJunk(Cost.HTTP_REQUEST + sizeCost + (hasToken ? Cost.SIGNATURE : 0));

@@ -43,7 +43,7 @@ public final class NodeBus {
         private final Map<String, NodeBus> gateways = new ConcurrentHashMap<>();
         private final Map<Integer, Registration<ShardEndpoint>> shards = new ConcurrentHashMap<>();
         private final Map<Integer, String> bootstrapIds = new ConcurrentHashMap<>();
-        private final Set<Integer> shardsHoldingGrants = ConcurrentHashMap.newKeySet();
+        private final Set<Integer> shardsWithPausedGrants = ConcurrentHashMap.newKeySet();
         private volatile @Nullable Registration<Consumer<byte[]>> member;
         private volatile LiveNodes liveNodes;
         private final AtomicInteger usedVersion = new AtomicInteger();
@@ -233,16 +233,16 @@ public final class NodeBus {
      * Sets whether no client may get a lock of the shard, because others may trust locks that the shard does not know any more. The gateway
      * refuses their requests.
      */
-    public void setHoldsGrants(int shard, boolean holdsGrants) {
-        if (holdsGrants) {
-            node.shardsHoldingGrants.add(shard);
+    public void setGrantsPaused(int shard, boolean grantsPaused) {
+        if (grantsPaused) {
+            node.shardsWithPausedGrants.add(shard);
         } else {
-            node.shardsHoldingGrants.remove(shard);
+            node.shardsWithPausedGrants.remove(shard);
         }
     }
 
-    public boolean holdsGrants(int shard) {
-        return node.shardsHoldingGrants.contains(shard);
+    public boolean areGrantsPaused(int shard) {
+        return node.shardsWithPausedGrants.contains(shard);
     }
 
     /** Sets the limits with which this node is configured. */

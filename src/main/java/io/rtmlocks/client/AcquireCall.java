@@ -170,7 +170,7 @@ final class AcquireCall {
             LatestEnd end = lock.latestEndOf(grant);
             end.onGranted(sent, reply, grant);
             isRough |= end.isRough();
-            isProven &= lock.onGranted(locks.newLease(grant, sent.sentMillis(), end), options);
+            isProven &= lock.onGranted(locks.newValidity(grant, sent.sentMillis(), end), options);
         }
         if (state == State.CANCELLING) {
             release();

@@ -22,7 +22,7 @@ public final class Grant implements AutoCloseable {
 
     private final SessionLocks locks;
     private final LockTurns turns;
-    private final Lease lease;
+    private final Validity validity;
     private final AcquireOptions options;
 
     /** The hand-overs that the service has not refused. */
@@ -31,10 +31,10 @@ public final class Grant implements AutoCloseable {
     /** Whether the listener was told that the grant ends soon. Confined to the event loop. */
     private boolean isEnding;
 
-    Grant(SessionLocks locks, LockTurns turns, Lease lease, AcquireOptions options) {
+    Grant(SessionLocks locks, LockTurns turns, Validity validity, AcquireOptions options) {
         this.locks = locks;
         this.turns = turns;
-        this.lease = lease;
+        this.validity = validity;
         this.options = options;
     }
 
@@ -48,12 +48,12 @@ public final class Grant implements AutoCloseable {
 
     /** Returns the fencing token, which is higher than that of every earlier grant of the lock. */
     public long token() {
-        return lease.fencingToken();
+        return validity.fencingToken();
     }
 
     /** Returns the ttl, which is how long this client keeps the lock if it goes offline. */
     public Duration ttl() {
-        return Duration.ofSeconds(lease.ttlSeconds());
+        return Duration.ofSeconds(validity.ttlSeconds());
     }
 
     /**
@@ -61,8 +61,8 @@ public final class Grant implements AutoCloseable {
      * {@link #endsIn}. Once it reaches zero, it stays zero: close the grant and acquire the lock again.
      */
     public Duration validFor() {
-        lease.endIfOver();
-        return handOvers.get() > 0 ? Duration.ZERO : Duration.ofMillis(lease.leftMillis());
+        validity.endIfOver();
+        return handOvers.get() > 0 ? Duration.ZERO : Duration.ofMillis(validity.leftMillis());
     }
 
     /**
@@ -70,7 +70,7 @@ public final class Grant implements AutoCloseable {
      * is empty if there is no such end, or if the nodes run an earlier release that does not report it.
      */
     public Optional<Duration> endsIn() {
-        return lease.endsIn();
+        return validity.endsIn();
     }
 
     /**
@@ -78,7 +78,7 @@ public final class Grant implements AutoCloseable {
      * {@link AcquireOptions#keep} or {@link AcquireOptions#minHold}. The result is zero for a lock that ends with its client.
      */
     public Duration keptFor() {
-        return Duration.ofMillis(lease.keptMillis());
+        return Duration.ofMillis(validity.keptMillis());
     }
 
     /** Asks the service whether this client still owns the lock. If it does, {@link #validFor} is counted from the moment of this call. */
@@ -121,12 +121,12 @@ public final class Grant implements AutoCloseable {
      * it, and it is not called after {@link #close}.
      */
     public void onLost(Consumer<String> listener) {
-        lease.onLost(cause -> locks.scheduler().callListenerAtOnce(() -> listener.accept(cause)));
+        validity.onLost(cause -> locks.scheduler().callListenerAtOnce(() -> listener.accept(cause)));
     }
 
     /** Returns who revoked the lock and why. The result is empty unless {@link #onLost} has reported {@code REVOKED}. */
     public Optional<Revocation> revocation() {
-        return lease.revocation();
+        return validity.revocation();
     }
 
     /**
@@ -170,7 +170,7 @@ public final class Grant implements AutoCloseable {
         fields.put("storage", ChannelStorage.itemsOf(values));
         fields.put("then", removes ? "remove" : "release");
         return locks.scheduler().submit(() -> {
-            lease.end(Lease.Loss.RELEASED);
+            validity.end(Validity.Loss.RELEASED);
             return locks.requests()
                     .start("commitLock", fields)
                     .whenComplete((reply, failure) -> turns.onCommitEnded(this, failure == null))
@@ -217,8 +217,8 @@ public final class Grant implements AutoCloseable {
         return "Grant[" + turns.lock() + ", token " + token() + ']';
     }
 
-    Lease lease() {
-        return lease;
+    Validity validity() {
+        return validity;
     }
 
     AcquireOptions options() {

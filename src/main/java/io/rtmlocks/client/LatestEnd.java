@@ -76,8 +76,8 @@ final class LatestEnd {
     }
 
     /** What the owner is told at the end. */
-    synchronized Lease.Loss loss() {
-        return new Lease.Loss(takeOver != null ? "REVOKED" : isDeadline ? "DEADLINE" : "MAX_HOLD", takeOver);
+    synchronized Validity.Loss loss() {
+        return new Validity.Loss(takeOver != null ? "REVOKED" : isDeadline ? "DEADLINE" : "MAX_HOLD", takeOver);
     }
 
     /** Whether the latest reply or event left the end so uncertain that a query would improve it. */
@@ -100,7 +100,7 @@ final class LatestEnd {
         } else {
             isStated = true;
             isDeadline = Boolean.FALSE.equals(grant.fields().get("renewable"));
-            onReply(grant, request.sentMillis() + Lease.surely(reply.number("waitedMs")), request.sendNumber());
+            onReply(grant, request.sentMillis() + Validity.surely(reply.number("waitedMs")), request.sendNumber());
         }
         sendsAtReply = requests.sendCount();
     }
@@ -169,7 +169,7 @@ final class LatestEnd {
     /** The owner acquires the lock again. The service may shorten the hold long before its reply is here. */
     synchronized void onRenewing(Requests.Request request, long maxHoldMillis) {
         if (maxHoldMillis > 0) {
-            renewalEnds.put(request, loop.nowMillis() + Lease.surely(maxHoldMillis));
+            renewalEnds.put(request, loop.nowMillis() + Validity.surely(maxHoldMillis));
         }
     }
 
@@ -185,7 +185,7 @@ final class LatestEnd {
 
     private static long endOf(Frame frame, long fromMillis) {
         long leftMillis = frame.number("endsInMs");
-        return leftMillis == 0 ? NONE : fromMillis + Lease.surely(leftMillis);
+        return leftMillis == 0 ? NONE : fromMillis + Validity.surely(leftMillis);
     }
 
     private boolean differsFrom(long endMillis) {

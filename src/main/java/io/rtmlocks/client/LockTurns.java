@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * ----------+----------------------------------------+------------+-----------------------------------
  * </pre>
  *
- * {@link AcquireCall} has the transitions while the lock is RESERVED. A lease that ends because the service is silent leaves the lock
+ * {@link AcquireCall} has the transitions while the lock is RESERVED. A validity that ends because the service is silent leaves the lock
  * HELD: the service may still keep it for this client until it is released. Confined to the event loop.
  */
 final class LockTurns {
@@ -59,7 +59,7 @@ final class LockTurns {
     /** The highest fencing token that was lost. {@code LOCK_LOST} may arrive before the grant. */
     private long lostToken;
 
-    private Lease.Loss latestLoss = Lease.Loss.UNCERTAIN;
+    private Validity.Loss latestLoss = Validity.Loss.UNCERTAIN;
 
     /** The latest event of each type for the owner. It may arrive before the grant as well, and waits here. */
     private final Map<String, Frame> ownerEvents = new LinkedHashMap<>();
@@ -86,14 +86,14 @@ final class LockTurns {
         return lock;
     }
 
-    /** The lease, while the lock is GRANTED or HELD. */
-    Optional<Lease> lease() {
-        return Optional.ofNullable(grant).map(Grant::lease);
+    /** The validity, while the lock is GRANTED or HELD. */
+    Optional<Validity> validity() {
+        return Optional.ofNullable(grant).map(Grant::validity);
     }
 
-    /** The lease, while the lock is HELD. */
-    Optional<Lease> heldLease() {
-        return state == State.HELD ? lease() : Optional.empty();
+    /** The validity, while the lock is HELD. */
+    Optional<Validity> heldValidity() {
+        return state == State.HELD ? validity() : Optional.empty();
     }
 
     /** The call that has its turn, until it has its grant. */
@@ -105,7 +105,7 @@ final class LockTurns {
     LatestEnd latestEndOf(Frame frame) {
         long token = frame.number("fencingToken");
         if (grant != null && grant.token() == token) {
-            return grant.lease().latestEnd();
+            return grant.validity().latestEnd();
         }
         if (latestEnd != null && latestEnd.fencingToken() == token) {
             return latestEnd;
@@ -122,10 +122,10 @@ final class LockTurns {
 
     /** Whether this client surely has the lock. */
     boolean isHeld() {
-        return heldLease().filter(lease -> lease.leftMillis() > 0).isPresent();
+        return heldValidity().filter(validity -> validity.leftMillis() > 0).isPresent();
     }
 
-    /** Whether a thread may be working under the lock, even if the lease has ended. That thread releases the lock. */
+    /** Whether a thread may be working under the lock, even if the validity has ended. That thread releases the lock. */
     boolean isInUse() {
         Thread worker = state == State.HELD && grant != null ? grant.options().worker() : null;
         return worker != null && worker.isAlive() && !locks.isClosedBy(worker);
@@ -193,14 +193,14 @@ final class LockTurns {
     }
 
     /** The service has granted the lock to the call that has its turn. Returns whether the call can have it without a proof. */
-    boolean onGranted(Lease lease, AcquireOptions options) {
+    boolean onGranted(Validity validity, AcquireOptions options) {
         state = State.GRANTED;
-        grant = new Grant(locks, this, lease, options);
-        if (lease.fencingToken() <= lostToken) {
-            lease.end(latestLoss);
+        grant = new Grant(locks, this, validity, options);
+        if (validity.fencingToken() <= lostToken) {
+            validity.end(latestLoss);
             return true;
         }
-        return locks.isLongEnough(lease);
+        return locks.isLongEnough(validity);
     }
 
     /** The call gets its grant, which may be lost already. */
@@ -212,7 +212,7 @@ final class LockTurns {
         if (granted.token() <= lostToken) {
             free();
         } else {
-            locks.checkLeases();
+            locks.checkValidities();
         }
         return granted;
     }
@@ -221,7 +221,7 @@ final class LockTurns {
     void onEvent(Frame event) {
         switch (event.text("type")) {
             case "LOCK_LOST" ->
-                lose(event.number("fencingToken"), new Lease.Loss(event.text("cause"), Revocation.of(event)));
+                lose(event.number("fencingToken"), new Validity.Loss(event.text("cause"), Revocation.of(event)));
             case "WAITING" -> call().ifPresent(call -> call.onWaiting(event));
             case "LOCK_WANTED" -> onOwnerEvent("LOCK_WANTED", event);
             case "LOCK_ENDING" -> {
@@ -239,13 +239,13 @@ final class LockTurns {
     /** LOCK_KEPT takes LOCK_ENDING back. */
     private void onEndEvent(Frame event) {
         onOwnerEvent("LOCK_ENDING", event);
-        locks.checkLeases();
+        locks.checkValidities();
         var unused = refineEnd();
     }
 
     /** Completes when the latest end is as exact as the shard can make it. */
     CompletableFuture<?> refineEnd() {
-        LatestEnd end = lease().map(Lease::latestEnd).orElse(null);
+        LatestEnd end = validity().map(Validity::latestEnd).orElse(null);
         return end != null && end.isRough() && (state == State.GRANTED || isHeld())
                 ? locks.confirm(lock, end.knownSends())
                 : CompletableFuture.completedFuture(null);
@@ -259,7 +259,7 @@ final class LockTurns {
     }
 
     /** The service took the grant with this token, and so all earlier ones. */
-    void lose(long token, Lease.Loss loss) {
+    void lose(long token, Validity.Loss loss) {
         if (token >= lostToken) {
             lostToken = token;
             latestLoss = loss;
@@ -267,7 +267,7 @@ final class LockTurns {
         if (grant == null || grant.token() > token) {
             return;
         }
-        grant.lease().end(loss);
+        grant.validity().end(loss);
         if (current != null) {
             current.handOut();
         } else {
@@ -278,7 +278,7 @@ final class LockTurns {
     /** A new session begins without locks and waits. Runs before requests are sent again. */
     void onNewSession() {
         if (grant != null) {
-            lose(grant.token(), Lease.Loss.SESSION_LOST);
+            lose(grant.token(), Validity.Loss.SESSION_LOST);
         } else if (current != null) {
             current.onNewSession();
         }
@@ -325,7 +325,7 @@ final class LockTurns {
     }
 
     private CompletableFuture<Void> release(Grant released, Map<String, Object> fields) {
-        released.lease().end(Lease.Loss.RELEASED);
+        released.validity().end(Validity.Loss.RELEASED);
         grant = null;
         state = State.RELEASING;
         CompletableFuture<Void> freed = sendRelease(fields).thenRun(this::free);
@@ -358,7 +358,7 @@ final class LockTurns {
                     if (failure instanceof LocksException refusal && refusal.code() == LocksException.OUTCOME_UNKNOWN) {
                         var unused = release(given);
                     } else if (failure == null && given.equals(grant)) {
-                        given.lease().end(Lease.Loss.RELEASED);
+                        given.validity().end(Validity.Loss.RELEASED);
                         free();
                     }
                 })

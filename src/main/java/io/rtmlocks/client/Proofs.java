@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Asks the shards whether this client still has its locks, and extends the leases that they confirm (protocol/heartbeats.md). Heartbeats do
- * that while all is well. Confined to the event loop.
+ * Asks the shards whether this client still has its locks, and extends the validities that they confirm (protocol.md §2). Heartbeats do that
+ * while all is well. Confined to the event loop.
  */
 final class Proofs {
-    /** A {@code getLock}; {@code done} completes when the leases have its result. */
+    /** A {@code getLock}; {@code done} completes when the validities have its result. */
     private record Query(Requests.Request request, CompletableFuture<?> done) {}
 
     /** A client with more locks in a channel asks for all locks of the channel at once, to stay within the rate limit. */
@@ -38,10 +38,10 @@ final class Proofs {
                 return pending.done;
             }
         }
-        long leases = locks.locksIn(channel).stream()
-                .filter(each -> each.lease().isPresent())
+        long validities = locks.locksIn(channel).stream()
+                .filter(each -> each.validity().isPresent())
                 .count();
-        return query(leases > SINGLE_QUERIES_MAX ? channel : lock);
+        return query(validities > SINGLE_QUERIES_MAX ? channel : lock);
     }
 
     private CompletableFuture<?> query(LockRef subject) {
@@ -53,7 +53,7 @@ final class Proofs {
         CompletableFuture<Void> done = request.thenAccept(
                         reply -> locksOf(subject).forEach(each -> compare(each, request, reply)))
                 .exceptionallyCompose(failure -> confirmByTickets(subject))
-                .whenComplete((nothing, failure) -> locks.checkLeases());
+                .whenComplete((nothing, failure) -> locks.checkValidities());
         Query query = new Query(request, done);
         queries.put(subject, query);
         var unused = done.whenComplete((nothing, failure) -> queries.remove(subject, query));
@@ -67,17 +67,17 @@ final class Proofs {
 
     /** Each owner of a shared lock has a token and an end of its own. */
     private static void compare(LockTurns lock, Requests.Request request, Frame reply) {
-        lock.lease().ifPresent(lease -> {
+        lock.validity().ifPresent(validity -> {
             List<Frame> grants = reply.objects("locks").stream()
                     .filter(row -> row.text("lockName").equals(lock.lock().lockName()))
                     .flatMap(row -> Stream.concat(Stream.of(row), row.objects("holders").stream()))
-                    .filter(owner -> owner.number("fencingToken") == lease.fencingToken())
+                    .filter(owner -> owner.number("fencingToken") == validity.fencingToken())
                     .toList();
-            grants.stream().findFirst().ifPresent(grant -> lease.latestEnd().onQueried(request, grant));
+            grants.stream().findFirst().ifPresent(grant -> validity.latestEnd().onQueried(request, grant));
             if (grants.stream().anyMatch(owner -> owner.flag("ownerOnline") || owner.flag("online"))) {
-                lease.confirm(request.sentMillis());
-            } else if (grants.isEmpty() && lease.isDoubted()) {
-                lock.lose(lease.fencingToken(), Lease.Loss.SESSION_LOST);
+                validity.confirm(request.sentMillis());
+            } else if (grants.isEmpty() && validity.isDoubted()) {
+                lock.lose(validity.fencingToken(), Validity.Loss.SESSION_LOST);
             }
             if (!grants.isEmpty()) {
                 var unused = lock.refineEnd();
@@ -88,15 +88,15 @@ final class Proofs {
     /** A login token may give the right to acquire locks, but not to list them. A ticket proves the same for one lock. */
     private CompletableFuture<Void> confirmByTickets(LockRef subject) {
         return CompletableFuture.allOf(locksOf(subject)
-                .flatMap(lock -> lock.lease().map(lease -> confirmByTicket(lock, lease)).stream())
+                .flatMap(lock -> lock.validity().map(validity -> confirmByTicket(lock, validity)).stream())
                 .toArray(CompletableFuture[]::new));
     }
 
-    private CompletableFuture<Void> confirmByTicket(LockTurns lock, Lease lease) {
-        Requests.Request request = requests.start("getTicket", lock.lock().grantFields(lease.fencingToken()));
+    private CompletableFuture<Void> confirmByTicket(LockTurns lock, Validity validity) {
+        Requests.Request request = requests.start("getTicket", lock.lock().grantFields(validity.fencingToken()));
         return request.thenAccept(reply -> {
-            lease.confirm(request.sentMillis());
-            lease.latestEnd().onQueried(request, reply);
+            validity.confirm(request.sentMillis());
+            validity.latestEnd().onQueried(request, reply);
             var unused = lock.refineEnd();
         });
     }

@@ -15,13 +15,13 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
     }
 
     private CompletableFuture<Void> extendTtl() {
-        Lease lease = grant.lease();
-        if (terms.ttlSeconds() <= lease.ttlSeconds()) {
+        Validity validity = grant.validity();
+        if (terms.ttlSeconds() <= validity.ttlSeconds()) {
             return CompletableFuture.completedFuture(null);
         }
         Map<String, Object> fields = turns.lock().fields();
         fields.putAll(Map.of("ttl", terms.ttlSeconds(), "ifExists", "update"));
-        return locks.requests().start("setLock", fields).thenAccept(reply -> lease.extendTtl(reply.number("ttl")));
+        return locks.requests().start("setLock", fields).thenAccept(reply -> validity.extendTtl(reply.number("ttl")));
     }
 
     /** The times of a grant start anew when its owner acquires the lock again, unless others wait for it. */
@@ -35,8 +35,8 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
         fields.put("mode", grant.options().mode());
         Requests.Request request = locks.requests().startWithoutTimeout("acquireLock", fields);
         turns.onAcquiring(request);
-        grant.lease().latestEnd().onRenewing(request, terms.maxHoldMillis());
-        locks.checkLeases();
+        grant.validity().latestEnd().onRenewing(request, terms.maxHoldMillis());
+        locks.checkValidities();
         return request.thenCompose(reply -> onGranted(request, reply))
                 .exceptionallyCompose(failure -> onRefused(request, failure));
     }
@@ -45,24 +45,24 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
         long token = reply.number("fencingToken");
         if (token != grant.token()) {
             // The lock was lost and granted again. Its owner does not know the new token.
-            turns.lose(grant.token(), Lease.Loss.UNCERTAIN);
+            turns.lose(grant.token(), Validity.Loss.UNCERTAIN);
             return turns.sendRelease(turns.lock().grantFields(token)).thenApply(released -> false);
         }
-        Lease lease = grant.lease();
-        lease.confirm(request.sentMillis());
-        lease.latestEnd().onGranted(request, reply, reply);
-        lease.setKeptMillis(reply.number("keptMs"));
+        Validity validity = grant.validity();
+        validity.confirm(request.sentMillis());
+        validity.latestEnd().onGranted(request, reply, reply);
+        validity.setKeptMillis(reply.number("keptMs"));
         boolean areTimesRenewed = !terms.haveTimes()
-                || !(reply.flag("wanted") || lease.latestEnd().isDeadline());
-        locks.checkLeases();
-        return turns.refineEnd().handle((nothing, failure) -> areTimesRenewed && lease.leftMillis() > 0);
+                || !(reply.flag("wanted") || validity.latestEnd().isDeadline());
+        locks.checkValidities();
+        return turns.refineEnd().handle((nothing, failure) -> areTimesRenewed && validity.leftMillis() > 0);
     }
 
     private CompletableFuture<Boolean> onRefused(Requests.Request request, Throwable failure) {
-        grant.lease().latestEnd().onRenewalRefused(request);
+        grant.validity().latestEnd().onRenewalRefused(request);
         if (failure.getCause() instanceof LocksException refusal
                 && (refusal.code() == LocksException.NOT_ACQUIRED || refusal.code() == LocksException.NO_SUCH_LOCK)) {
-            turns.lose(grant.token(), Lease.Loss.UNCERTAIN);
+            turns.lose(grant.token(), Validity.Loss.UNCERTAIN);
             return CompletableFuture.completedFuture(false);
         }
         return CompletableFuture.failedFuture(failure);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that a session has or waits for, and the proofs that extend their leases. Confined to the event loop, except {@link #request}.
+ * The locks that a session has or waits for, and the proofs that extend their validities. Confined to the event loop, except {@link #request}.
  */
 final class SessionLocks {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -21,10 +21,10 @@ final class SessionLocks {
     /** Timers stand still while a program is suspended. Frequent checks report the loss soon after it wakes. */
     private static final long CHECK_MILLIS = 500;
 
-    /** A lease needs no query of the shard while it lasts for so many heartbeats, or a new one for this part of its ttl. */
+    /** A validity needs no query of the shard while it lasts for so many heartbeats, or a new one for this part of its ttl. */
     private static final double ENOUGH_HEARTBEATS = 1.5;
 
-    private static final double ENOUGH_OF_LEASE = 0.75;
+    private static final double ENOUGH_OF_VALIDITY = 0.75;
 
     /** The service acknowledges only recent heartbeats. */
     private static final int HEARTBEATS_MAX = 64;
@@ -117,7 +117,7 @@ final class SessionLocks {
         isLoginPartial = reply.flag("partial");
         waitChanges.onLogin();
         acknowledgedMillis = sentMillis;
-        checkLeases();
+        checkValidities();
         if (reply.flag("resumed")) {
             provenMillis = sentMillis;
             onResumed(reply.objects("held"), sentMillis);
@@ -130,20 +130,20 @@ final class SessionLocks {
 
     /** The list lacks the locks of shards that have forgotten the session, and of those that did not reply in time. */
     private void onResumed(List<Frame> held, long sentMillis) {
-        leases().forEach(Lease::doubt);
+        validities().forEach(Validity::doubt);
         for (Frame grant : held) {
             find(grant).ifPresent(lock -> lock.latestEndOf(grant).onResumed(grant, sentMillis));
-            leaseOf(grant).ifPresent(lease -> lease.confirm(sentMillis));
+            validityOf(grant).ifPresent(validity -> validity.confirm(sentMillis));
         }
-        checkLeases();
+        checkValidities();
         confirmDoubted();
     }
 
-    /** The lease of the grant that the frame names, if this client has it. */
-    private Optional<Lease> leaseOf(Frame grant) {
+    /** The validity of the grant that the frame names, if this client has it. */
+    private Optional<Validity> validityOf(Frame grant) {
         return find(grant)
-                .flatMap(LockTurns::lease)
-                .filter(lease -> lease.fencingToken() == grant.number("fencingToken"));
+                .flatMap(LockTurns::validity)
+                .filter(validity -> validity.fencingToken() == grant.number("fencingToken"));
     }
 
     /** @param repliedMillis a time before the reply to this heartbeat was sent */
@@ -156,35 +156,35 @@ final class SessionLocks {
         }
         if (acknowledged != null && heartbeat.flag("quorum")) {
             provenMillis = acknowledged;
-            leases().filter(lease -> !lease.isDoubted()).forEach(lease -> lease.confirm(provenMillis));
+            validities().filter(validity -> !validity.isDoubted()).forEach(validity -> validity.confirm(provenMillis));
         }
         if (heartbeat.fields().containsKey("held")) {
             onHeld(heartbeat.objects("held"));
         }
         long returnMillis = heartbeat.number("returnMs");
         if (returnMillis > 0) {
-            heldLeases()
-                    .filter(lease -> !isUnreported(lease))
-                    .forEach(lease -> lease.onDraining(returnMillis, acknowledgedMillis));
+            heldValidities()
+                    .filter(validity -> !isUnreported(validity))
+                    .forEach(validity -> validity.onDraining(returnMillis, acknowledgedMillis));
             scheduleCheck();
         }
         releaseExpired();
         confirmDoubted();
     }
 
-    private boolean isUnreported(Lease lease) {
-        return isLoginPartial && lease.isDoubted();
+    private boolean isUnreported(Validity validity) {
+        return isLoginPartial && validity.isDoubted();
     }
 
     /** A heartbeat lists all grants of the session: the others have ended, and these need no other proof. */
     private void onHeld(List<Frame> held) {
-        Set<Lease> listed =
-                held.stream().flatMap(grant -> leaseOf(grant).stream()).collect(Collectors.toSet());
-        listed.stream().filter(lease -> !isUnreported(lease)).forEach(lease -> lease.confirm(provenMillis));
+        Set<Validity> listed =
+                held.stream().flatMap(grant -> validityOf(grant).stream()).collect(Collectors.toSet());
+        listed.stream().filter(validity -> !isUnreported(validity)).forEach(validity -> validity.confirm(provenMillis));
         for (LockTurns lock : List.copyOf(locks.values())) {
-            lock.lease()
-                    .filter(lease -> !listed.contains(lease) && !isUnreported(lease))
-                    .ifPresent(lease -> lock.lose(lease.fencingToken(), Lease.Loss.SESSION_LOST));
+            lock.validity()
+                    .filter(validity -> !listed.contains(validity) && !isUnreported(validity))
+                    .ifPresent(validity -> lock.lose(validity.fencingToken(), Validity.Loss.SESSION_LOST));
         }
     }
 
@@ -198,8 +198,8 @@ final class SessionLocks {
             if (isClosed()) {
                 var unused = lock.close();
             } else if (!lock.isInUse()
-                    && lock.heldLease()
-                            .filter(lease -> lease.hasExpiredFor(heartbeatMillis))
+                    && lock.heldValidity()
+                            .filter(validity -> validity.hasExpiredFor(heartbeatMillis))
                             .isPresent()) {
                 lock.release();
             }
@@ -213,7 +213,7 @@ final class SessionLocks {
 
     /** Nothing may use the locks any more, though the service may keep them for a time. */
     void endAll(String cause) {
-        leases().forEach(lease -> lease.end(new Lease.Loss(cause, null)));
+        validities().forEach(validity -> validity.end(new Validity.Loss(cause, null)));
     }
 
     /** The client ends. Completes when no other thread uses a lock, so that the logout may follow. */
@@ -238,54 +238,54 @@ final class SessionLocks {
         return thread.equals(closer);
     }
 
-    // Leases
+    // Validities
 
-    private Stream<Lease> leases() {
-        return locks.values().stream().flatMap(lock -> lock.lease().stream());
+    private Stream<Validity> validities() {
+        return locks.values().stream().flatMap(lock -> lock.validity().stream());
     }
 
-    private Stream<Lease> heldLeases() {
-        return locks.values().stream().flatMap(lock -> lock.heldLease().stream());
+    private Stream<Validity> heldValidities() {
+        return locks.values().stream().flatMap(lock -> lock.heldValidity().stream());
     }
 
-    /** The lease of a grant whose request was sent at this time. */
-    Lease newLease(Frame grant, long sentMillis, LatestEnd latestEnd) {
-        Lease lease = new Lease(scheduler.loop(), grant, sentMillis, latestEnd);
-        lease.confirm(provenMillis);
-        return lease;
+    /** The validity of a grant whose request was sent at this time. */
+    Validity newValidity(Frame grant, long sentMillis, LatestEnd latestEnd) {
+        Validity validity = new Validity(scheduler.loop(), grant, sentMillis, latestEnd);
+        validity.confirm(provenMillis);
+        return validity;
     }
 
-    /** Whether a call can have the new lease without a query of the shard. */
-    boolean isLongEnough(Lease lease) {
-        return lease.ttlLeftMillis()
-                >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_LEASE * lease.validMillis());
+    /** Whether a call can have the new validity without a query of the shard. */
+    boolean isLongEnough(Validity validity) {
+        return validity.ttlLeftMillis()
+                >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_VALIDITY * validity.validMillis());
     }
 
     private void scheduleCheck() {
-        heldLeases()
-                .mapToLong(Lease::leftMillis)
+        heldValidities()
+                .mapToLong(Validity::leftMillis)
                 .filter(millis -> millis > 0)
                 .min()
                 .ifPresent(millis -> {
                     cancelCheck.run();
-                    cancelCheck = scheduler.loop().schedule(Math.min(CHECK_MILLIS, millis), this::checkLeases);
+                    cancelCheck = scheduler.loop().schedule(Math.min(CHECK_MILLIS, millis), this::checkValidities);
                 });
     }
 
-    /** Ends the leases that are over. Runs before each frame, which could extend them. */
-    void checkLeases() {
-        heldLeases().forEach(Lease::endIfOver);
+    /** Ends the validities that are over. Runs before each frame, which could extend them. */
+    void checkValidities() {
+        heldValidities().forEach(Validity::endIfOver);
         scheduleCheck();
     }
 
     // Queries of the shards
 
-    /** Queries the locks for which the next heartbeat proves nothing, or comes too late. No proof revives a lease that has ended. */
+    /** Queries the locks for which the next heartbeat proves nothing, or comes too late. No proof revives a validity that has ended. */
     private void confirmDoubted() {
-        Predicate<Lease> needsProof = lease -> lease.leftMillis() > 0
-                && (lease.isDoubted() || lease.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);
+        Predicate<Validity> needsProof = validity -> validity.leftMillis() > 0
+                && (validity.isDoubted() || validity.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);
         for (LockTurns lock : List.copyOf(locks.values())) {
-            if (lock.heldLease().filter(needsProof).isPresent()) {
+            if (lock.heldValidity().filter(needsProof).isPresent()) {
                 var unused = confirm(lock.lock(), 0);
             }
         }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Handles messages of shards and other gateways: passes effects on to the sessions of this gateway. */
 final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
 
-    private static final String GRANTS_HELD_REASON =
+    private static final String GRANTS_PAUSED_REASON =
             "the service lost most of its disks and grants no locks until all earlier grants have expired: try again later";
 
     /** Why a leader does not take a request, named as {@code detail.cause}. */
@@ -295,9 +295,9 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
     /** The request was not sent, see {@link ShardStream}. On a later connection the client repeats it, and that may succeed. */
     void onRefused(Command.ClientRequest command) {
         Caller caller = command.caller();
-        boolean isHeld = shardSender.streamOf(command.request().channel()).holdsGrants(command.request());
-        String reason = isHeld ? GRANTS_HELD_REASON : CommandBatch.NOT_KNOWN_REASON;
-        String cause = isHeld ? null : "UPGRADING";
+        boolean isPaused = shardSender.streamOf(command.request().channel()).isPausedAcquire(command.request());
+        String reason = isPaused ? GRANTS_PAUSED_REASON : CommandBatch.NOT_KNOWN_REASON;
+        String cause = isPaused ? null : "UPGRADING";
         gateway.calls().onNotSent(caller, reason, cause);
         ClientSession session = sessions.byId(caller.sessionId());
         PendingRequest pending = session == null ? null : session.requests().complete(caller.requestId());

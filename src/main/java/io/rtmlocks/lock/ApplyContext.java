@@ -42,8 +42,8 @@ final class ApplyContext {
     final CallRecords callRecords;
     final UserBlocks blocks;
 
-    /** Whether no lock may be granted yet, see {@link LockTable#holdGrantsUntil}. */
-    final boolean holdsGrants;
+    /** Whether no lock may be granted yet, see {@link LockTable#pauseGrantsUntil}. */
+    final boolean grantsPaused;
 
     /** Set while the command revokes a lock, for the losses and events that follow. */
     @Nullable
@@ -73,7 +73,7 @@ final class ApplyContext {
         this.callRecords = table.callRecords();
         this.blocks = table.blocks;
         this.version = table.version();
-        this.holdsGrants = moment.monotonicMillis() < table.grantsFromMillis;
+        this.grantsPaused = moment.monotonicMillis() < table.grantsFromMillis;
     }
 
     /**

@@ -23,7 +23,7 @@ final class Dependencies<N> {
     private final Map<N, List<N>> needs = new HashMap<>();
     private final Map<N, List<N>> neededBy = new HashMap<>();
 
-    /** Each node after all that it needs, except around a circle. */
+    /** Each node after all that it needs, except around a cycle. */
     private final List<N> postOrder = new ArrayList<>();
 
     private record Visit<N>(N node, Iterator<N> rest) {}
@@ -68,7 +68,7 @@ final class Dependencies<N> {
     }
 
     /** @return tells whether two nodes need each other, directly or not: the strongly connected components, by Kosaraju's algorithm */
-    BiPredicate<N, N> circles() {
+    BiPredicate<N, N> cycles() {
         Map<N, Integer> components = new HashMap<>();
         Deque<N> next = new ArrayDeque<>();
         for (int i = postOrder.size() - 1; i >= 0; i--) {

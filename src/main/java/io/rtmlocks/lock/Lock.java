@@ -63,8 +63,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Handover} passes it between the sessions and the leases of its user.
  * </pre>
  *
- * A free lock never has an online waiter (protocol/lock-rules.md, rule 3): the next grant is the {@linkplain Settlement final step} of the
- * command that frees the lock. While the table {@linkplain LockTable#holdGrantsUntil holds grants}, a free lock behaves like an owned one.
+ * A free lock never has an online waiter (protocol.md §4, rule 3): the next grant is the {@linkplain Settlement final step} of the command
+ * that frees the lock. While the table {@linkplain LockTable#pauseGrantsUntil pauses grants}, a free lock behaves like an owned one.
  */
 final class Lock implements Deadline.Subject {
 
@@ -194,7 +194,7 @@ final class Lock implements Deadline.Subject {
 
     /** Whether a new request gets the lock at once. */
     boolean isAvailable(Session session, boolean isShared, ApplyContext context) {
-        return !context.holdsGrants && context.rules.isAvailable(this, session, isShared);
+        return !context.grantsPaused && context.rules.isAvailable(this, session, isShared);
     }
 
     /** Whether a request can be granted beside the present owners. */
@@ -344,7 +344,7 @@ final class Lock implements Deadline.Subject {
         if (!hasRoom(true)) {
             return owners.nextOfUser(queue, context);
         }
-        Waiter next = context.holdsGrants ? null : context.rules.nextWaiter(queue);
+        Waiter next = context.grantsPaused ? null : context.rules.nextWaiter(queue);
         if (next == null || !next.hasList) {
             return next != null && hasRoom(next.terms.isShared()) ? next : null;
         }
@@ -370,8 +370,8 @@ final class Lock implements Deadline.Subject {
         if (!session.waiters.isEmpty() || !queue.isEmpty()) {
             Settlement settlement = context.settlement();
             session.waiters.values().forEach(waiter -> waiter.locks.forEach(settlement::grantLater));
-            settlement.findCirclesLater(session);
-            settlement.findCirclesLater(this);
+            settlement.scheduleCycleCheck(session);
+            settlement.scheduleCycleCheck(this);
         }
         long remainderMillis = HoldRemainder.take(this, session, context);
         Owner former = kept == null ? context.grantMovedTo(this, session) : kept;
@@ -379,7 +379,7 @@ final class Lock implements Deadline.Subject {
             owner.startHold(remainderMillis, context);
             owner.keep = Keep.of(owner, terms, context);
         } else {
-            owner.goOnWith(former, context);
+            owner.inheritFrom(former, context);
         }
         context.holds().onGranted(owner, former);
         owner.presenceChanged(context);

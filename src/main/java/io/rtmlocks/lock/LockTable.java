@@ -150,7 +150,7 @@ public final class LockTable {
      *
      * @param monotonicMillis on the clock of the leader
      */
-    public void holdGrantsUntil(long monotonicMillis) {
+    public void pauseGrantsUntil(long monotonicMillis) {
         grantsFromMillis = monotonicMillis;
         holdEndIndex = Long.MAX_VALUE;
         deadlines.add(monotonicMillis, 0, new Deadline.Action(null, context -> {
@@ -180,7 +180,7 @@ public final class LockTable {
         lastIndex = restored.lastIndex;
         lastMonotonicMillis = restored.lastMonotonicMillis;
         if (holdEndIndex > lastIndex) {
-            holdGrantsUntil(grantsFromMillis);
+            pauseGrantsUntil(grantsFromMillis);
         }
     }
 
@@ -249,7 +249,7 @@ public final class LockTable {
     }
 
     /** Whether the table does not know the session, and has no room for it. */
-    public boolean turnsAway(String sessionId, String userId) {
+    public boolean refusesSession(String sessionId, String userId) {
         return !StateAdmission.admitsSession(userId, sessions, ledger) && sessions.get(sessionId) == null;
     }
 

@@ -20,7 +20,7 @@ import java.util.Set;
  * another command about a session              | the session, and the channels in which it owns or waits
  * the block of a user                          | the same for each session and each lease of the user
  * a deadline that runs, or moves to a new time | its session, or the channel of its lock
- * {@link Settlement}                           | each channel in which it may grant, or look for circles
+ * {@link Settlement}                           | each channel in which it may grant, or look for cycles
  * </pre>
  */
 final class OpenScans {

@@ -182,7 +182,7 @@ final class Owner {
     }
 
     /** The next session of the user has the lock until the same times as the former one. A lease inherits only the lock's limit. */
-    void goOnWith(Owner former, ApplyContext context) {
+    void inheritFrom(Owner former, ApplyContext context) {
         if (tenure == Tenure.LEASED) {
             long leftMillis = Math.max(0, former.holdLeftMillis(context.moment.monotonicMillis()));
             startHold(lock.limits.maxHoldSeconds() == 0 ? Long.MAX_VALUE : leftMillis, context);

@@ -201,7 +201,7 @@ final class RequestExecution {
 
     private void removeLock(Request.RemoveLock request) {
         withLock(request, lock -> {
-            if (request.onlyIfFree() && (lock.owner() != null || context.holdsGrants)) {
+            if (request.onlyIfFree() && (lock.owner() != null || context.grantsPaused)) {
                 context.reject(session, Rejections.busy(lock));
             } else {
                 lock.remove(

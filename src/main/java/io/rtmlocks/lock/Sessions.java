@@ -209,7 +209,7 @@ final class Sessions {
             presenceChanged(session, context);
         }
         if (!session.waiters.isEmpty()) {
-            context.settlement().findCirclesLater(session);
+            context.settlement().scheduleCycleCheck(session);
         }
     }
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * 1. take-overs whose notice is over take the locks from their owners
  * 2. the waiter to whom an owner has released a lock gets it
  * 3. each touched lock goes to its waiters, as far as it has room
- * 4. waits that only the order of the queues keeps in a circle pass the waiters before them; if any did, step 3 follows again
- * 5. sessions in the remaining circles get DEADLOCK
+ * 4. waits that only the order of the queues keeps in a cycle pass the waiters before them; if any did, step 3 follows again
+ * 5. sessions in the remaining cycles get DEADLOCK
  * </pre>
  *
  * <p>Replicas of earlier releases do steps 1 to 3 in the middle of a command, and know no step 4. Until the table has {@link
@@ -44,7 +44,7 @@ final class Settlement {
     private final Map<Lock, Lock.FormerOwner> formerOwners = new HashMap<>();
     private final Map<Lock, Owner> movedGrants = new HashMap<>();
 
-    // Where a new circle of waits may be
+    // Where a new cycle of waits may be
     private final Set<Lock> changedLocks = new LinkedHashSet<>();
     private final Set<Session> changedSessions = new HashSet<>();
 
@@ -111,14 +111,14 @@ final class Settlement {
     }
 
     /** The lock has other owners than before, or another waiter is the first. */
-    void findCirclesLater(Lock lock) {
+    void scheduleCycleCheck(Lock lock) {
         if (isDeferring) {
             changedLocks.add(lock);
         }
     }
 
     /** The session owns or waits for more than before. */
-    void findCirclesLater(Session session) {
+    void scheduleCycleCheck(Session session) {
         if (context.knows(DEADLOCK_SINCE) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
             context.openScans.beforeChangeOfWaits(session);
             changedSessions.add(session);
@@ -140,19 +140,19 @@ final class Settlement {
         do {
             while (!locksToGrant.isEmpty()) {
                 Lock lock = locksToGrant.remove();
-                findCirclesLater(lock);
+                scheduleCycleCheck(lock);
                 lock.grantToWaiters(context);
             }
             graph = WaitGraph.around(changedSessions, changedLocks, isDeferring);
-        } while (resolveCircles(graph));
-        reportCircles(graph);
+        } while (resolveCycles(graph));
+        reportCycles(graph);
     }
 
     /** @return whether a wait was granted */
-    private boolean resolveCircles(WaitGraph graph) {
+    private boolean resolveCycles(WaitGraph graph) {
         boolean hasGranted = false;
-        if (isDeferring && !context.holdsGrants) {
-            for (Waiter waiter : graph.waitersOnCircles()) {
+        if (isDeferring && !context.grantsPaused) {
+            for (Waiter waiter : graph.waitersOnCycles()) {
                 if (graph.mayPass(waiter)) {
                     waiter.grant(null, context);
                     hasGranted = true;
@@ -162,7 +162,7 @@ final class Settlement {
         return hasGranted;
     }
 
-    private void reportCircles(WaitGraph graph) {
+    private void reportCycles(WaitGraph graph) {
         List<Effect.Deadlocked> events = new ArrayList<>();
         graph.deadlocks().forEach((waiter, owner) -> {
             if (!waiter.isToldOfDeadlock) {

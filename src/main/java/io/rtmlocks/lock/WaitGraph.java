@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * Waits  | each Wait of its session in the channel: a session is taken to release nothing while it waits
  * </pre>
  *
- * <p>A circle with an edge between two waits exists only because of the order of a queue, and a wait that {@linkplain #mayPass passes}
- * resolves it. A circle of owners alone is a {@linkplain #deadlocks deadlock}. An owner that is offline is in no circle, because its locks
+ * <p>A cycle with an edge between two waits exists only because of the order of a queue, and a wait that {@linkplain #mayPass passes}
+ * resolves it. A cycle of owners alone is a {@linkplain #deadlocks deadlock}. An owner that is offline is in no cycle, because its locks
  * expire.
  *
  * <p>The graph has only what can be reached from the given sessions and locks, so its cost depends on the sessions involved.
@@ -56,20 +56,20 @@ final class WaitGraph {
 
     private final Collection<Node> starts;
 
-    /** Earlier releases see exclusive owners only, and report only circles through the starts. */
+    /** Earlier releases see exclusive owners only, and report only cycles through the starts. */
     private final boolean isComplete;
 
     private final Dependencies<Node> graph;
-    private final BiPredicate<Node, Node> isOnSameCircle;
+    private final BiPredicate<Node, Node> isOnSameCycle;
 
     private WaitGraph(Collection<Node> starts, boolean isComplete) {
         this.starts = starts;
         this.isComplete = isComplete;
         this.graph = new Dependencies<>(starts, this::needsOf);
-        this.isOnSameCircle = graph.circles();
+        this.isOnSameCycle = graph.cycles();
     }
 
-    /** @return a graph with every circle that a change of these sessions and locks may have closed, or in which it may have made room */
+    /** @return a graph with every cycle that a change of these sessions and locks may have closed, or in which it may have made room */
     static WaitGraph around(Collection<Session> sessions, Collection<Lock> locks, boolean isComplete) {
         Set<Node> starts = new HashSet<>();
         for (Session session : sessions) {
@@ -106,7 +106,7 @@ final class WaitGraph {
                 .toList();
         WaitGraph all = new WaitGraph(waits, true);
         Set<Node> stuck = all.graph
-                .filter((node, needed) -> !isOrder(node, needed) || !all.isOnSameCircle.test(node, needed))
+                .filter((node, needed) -> !isOrder(node, needed) || !all.isOnSameCycle.test(node, needed))
                 .stuck(WaitGraph::spareOf);
         return waiter -> stuck.contains(new Wait(waiter));
     }
@@ -159,17 +159,17 @@ final class WaitGraph {
     }
 
     /** @return the waits that others wait for through their sessions, in the order of their arrival */
-    List<Waiter> waitersOnCircles() {
+    List<Waiter> waitersOnCycles() {
         return graph.nodes().isEmpty()
                 ? List.of()
                 : waiters()
-                        .filter(waiter -> isOnCircleWith(waiter, waiter))
+                        .filter(waiter -> isOnCycleWith(waiter, waiter))
                         .sorted(ARRIVAL_ORDER)
                         .toList();
     }
 
-    private boolean isOnCircleWith(Waiter other, Waiter waiter) {
-        return isOnSameCircle.test(new Wait(other), new Waits(waiter.session, waiter.lock.channel()));
+    private boolean isOnCycleWith(Waiter other, Waiter waiter) {
+        return isOnSameCycle.test(new Wait(other), new Waits(waiter.session, waiter.lock.channel()));
     }
 
     /** Whether all locks have room for the wait, and the first waiter of each cannot begin before the session of the wait goes on. */
@@ -177,25 +177,25 @@ final class WaitGraph {
         return waiter.locks.stream()
                 .allMatch(lock -> waiter.isKeptFor(lock)
                         || (lock.hasRoom(waiter.terms.isShared())
-                                && isOnCircleWith(Objects.requireNonNull(lock.queue.firstOnline()), waiter)));
+                                && isOnCycleWith(Objects.requireNonNull(lock.queue.firstOnline()), waiter)));
     }
 
-    /** @return the waits in circles of owners that cannot open by themselves, each with the first such owner that it waits for */
+    /** @return the waits in cycles of owners that cannot open by themselves, each with the first such owner that it waits for */
     Map<Waiter, Owner> deadlocks() {
         if (graph.nodes().isEmpty()) {
             return Map.of();
         }
         Dependencies<Node> ownership = graph.filter((node, needed) -> !isOrder(node, needed));
-        BiPredicate<Node, Node> isOnOwnersCircle = ownership.circles();
-        Set<Node> stuck = ownership.filter(isOnOwnersCircle).stuck(WaitGraph::spareOf);
+        BiPredicate<Node, Node> isOnOwnersCycle = ownership.cycles();
+        Set<Node> stuck = ownership.filter(isOnOwnersCycle).stuck(WaitGraph::spareOf);
         BiPredicate<Node, Node> isStuckOn =
-                (node, needed) -> stuck.contains(needed) && isOnOwnersCircle.test(node, needed);
+                (node, needed) -> stuck.contains(needed) && isOnOwnersCycle.test(node, needed);
         Map<Room, Owner> firstOwners = new HashMap<>();
         Map<Waiter, Owner> deadlocks = new HashMap<>();
         waiters().forEach(waiter -> {
             Wait wait = new Wait(waiter);
             if (stuck.contains(wait)
-                    && (isComplete || starts.stream().anyMatch(start -> isOnOwnersCircle.test(start, wait)))) {
+                    && (isComplete || starts.stream().anyMatch(start -> isOnOwnersCycle.test(start, wait)))) {
                 Room room = (Room) needsOf(waiter).stream()
                         .filter(needed -> needed instanceof Room && isStuckOn.test(wait, needed))
                         .findFirst()

@@ -77,7 +77,7 @@ final class Waiter {
             waiter.origin =
                     new Snapshot.WaitOrigin(context.index, request.newLock().create(), request.revokes());
         }
-        context.settlement().findCirclesLater(session);
+        context.settlement().scheduleCycleCheck(session);
         if (request.waiting().timeoutMillis() > 0) {
             waiter.timeout = context.scheduleAfter(request.waiting().timeoutMillis(), waiter.timeoutAction());
         }
@@ -119,7 +119,7 @@ final class Waiter {
         isPromoted = context.hasExplicitGrants();
         lock.queue.putBefore(this, other -> true);
         reportPosition(lock, 1, context);
-        context.settlement().findCirclesLater(lock);
+        context.settlement().scheduleCycleCheck(lock);
         TakeOver.begin(this, takeOver, context);
     }
 

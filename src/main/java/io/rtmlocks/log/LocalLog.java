@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.time.ShardClock;
 
 /**
- * The log of a shard with a single replica in memory. It applies each command at once, and holds grants back while clients may trust those
+ * The log of a shard with a single replica in memory. It applies each command at once, and pauses grants while clients may trust those
  * of an earlier process.
  */
 public final class LocalLog implements ShardLog {
@@ -27,7 +27,7 @@ public final class LocalLog implements ShardLog {
     public void start() {
         long trustedMillis = earlierGrants.trustedMillis();
         if (trustedMillis > 0) {
-            stateMachine.holdGrants(trustedMillis);
+            stateMachine.pauseGrants(trustedMillis);
         }
         stateMachine.onLeader(TERM);
     }

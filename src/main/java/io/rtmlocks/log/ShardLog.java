@@ -198,7 +198,7 @@ public interface ShardLog {
         long forgottenReplies();
 
         /** Grants no lock for this time. Called before {@link #onLeader}, while clients may trust grants that this state does not know. */
-        default void holdGrants(long millis) {}
+        default void pauseGrants(long millis) {}
 
         /** The release whose code applies the commands. */
         default String release() {

@@ -84,7 +84,7 @@ final class ClusterTasks {
                 replicas::get,
                 bootstrap.encode());
         bootstrappedShards.stream().forEach(shard -> {
-            holdGrants(shard, bootstrap);
+            pauseGrants(shard, bootstrap);
             node.bus().setBootstrapId(shard, bootstrap.id());
         });
         hosting = hosting.transform(earlier -> keepState(bootstrap, bootstrappedShards))
@@ -115,11 +115,11 @@ final class ClusterTasks {
     }
 
     /** A client that is cut off trusts its lock for the ttl. The copy from which a shard goes on may not know the lock. */
-    private void holdGrants(int shard, ShardBootstrap bootstrap) {
-        node.bus().setHoldsGrants(shard, grantsHeldMillis(bootstrap) > 0);
+    private void pauseGrants(int shard, ShardBootstrap bootstrap) {
+        node.bus().setGrantsPaused(shard, grantPauseMillis(bootstrap) > 0);
     }
 
-    private long grantsHeldMillis(ShardBootstrap bootstrap) {
+    private long grantPauseMillis(ShardBootstrap bootstrap) {
         long waitSeconds = Math.max(
                 node.config().lockTable().ttlMaxSeconds(), node.config().data().waitAfterLossSeconds());
         long nowUtcMillis = NodeClocks.SYSTEM.utcMillis().getAsLong();
@@ -127,9 +127,9 @@ final class ClusterTasks {
     }
 
     /** For how long a shard still grants nothing. A cluster without disks waits for that time before it begins. */
-    long grantsHeldMillis() {
+    long grantPauseMillis() {
         return cluster.map().bootstraps().values().stream()
-                .mapToLong(this::grantsHeldMillis)
+                .mapToLong(this::grantPauseMillis)
                 .max()
                 .orElseGet(node.earlierGrants()::trustedMillis);
     }
@@ -143,7 +143,7 @@ final class ClusterTasks {
     private void updateShards() {
         Map<String, String> stateIds = cluster.stateIds();
         ClusterMap map = cluster.map();
-        map.bootstraps().forEach(this::holdGrants);
+        map.bootstraps().forEach(this::pauseGrants);
         node.shards().forEach(shard -> {
             shard.onMembershipChange(stateIds);
             shard.onPlan(

@@ -117,7 +117,7 @@ final class ServiceMonitor {
                 node.shards().stopped(),
                 node.gateways().lacksKeys(),
                 shards,
-                cluster == null ? node.earlierGrants().trustedMillis() : cluster.grantsHeldMillis(),
+                cluster == null ? node.earlierGrants().trustedMillis() : cluster.grantPauseMillis(),
                 cluster == null ? ServiceRules.Peers.NONE : cluster.peers());
     }
 

@@ -41,7 +41,7 @@ final class ServiceRules {
      * @param isLoading whether a table lacks something that its log has committed
      * @param stoppedShards those whose replica on this node has stopped
      * @param lacksKeys whether it cannot verify the login tokens of users
-     * @param grantsHeldMillis for how long a shard still grants nothing, because clients may trust locks that it has lost
+     * @param grantPauseMillis for how long a shard still grants nothing, because clients may trust locks that it has lost
      */
     record Observation(
             boolean isDiskStalled,
@@ -49,7 +49,7 @@ final class ServiceRules {
             Set<Integer> stoppedShards,
             boolean lacksKeys,
             ShardHealth shards,
-            long grantsHeldMillis,
+            long grantPauseMillis,
             Peers peers) {}
 
     /**
@@ -89,7 +89,7 @@ final class ServiceRules {
                 condition,
                 reason,
                 nowMillis - sinceMillis.computeIfAbsent(condition, any -> nowMillis),
-                condition == Condition.GRANTS_HELD ? node.grantsHeldMillis : 0)));
+                condition == Condition.GRANTS_PAUSED ? node.grantPauseMillis : 0)));
         ServiceState state = new ServiceState(problems);
         logMissingNodes(node.peers.missingNodes, nowMillis);
         logOutage(state, nowMillis);
@@ -133,10 +133,10 @@ final class ServiceRules {
     }
 
     private static void addLimitations(Observation node, Map<Condition, String> reasons) {
-        if (node.grantsHeldMillis > 0) {
+        if (node.grantPauseMillis > 0) {
             reasons.put(
-                    Condition.GRANTS_HELD,
-                    "granting no locks for another " + (node.grantsHeldMillis + 999) / 1_000
+                    Condition.GRANTS_PAUSED,
+                    "granting no locks for another " + (node.grantPauseMillis + 999) / 1_000
                             + " s, because clients may still trust locks that were lost in a restart");
         }
         if (node.shards.diskFull() > 0) {

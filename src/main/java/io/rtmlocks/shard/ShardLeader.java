@@ -188,17 +188,17 @@ final class ShardLeader {
             return new Effect.RequestForbidden(command.sessionId(), requestId);
         }
         String userId = gatewayStreams.userOf(gateway, command.sessionId());
-        return userId != null && table.turnsAway(command.sessionId(), userId)
+        return userId != null && table.refusesSession(command.sessionId(), userId)
                 ? new Effect.NotAccepted(command.sessionId(), requestId, false, true)
                 : queue.refusalOf(command);
     }
 
     /** Gives the log at most this many commands, and a limited number in one turn of the event loop. */
-    private void appendQueued(int countMax, BooleanSupplier mayGoOn) {
+    private void appendQueued(int countMax, BooleanSupplier mayContinue) {
         long nowMillis = clock.millis();
         isAppending = true;
         try {
-            for (int left = Math.min(countMax, COMMANDS_PER_TURN_MAX); left > 0 && mayGoOn.getAsBoolean(); left--) {
+            for (int left = Math.min(countMax, COMMANDS_PER_TURN_MAX); left > 0 && mayContinue.getAsBoolean(); left--) {
                 CommandQueue.Entry next = queue.poll();
                 if (next == null) {
                     break;

@@ -234,8 +234,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     }
 
     @Override
-    public void holdGrants(long millis) {
-        table().holdGrantsUntil(clock.millis() + millis);
+    public void pauseGrants(long millis) {
+        table().pauseGrantsUntil(clock.millis() + millis);
     }
 
     @Override

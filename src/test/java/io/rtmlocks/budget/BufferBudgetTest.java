@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.rtmlocks.budget.BufferBudget.Holder;
+import io.rtmlocks.budget.BufferBudget.Allocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,29 +18,29 @@ class BufferBudgetTest {
     private long nowMillis;
     private final BufferBudget budget = new BufferBudget(1_000, () -> nowMillis);
 
-    private Holder hold(String name, boolean isLoggedIn, int bytes) {
-        Holder holder = budget.newHolder(() -> evicted.add(name));
-        holder.setLoggedIn(isLoggedIn);
-        holder.hold(BufferBudget.FREE_BYTES + bytes);
-        return holder;
+    private Allocation hold(String name, boolean isLoggedIn, int bytes) {
+        Allocation allocation = budget.newAllocation(() -> evicted.add(name));
+        allocation.setLoggedIn(isLoggedIn);
+        allocation.hold(BufferBudget.FREE_BYTES + bytes);
+        return allocation;
     }
 
     @Test
     void tightBudget_stopsReadingFromThoseThatHoldSomething_untilThereIsRoom() {
-        Holder idle = hold("idle", false, 0);
-        Holder small = hold("small", true, 50);
-        Holder large = hold("large", true, 700);
-        assertThat(List.of(idle, small, large)).allMatch(Holder::mayRead);
+        Allocation idle = hold("idle", false, 0);
+        Allocation small = hold("small", true, 50);
+        Allocation large = hold("large", true, 700);
+        assertThat(List.of(idle, small, large)).allMatch(Allocation::mayRead);
         large.hold(BufferBudget.FREE_BYTES + 701);
-        assertThat(List.of(idle, small, large)).filteredOn(Holder::mayRead).containsExactly(idle);
+        assertThat(List.of(idle, small, large)).filteredOn(Allocation::mayRead).containsExactly(idle);
         large.hold(0);
-        assertThat(List.of(idle, small, large)).allMatch(Holder::mayRead);
+        assertThat(List.of(idle, small, large)).allMatch(Allocation::mayRead);
         assertThat(evicted).isEmpty();
     }
 
     @Test
     void budgetThatStaysTight_closesTheLargest() {
-        Holder small = hold("small", true, 300);
+        Allocation small = hold("small", true, 300);
         hold("large", true, 500);
         nowMillis += 499;
         small.hold(BufferBudget.FREE_BYTES + 300);
@@ -77,14 +77,14 @@ class BufferBudgetTest {
     @Test
     void randomUse_staysWithinTheBudget_andLeavesNothing() {
         Random random = new Random(1);
-        List<Holder> holders = new ArrayList<>();
+        List<Allocation> allocations = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
-            holders.add(hold("h" + i, random.nextBoolean(), random.nextInt(300)));
-            holders.get(random.nextInt(holders.size())).hold(BufferBudget.FREE_BYTES + random.nextInt(900) - 300);
+            allocations.add(hold("h" + i, random.nextBoolean(), random.nextInt(300)));
+            allocations.get(random.nextInt(allocations.size())).hold(BufferBudget.FREE_BYTES + random.nextInt(900) - 300);
             nowMillis += random.nextInt(200);
             assertThat(budget.usedBytes()).isBetween(0L, 1_000L);
         }
-        holders.forEach(Holder::close);
+        allocations.forEach(Allocation::close);
         assertThat(budget.usedBytes()).isZero();
         assertThat(evicted).isNotEmpty().doesNotHaveDuplicates();
     }

@@ -23,7 +23,7 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
     }
 
     @Override
-    public long heldBytes() {
+    public long bufferedBytes() {
         return 0;
     }
 
@@ -97,7 +97,7 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
         install(stranger);
         install(user).setLoggedIn(true);
         install(later);
-        BufferBudget.Holder evicted = budget.newHolder(() -> {});
+        BufferBudget.Allocation evicted = budget.newAllocation(() -> {});
         evicted.hold(2 << 20);
 
         readInOneTurn(stranger, 1);

@@ -29,7 +29,7 @@ class HeldGrantsTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 5})
     void takeOver_isGrantedFirstWhenGrantsBegin(long noticeSeconds) {
-        table.holdGrantsUntil(HELD_UNTIL_MILLIS);
+        table.pauseGrantsUntil(HELD_UNTIL_MILLIS);
         assertThat(acquire("waiter", true, null)).isEmpty();
 
         assertThat(acquire("chief", true, new Request.TakeOverTerms(noticeSeconds, "")))
@@ -40,7 +40,7 @@ class HeldGrantsTest {
 
     @Test
     void takeOverThatDoesNotWait_isRefused() {
-        table.holdGrantsUntil(HELD_UNTIL_MILLIS);
+        table.pauseGrantsUntil(HELD_UNTIL_MILLIS);
 
         assertThat(acquire("chief", false, new Request.TakeOverTerms(0, ""))).containsExactly("chief BUSY");
     }

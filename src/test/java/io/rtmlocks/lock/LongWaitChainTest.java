@@ -14,7 +14,7 @@ import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The search for a circle of waits visits each session once, however many waits lead to it. */
+/** The search for a cycle of waits visits each session once, however many waits lead to it. */
 class LongWaitChainTest {
 
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
@@ -24,7 +24,7 @@ class LongWaitChainTest {
 
     /** 2^40 paths lead from the first pair to the last. */
     @Test
-    void eachPairWaitsForTheNextPair_circleIsFoundWhenItCloses() {
+    void eachPairWaitsForTheNextPair_cycleIsFoundWhenItCloses() {
         apply(new Command.VersionRaised(FormatVersion.CURRENT));
         for (int session = 0; session < 2 * PAIRS; session++) {
             apply(new Command.SessionOnline("s" + session, 1, "u" + session, "g"));
@@ -41,7 +41,7 @@ class LongWaitChainTest {
 
     /** A search that calls itself for each step would overflow the stack. */
     @Test
-    void chainOfManySessions_circleIsFoundWhenItCloses() {
+    void chainOfManySessions_cycleIsFoundWhenItCloses() {
         int sessions = TableLimits.STANDARD.locksPerChannelMax();
         apply(new Command.VersionRaised(FormatVersion.CURRENT));
         for (int session = 0; session < sessions; session++) {

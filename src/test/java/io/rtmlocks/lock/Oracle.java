@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * A simple model of protocol.md: a few flat lists, searched from start to end.
  *
  * <p>It computes the effects that a {@link LockTable} must have, without the sentences in refusals. {@link
- * OracleStorage} models the storage, {@link OracleCircles} the waits that cross.
+ * OracleStorage} models the storage, {@link OracleCycles} the waits that cross.
  */
 final class Oracle implements Command.Visitor {
 
@@ -393,7 +393,7 @@ final class Oracle implements Command.Visitor {
             while (!locksToGrant.isEmpty()) {
                 grantToWaiters(locksToGrant.remove(0));
             }
-        } while (passInCircles());
+        } while (passInCycles());
         if (waiters.stream().anyMatch(this::canBegin)) {
             throw new IllegalStateException("a waiter could have its locks: " + waiters);
         }
@@ -2416,7 +2416,7 @@ final class Oracle implements Command.Visitor {
     }
 
     private List<LockView> lockViews(ChannelKey channel, boolean withQueue) {
-        Set<ModelWaiter> stuck = withQueue ? circles().stuck() : null;
+        Set<ModelWaiter> stuck = withQueue ? cycles().stuck() : null;
         return locksIn(channel).stream().map(lock -> lockView(lock, stuck)).toList();
     }
 
@@ -2471,9 +2471,9 @@ final class Oracle implements Command.Visitor {
         return Math.max(ttlMillis, isKept ? keptMillis(holder) : 0);
     }
 
-    /** The waits as they are now, for the model of circles. */
-    private OracleCircles<ModelWaiter> circles() {
-        return new OracleCircles<>(
+    /** The waits as they are now, for the model of cycles. */
+    private OracleCycles<ModelWaiter> cycles() {
+        return new OracleCycles<>(
                 List.copyOf(waiters),
                 waiter -> waiter.locks.stream()
                         .filter(lock -> keptFor(lock, waiter.session, waiter.isShared()) == null)
@@ -2481,10 +2481,10 @@ final class Oracle implements Command.Visitor {
                         .toList());
     }
 
-    private OracleCircles.Obstacle<ModelWaiter> obstacle(ModelWaiter waiter, ModelLock lock) {
-        List<OracleCircles.Blocker<ModelWaiter>> blockers = holdersOf(lock).stream()
+    private OracleCycles.Obstacle<ModelWaiter> obstacle(ModelWaiter waiter, ModelLock lock) {
+        List<OracleCycles.Blocker<ModelWaiter>> blockers = holdersOf(lock).stream()
                 .filter(holder -> !hasRoom(lock, waiter.isShared()) && holder.session.online && !holder.isLeft)
-                .map(holder -> new OracleCircles.Blocker<>(
+                .map(holder -> new OracleCycles.Blocker<>(
                         holder.session.userId,
                         waitersOf(holder.session).stream()
                                 .filter(each -> each.isIn(lock.channel))
@@ -2492,7 +2492,7 @@ final class Oracle implements Command.Visitor {
                 .toList();
         boolean isSeat = waiter.isShared() && owner(lock) != null && owner(lock).isShared;
         ModelWaiter first = waiter.session.online ? firstOnline(lock) : null;
-        return new OracleCircles.Obstacle<>(
+        return new OracleCycles.Obstacle<>(
                 lock.name, blockers, isSeat ? Math.max(1, lock.maxHolders) : 1, first == waiter ? null : first);
     }
 
@@ -2504,15 +2504,15 @@ final class Oracle implements Command.Visitor {
     }
 
     /** In the order of their arrival, the waits with room pass those that wait for their sessions. Returns whether any did. */
-    private boolean passInCircles() {
-        OracleCircles<ModelWaiter> circles = circles();
+    private boolean passInCycles() {
+        OracleCycles<ModelWaiter> cycles = cycles();
         boolean hasPassed = false;
         for (ModelWaiter waiter : List.copyOf(waiters)) {
-            boolean mayPass = circles.isOnCircleThroughSessionOf(waiter, waiter)
+            boolean mayPass = cycles.isOnCycleThroughSessionOf(waiter, waiter)
                     && waiter.locks.stream()
                             .allMatch(lock -> keptFor(lock, waiter.session, waiter.isShared()) != null
                                     || (hasRoom(lock, waiter.isShared())
-                                            && circles.isOnCircleThroughSessionOf(firstOnline(lock), waiter)));
+                                            && cycles.isOnCycleThroughSessionOf(firstOnline(lock), waiter)));
             if (mayPass) {
                 grantTo(waiter, null);
                 hasPassed = true;
@@ -2521,10 +2521,10 @@ final class Oracle implements Command.Visitor {
         return hasPassed;
     }
 
-    /** Each session in a circle hears of each of its waits there once. */
+    /** Each session in a cycle hears of each of its waits there once. */
     private void tellOfDeadlocks() {
         toldDeadlocks.removeIf(told -> findWaiter(told.session, told.requestId) == null);
-        Map<ModelWaiter, OracleCircles.Deadlock> deadlocks = circles().deadlocks();
+        Map<ModelWaiter, OracleCycles.Deadlock> deadlocks = cycles().deadlocks();
         deadlocks.keySet().stream()
                 .filter(waiter -> !toldDeadlocks.contains(new WaiterKey(waiter.session, waiter.requestId)))
                 .sorted(Comparator.comparing((ModelWaiter waiter) -> waiter.session.id)
@@ -2532,7 +2532,7 @@ final class Oracle implements Command.Visitor {
                 .forEach(waiter -> tellOfDeadlock(waiter, deadlocks.get(waiter)));
     }
 
-    private void tellOfDeadlock(ModelWaiter waiter, OracleCircles.Deadlock deadlock) {
+    private void tellOfDeadlock(ModelWaiter waiter, OracleCycles.Deadlock deadlock) {
         toldDeadlocks.add(new WaiterKey(waiter.session, waiter.requestId));
         effects.add(new Effect.Deadlocked(
                 waiter.session.gateway,

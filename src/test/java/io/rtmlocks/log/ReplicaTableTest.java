@@ -420,7 +420,7 @@ class ReplicaTableTest {
 
     @Test
     void holdOnGrants_survivesARebuild() {
-        replica.table.table().holdGrantsUntil(nowMillis + 5_000);
+        replica.table.table().pauseGrantsUntil(nowMillis + 5_000);
         start(FormatVersion.CURRENT);
         send("bob", Requests.acquire(CHANNEL, "l", true, 0));
         failReleasesOf("alice");

@@ -43,8 +43,8 @@ class ServiceRulesTest {
         return new Observation(false, false, Set.of(), false, GOOD, 0, peers);
     }
 
-    private static Observation alone(boolean isDiskStalled, ShardHealth shards, long grantsHeldMillis) {
-        return new Observation(isDiskStalled, false, Set.of(), false, shards, grantsHeldMillis, Peers.NONE);
+    private static Observation alone(boolean isDiskStalled, ShardHealth shards, long grantPauseMillis) {
+        return new Observation(isDiskStalled, false, Set.of(), false, shards, grantPauseMillis, Peers.NONE);
     }
 
     @BeforeEach
@@ -94,7 +94,7 @@ class ServiceRulesTest {
         assertThat(evaluateFor(alone(false, FULL, 5_000), 750).problems())
                 .extracting(problem -> List.of(problem.condition(), problem.forMillis(), problem.remainingMillis()))
                 .containsExactly(
-                        List.of(Condition.GRANTS_HELD, 500L, 5_000L), List.of(Condition.STATE_FULL, 1_500L, 0L));
+                        List.of(Condition.GRANTS_PAUSED, 500L, 5_000L), List.of(Condition.STATE_FULL, 1_500L, 0L));
 
         evaluateFor(HEALTHY, INTERVAL_MILLIS);
         assertThat(evaluateFor(alone(false, FULL, 0), INTERVAL_MILLIS).problems())

@@ -233,8 +233,8 @@ class QuotaKeeperTest {
         }
 
         assertThat(bytesOf("alice")).isBetween(SHARE * 8 / 10, SHARE * 21 / 20);
-        assertThat(shard.filler.table.turnsAway("s5999", "alice")).isTrue();
-        assertThat(shard.filler.table.turnsAway("s0", "alice")).isFalse();
+        assertThat(shard.filler.table.refusesSession("s5999", "alice")).isTrue();
+        assertThat(shard.filler.table.refusesSession("s0", "alice")).isFalse();
         assertThat(shard.send("bob", setLock("room", "l"))).isNull();
     }
 

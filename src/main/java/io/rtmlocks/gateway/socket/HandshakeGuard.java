@@ -159,11 +159,11 @@ final class HandshakeGuard {
      *
      * @param evict ends it, on the gateway's context
      */
-    BufferBudget.Holder onOpenedOverHttp(String address, Runnable evict) {
+    BufferBudget.Allocation onOpenedOverHttp(String address, Runnable evict) {
         connectionLimits.addClient(address, timers.monotonicMillis());
         return nodeLimits
                 .buffers()
-                .newHolder(() -> afterCurrentTurn.execute(() -> {
+                .newAllocation(() -> afterCurrentTurn.execute(() -> {
                     meters.limitExceeded(Limit.BUFFER_BYTES, address);
                     evict.run();
                 }));

@@ -247,8 +247,8 @@ public final class HttpConnections {
             return;
         }
         String id = gateways.newConnectionId();
-        BufferBudget.Holder holder = handshakeGuard.onOpenedOverHttp(address, () -> abort(id));
-        HttpTransport transport = new HttpTransport(id, address, timers, afterCurrentTurn, holder, () -> {
+        BufferBudget.Allocation allocation = handshakeGuard.onOpenedOverHttp(address, () -> abort(id));
+        HttpTransport transport = new HttpTransport(id, address, timers, afterCurrentTurn, allocation, () -> {
             transports.remove(id);
             handshakeGuard.onClosedOverHttp(address);
         });

@@ -41,7 +41,7 @@ final class HttpTransport implements FrameTransport {
     private final String remoteAddress;
     private final TimerWheel timers;
     private final Executor afterCurrentTurn;
-    private final BufferBudget.Holder holder;
+    private final BufferBudget.Allocation allocation;
     private final Runnable onEnd;
 
     /** The frames for the client until it confirms them: each response goes on behind the last frame that the client has. */
@@ -57,8 +57,8 @@ final class HttpTransport implements FrameTransport {
     private int unconfirmedBytes;
 
     // What the buffer budget counts. Frames that other clients get as well count with their share.
-    private long heldOutputBytes;
-    private long heldInputBytes;
+    private long bufferedOutputBytes;
+    private long bufferedInputBytes;
     private long requestBytes;
 
     private boolean isLoggedIn;
@@ -85,13 +85,13 @@ final class HttpTransport implements FrameTransport {
             String remoteAddress,
             TimerWheel timers,
             Executor afterCurrentTurn,
-            BufferBudget.Holder holder,
+            BufferBudget.Allocation allocation,
             Runnable onEnd) {
         this.id = id;
         this.remoteAddress = remoteAddress;
         this.timers = timers;
         this.afterCurrentTurn = afterCurrentTurn;
-        this.holder = holder;
+        this.allocation = allocation;
         this.onEnd = onEnd;
     }
 
@@ -145,7 +145,7 @@ final class HttpTransport implements FrameTransport {
     }
 
     private void input(int bytes, Runnable step) {
-        heldInputBytes += STEP_OVERHEAD_BYTES + 2L * bytes;
+        bufferedInputBytes += STEP_OVERHEAD_BYTES + 2L * bytes;
         waitingInput.add(step);
         readOn();
     }
@@ -154,18 +154,18 @@ final class HttpTransport implements FrameTransport {
         while (!isPaused && !waitingInput.isEmpty()) {
             waitingInput.remove().run();
         }
-        heldInputBytes = waitingInput.isEmpty() ? 0 : heldInputBytes;
+        bufferedInputBytes = waitingInput.isEmpty() ? 0 : bufferedInputBytes;
         count();
     }
 
     private void count() {
-        holder.hold(heldOutputBytes + heldInputBytes + requestBytes);
+        allocation.hold(bufferedOutputBytes + bufferedInputBytes + requestBytes);
     }
 
     @Override
     public void onLoggedIn() {
         isLoggedIn = true;
-        holder.setLoggedIn(true);
+        allocation.setLoggedIn(true);
     }
 
     boolean isLoggedIn() {
@@ -202,7 +202,7 @@ final class HttpTransport implements FrameTransport {
         List<String> confirmed = unconfirmedFrames.subList(0, (int) (received - confirmedFrames));
         confirmed.forEach(frame -> unconfirmedBytes -= frame.length() + 1);
         confirmed.clear();
-        heldOutputBytes = Math.min(heldOutputBytes, unconfirmedBytes);
+        bufferedOutputBytes = Math.min(bufferedOutputBytes, unconfirmedBytes);
         count();
         confirmedFrames = received;
         responseFrames = 0;
@@ -290,10 +290,10 @@ final class HttpTransport implements FrameTransport {
         queue(frame.texts(), frame.nextShare());
     }
 
-    private void queue(List<String> texts, int heldBytes) {
+    private void queue(List<String> texts, int bufferedBytes) {
         unconfirmedFrames.addAll(texts);
         texts.forEach(text -> unconfirmedBytes += text.length() + 1);
-        heldOutputBytes += heldBytes;
+        bufferedOutputBytes += bufferedBytes;
         count();
         flushLater();
     }
@@ -343,7 +343,7 @@ final class HttpTransport implements FrameTransport {
             isOver = true;
             endResponse();
             resumeReading();
-            holder.close();
+            allocation.close();
             onEnd.run();
         }
     }

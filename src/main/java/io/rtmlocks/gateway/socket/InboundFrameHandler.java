@@ -74,7 +74,7 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter implements 
 
     /** The buffer that collects a message grows by doubling. */
     @Override
-    public long heldBytes() {
+    public long bufferedBytes() {
         return 2 * partialBytes + bytesInVertx;
     }
 

@@ -190,7 +190,7 @@ public final class ShardStream {
 
     /** Sends the commands since the last flush as one message. */
     void flush() {
-        boolean mayRefuse = leader != null && (version < FormatVersion.CURRENT || bus.holdsGrants(shard));
+        boolean mayRefuse = leader != null && (version < FormatVersion.CURRENT || bus.areGrantsPaused(shard));
         List<Command.ClientRequest> refused = mayRefuse ? removeRefused() : List.of();
         if (leader != null && !(commands.isEmpty() && rights.isEmpty())) {
             for (PendingRequest request : pendingRequests) {
@@ -212,13 +212,13 @@ public final class ShardStream {
 
     /**
      * Removes the requests that the shard does not know yet, and those for locks while it grants none. It has not applied an earlier copy
-     * of them: a shard never knows less than before, and what it has granted before it holds grants is gone.
+     * of them: a shard never knows less than before, and what it has granted before it pauses grants is gone.
      */
     private List<Command.ClientRequest> removeRefused() {
         List<Command.ClientRequest> refused = new ArrayList<>();
         commands.removeIf(command -> {
             boolean isRefused = command instanceof Command.ClientRequest request
-                    && (!CommandBatch.isKnown(command, version) || holdsGrants(request.request()));
+                    && (!CommandBatch.isKnown(command, version) || isPausedAcquire(request.request()));
             if (isRefused) {
                 refused.add((Command.ClientRequest) command);
             }
@@ -228,8 +228,8 @@ public final class ShardStream {
     }
 
     /** Whether the request is for a lock, and the shard grants none yet. */
-    public boolean holdsGrants(Request request) {
-        return request instanceof Request.AcquireLock && bus.holdsGrants(shard);
+    public boolean isPausedAcquire(Request request) {
+        return request instanceof Request.AcquireLock && bus.areGrantsPaused(shard);
     }
 
     private void send(String receiver, List<CommandBatch.GrantedRights> batchRights, List<Command> batchCommands) {

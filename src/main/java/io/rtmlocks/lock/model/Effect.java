@@ -316,7 +316,7 @@ public sealed interface Effect {
     }
 
     /**
-     * A session waits for a lock whose owner waits in a circle for what this session owns: the wait cannot end by itself.
+     * A session waits for a lock whose owner waits in a cycle for what this session owns: the wait cannot end by itself.
      *
      * @param requestId of the request that waits
      * @param owner the user who owns the lock

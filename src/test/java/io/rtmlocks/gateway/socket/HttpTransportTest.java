@@ -64,7 +64,7 @@ class HttpTransportTest implements FrameTransport.Receiver {
                 "here",
                 wheel,
                 laterTurns::add,
-                new BufferBudget(1 << 30, () -> 0).newHolder(() -> {}),
+                new BufferBudget(1 << 30, () -> 0).newAllocation(() -> {}),
                 () -> events.add("forgotten"));
         transport.open(this, QUEUED_BYTES_MAX);
     }

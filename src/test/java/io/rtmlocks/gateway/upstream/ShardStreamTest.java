@@ -201,14 +201,14 @@ class ShardStreamTest {
         Command release = new Command.ClientRequest(CALLER, Requests.release(CHANNEL, "l"));
         bus.setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
-        bus.setHoldsGrants(SHARD, true);
+        bus.setGrantsPaused(SHARD, true);
 
         stream.add(acquire, null);
         stream.add(release, null);
         stream.flush();
         assertThat(refused).containsExactly(acquire);
 
-        bus.setHoldsGrants(SHARD, false);
+        bus.setGrantsPaused(SHARD, false);
         stream.add(acquire, null);
         stream.flush();
         assertThat(refused).hasSize(1);

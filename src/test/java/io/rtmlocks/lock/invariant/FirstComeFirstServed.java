@@ -43,7 +43,7 @@ final class FirstComeFirstServed implements Invariant {
         if (waiters.isEmpty() || waiters.get(0).equals(winner)) {
             return;
         }
-        // Several waits may pass in one step, by the circles as they were before the first did.
+        // Several waits may pass in one step, by the cycles as they were before the first did.
         observed.queues()
                 .forEach((each, queue) -> queue.forEach(waiter -> awaitedSessions
                         .computeIfAbsent(waiter, any -> new HashSet<>())

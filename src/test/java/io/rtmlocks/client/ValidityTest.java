@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client trusts a lock only while nobody else can have it. Its time is 98 % of the ttl. */
-class LeaseTest {
+class ValidityTest {
     private final ScriptedNode node = new ScriptedNode();
     private final LocksClient client = node.loggedIn();
     private final List<String> lost = new ArrayList<>();

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the {@link Oracle} for crossed locks. It looks at all waits of the table, and follows each path anew. */
-final class OracleCircles<W> {
+final class OracleCycles<W> {
 
     /** An online owner that leaves a wait no room, with its own waits in the channel. */
     record Blocker<W>(String userId, List<W> waits) {}
@@ -43,7 +43,7 @@ final class OracleCircles<W> {
 
     private final Map<W, List<Obstacle<W>>> obstacles = new HashMap<>();
 
-    OracleCircles(List<W> waits, Function<W, List<Obstacle<W>>> obstaclesOf) {
+    OracleCycles(List<W> waits, Function<W, List<Obstacle<W>>> obstaclesOf) {
         waits.forEach(wait -> obstacles.put(wait, obstaclesOf.apply(wait)));
     }
 
@@ -68,7 +68,7 @@ final class OracleCircles<W> {
     }
 
     /** Whether the other wait needs a lock of the session of this one, directly or not, and the session waits for the other one. */
-    boolean isOnCircleThroughSessionOf(W other, W wait) {
+    boolean isOnCycleThroughSessionOf(W other, W wait) {
         return reachedFrom(other, true).stream()
                 .flatMap(each -> obstacles.get(each).stream())
                 .flatMap(each -> each.blockers.stream())
@@ -78,7 +78,7 @@ final class OracleCircles<W> {
                         .anyMatch(own -> reachedFrom(own, true).contains(other)));
     }
 
-    /** @return the waits that owners of their own circle keep out */
+    /** @return the waits that owners of their own cycle keep out */
     Map<W, Deadlock> deadlocks() {
         Set<W> stuck = new HashSet<>(obstacles.keySet());
         while (stuck.removeIf(wait -> deadlockOf(wait, stuck) == null)) {}

@@ -9,12 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The time for which a lock surely belongs to this client: its ttl, from the moment when the client sent something that the service has
- * proved to have received (protocol/heartbeats.md), but not beyond the {@link LatestEnd} of the grant. The end of a lease is final.
- * Thread-safe.
+ * proved to have received (protocol.md §2), but not beyond the {@link LatestEnd} of the grant. The end of a validity is final. Thread-safe.
  */
-final class Lease {
+final class Validity {
     /**
-     * How a lease ended.
+     * How a validity ended.
      *
      * @param cause see {@link Grant#onLost}
      * @param revocation null unless the lock was revoked
@@ -46,14 +45,14 @@ final class Lease {
     /** The session was resumed and the shard has not confirmed the lock since, so heartbeats prove nothing. */
     private boolean isDoubted;
 
-    /** When this client ended the lease at its latest end. */
+    /** When this client ended the validity at its latest end. */
     private long expiredMillis = LatestEnd.NONE;
 
     /**
      * @param grant the reply of the service for this lock
      * @param requestedMillis when the request for the lock was first sent
      */
-    Lease(EventLoop loop, Frame grant, long requestedMillis, LatestEnd latestEnd) {
+    Validity(EventLoop loop, Frame grant, long requestedMillis, LatestEnd latestEnd) {
         this.loop = loop;
         this.latestEnd = latestEnd;
         this.ttlSeconds = grant.number("ttl");
@@ -141,7 +140,7 @@ final class Lease {
         return end.isDone() ? 0 : Math.max(0, endMillis - loop.nowMillis());
     }
 
-    /** Ends the lease if its time is over, so that a program that was suspended finds out before any timer has run. */
+    /** Ends the validity if its time is over, so that a program that was suspended finds out before any timer has run. */
     void endIfOver() {
         if (!end.isDone() && leftMillis() == 0) {
             end(expire());
@@ -156,7 +155,7 @@ final class Lease {
         return latestEnd.loss();
     }
 
-    /** Whether the lease reached its latest end at least so long ago. */
+    /** Whether the validity reached its latest end at least so long ago. */
     synchronized boolean hasExpiredFor(long millis) {
         return expiredMillis <= loop.nowMillis() - millis;
     }
@@ -170,7 +169,7 @@ final class Lease {
         return Optional.ofNullable(end.getNow(Loss.RELEASED).revocation());
     }
 
-    /** Calls the listener with the cause when the lease ends, at once if it has ended; never after a release. */
+    /** Calls the listener with the cause when the validity ends, at once if it has ended; never after a release. */
     void onLost(Consumer<String> listener) {
         var unused = end.thenAccept(loss -> {
             if (!loss.equals(Loss.RELEASED)) {
