@@ -84,6 +84,10 @@ final class ProcessCluster implements AutoCloseable {
         captureReadyLine(node);
     }
 
+    int webPort(int node) {
+        return addresses.get(node).webPort();
+    }
+
     int managementPort(int node) {
         return addresses.get(node).managementPort();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.api.ApiClient;
 import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -68,7 +69,7 @@ class RollingUpgradeIT {
                 cluster.awaitReady(node);
 
                 alice = resume(cluster, node, alice, tokens);
-                checkNewRequest(alice, node == cluster.size() - 1);
+                checkNewRequest(new ApiClient(cluster.webPort(node), null), node == cluster.size() - 1);
                 for (int other = 0; other < cluster.size(); other++) {
                     useEveryOperation(cluster.login(other, "u" + other), "after" + node + "at" + other);
                 }
@@ -93,11 +94,11 @@ class RollingUpgradeIT {
         return client;
     }
 
-    /** Only the current format can move a list of locks. The shards use it within a second after the upgrade. */
-    private static void checkNewRequest(TestClient client, boolean allNodesHaveIt) {
+    /** Only the current format can keep the locks of a lease. The shards use it within a second after the upgrade. */
+    private static void checkNewRequest(ApiClient backend, boolean allNodesHaveIt) {
         Awaitility.await().untilAsserted(() -> {
-            JsonObject reply = client.call("acquireLock", "channel", "new", "lockNames", List.of("a", "b"), "takeOver", JsonObject.of("own", true));
-            assertThat(reply.getInteger("errorCode")).as(reply.encode()).isEqualTo(allNodesHaveIt ? -14008 : -14009);
+            ApiClient.Answer answer = backend.send("DELETE", "channels/c/leases/a.1?keepSeconds=60", null);
+            assertThat(answer.body()).contains(allNodesHaveIt ? "the lease has ended" : "UPGRADING");
         });
     }
 

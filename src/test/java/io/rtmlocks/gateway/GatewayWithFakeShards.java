@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
@@ -70,6 +71,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     private final HttpClient http = HttpLink.newHttpClient(vertx);
     private final NodeBus bus;
     private final Queue<Command> receivedCommands = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, Command.FindSessions> searches = new ConcurrentHashMap<>();
     private final Promise<SessionTakeover.Confirmed> confirmation = Promise.promise();
     private final AtomicLong skippedNanos = new AtomicLong();
     private final GatewayVerticle gateway;
@@ -144,8 +146,23 @@ public final class GatewayWithFakeShards implements AutoCloseable {
         skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
+    /** The first message of each shard says that it knows the sessions that the gateway is searching for. */
+    void answerSearches() {
+        Awaitility.await().until(() -> searches.size() == SHARDS);
+        searches.forEach((shard, search) -> {
+            Effect found = new Effect.SessionsFound(search.search(), search.sessionIds());
+            bus.send(bus.address(), new EffectBatch(shard, 1, 0, List.of(found), EffectBatch.UNKNOWN_COMMIT_TIME));
+        });
+        awaitProcessed();
+    }
+
     private void receive(byte[] message) {
         for (Object each : NodeMessages.decode(message)) {
+            if (each instanceof CommandBatch batch) {
+                batch.commands().stream()
+                        .filter(Command.FindSessions.class::isInstance)
+                        .forEach(search -> searches.put(batch.shard(), (Command.FindSessions) search));
+            }
             if (each instanceof CommandBatch batch && batch.shard() == SHARD) {
                 receivedCommands.addAll(batch.commands());
             } else if (each instanceof SessionTakeover.Confirmed confirmed) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.api.ApiClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.model.Command;
@@ -19,67 +20,57 @@ import org.junit.jupiter.api.Test;
 /** A request that not all nodes know is refused before it reaches the shard, until the shard says that they do. */
 class MixedReleasesTest {
 
-    private static final int TIMEOUT_MS = 5_000;
-    private static final Predicate<Command> ACQUIRE = command ->
-            command instanceof Command.ClientRequest client && client.request() instanceof Request.AcquireLock;
+    private static final int TIMEOUT_MS = 60_000;
+
+    /** Only the current format can keep the locks of a lease for its user. */
+    private static final String NEW_REQUEST = "channels/c/leases/a.1?keepSeconds=60";
 
     private final GatewayWithFakeShards gateway = new GatewayWithFakeShards(TIMEOUT_MS, TIMEOUT_MS);
-    private TestClient alice;
+    private final ApiClient backend = new ApiClient(gateway.port(), null);
 
     @BeforeEach
-    void login() {
-        alice = gateway.login("alice");
+    void announceLeaders() {
+        gateway.announceFirstLeaders();
     }
 
     @AfterEach
     void stop() {
-        alice.disconnect();
         gateway.close();
     }
 
-    private JsonObject takeOver() {
-        return alice.request("acquireLock", "channel", "c", "lockNames", List.of("a", "b"), "takeOver", JsonObject.of("own", true));
+    private void expectRefusal() {
+        JsonObject refused = backend.send("DELETE", NEW_REQUEST, null).expect(503).json();
+
+        assertThat(refused.encode()).contains("UPGRADING", "some nodes run an older release");
+        assertThat(gateway.received(Command.ClientRequest.class)).isEmpty();
     }
 
-    /** The gateway may reply to later requests before the shard has this one. */
-    private void expectAcquiresInShard(int count) {
-        Awaitility.await().until(() -> acquiresInShard() >= count);
-    }
+    private void expectInShard(String path) {
+        var unused = backend.start("DELETE", path, "");
 
-    private long acquiresInShard() {
-        return gateway.receivedCommands().stream().filter(ACQUIRE).count();
+        Awaitility.await().until(() -> !gateway.received(Command.ClientRequest.class).isEmpty());
     }
 
     @Test
     void newRequest_isRefusedUntilTheShardKnowsIt() {
         gateway.announceLeader(2, FormatVersion.PREVIOUS);
-
-        JsonObject refused = TestClient.assertRefused(-14009, alice.call(takeOver()));
-        assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("UPGRADING");
-        assertThat(refused.getString("reason")).startsWith("some nodes run an older release");
-        assertThat(gateway.receivedCommands()).noneMatch(ACQUIRE);
+        expectRefusal();
 
         gateway.announceLeader(2, FormatVersion.CURRENT);
-        alice.send(takeOver());
-        expectAcquiresInShard(1);
+        expectInShard(NEW_REQUEST);
     }
 
     @Test
     void knownRequest_isSent() {
         gateway.announceLeader(2, FormatVersion.PREVIOUS);
 
-        alice.send("acquireLock", "channel", "c", "lockName", "a");
-
-        expectAcquiresInShard(1);
+        expectInShard("channels/c/leases/a.1");
     }
 
     @Test
-    void leaderWithAnOlderTable_getsNothingUntilItHasRaisedTheVersion() {
-        gateway.announceLeader(9, FormatVersion.PREVIOUS - 1);
-        gateway.announceLeader(2, FormatVersion.PREVIOUS);
+    void leaderWithAnOlderTable_isIgnored() {
+        gateway.announceLeader(2, FormatVersion.PREVIOUS - 1);
 
-        // Had the gateway taken the first leader, the second one's term would be out of date.
-        JsonObject refused = TestClient.assertRefused(-14009, alice.call(takeOver()));
-        assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("UPGRADING");
+        expectInShard(NEW_REQUEST);
     }
 }

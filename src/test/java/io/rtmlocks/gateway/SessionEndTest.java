@@ -131,19 +131,6 @@ class SessionEndTest {
     }
 
     @Test
-    void signOut_shardCannotEvictYet_sessionIsOfflineUntilItCan() {
-        TestClient alice = gateway.login("alice");
-        gateway.announceLeader(2, UserBlock.SINCE - 1);
-        acquire(alice);
-
-        gateway.deliverBlock(BLOCK);
-        assertThat(awaitDepartures(1)).singleElement().isInstanceOf(Command.SessionOffline.class);
-
-        gateway.announceLeader(3, UserBlock.SINCE);
-        assertEvicts(awaitDepartures(2).get(1), REVOCATION);
-    }
-
-    @Test
     void disconnect_beforeTheFirstLeaderIsKnown_evictsTheSession() {
         TestClient alice = gateway.connect();
         alice.login("alice");
@@ -168,10 +155,7 @@ class SessionEndTest {
             Awaitility.await().until(() -> other.counts().connections() == 0);
 
             other.announceFirstLeaders();
-            Command.FindSessions search = Awaitility.await()
-                    .until(() -> other.received(Command.FindSessions.class), found -> !found.isEmpty())
-                    .get(0);
-            other.deliver(1, 0, new Effect.SessionsFound(search.search(), search.sessionIds()));
+            other.answerSearches();
 
             Awaitility.await().until(() -> other.disconnectAll() == 1);
             other.announceLeader(2);

@@ -3,7 +3,7 @@ package io.rtmlocks.raft;
 
 import io.rtmlocks.shard.HostedShards;
 
-/** Makes a replica give up its state and begin anew, as if its group had removed it. */
+/** Makes a replica fail, and then begin anew without its state, as if its group had removed it. */
 public final class ReplicaRestart {
 
     private ReplicaRestart() {}
@@ -11,7 +11,9 @@ public final class ReplicaRestart {
     public static void of(HostedShards shards, int shard) {
         shards.forEach(each -> {
             if (each.shard() == shard) {
-                ((ReplicatedLog.Host) each.log()).onRemoved();
+                ReplicatedLog.Host replica = (ReplicatedLog.Host) each.log();
+                replica.onFailed(new IllegalStateException("the test has stopped this replica"));
+                replica.onRemoved();
             }
         });
     }
