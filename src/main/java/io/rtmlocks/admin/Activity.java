@@ -25,10 +25,10 @@ final class Activity {
 
     /** The first call in an interval ends the one before; further calls do nothing. */
     synchronized void add(long utcMillis, Totals totals) {
-        long endMillis = lastIntervalEnd(utcMillis);
-        if (endMillis == lastEndMillis) {
+        if (!isDue(utcMillis)) {
             return;
         }
+        long endMillis = lastIntervalEnd(utcMillis);
         if (last != null) {
             samples.removeIf(sample -> sample.getLong("at") >= endMillis);
             samples.add(JsonObject.of(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.admin;
 
+import io.rtmlocks.text.Sha256;
 import io.rtmlocks.config.Config.ManagementSettings;
 import io.rtmlocks.config.HostAddress;
 import io.vertx.core.http.HttpServerRequest;
@@ -97,10 +98,6 @@ final class AdminAccess {
 
     /** Digests have the same length, so comparing them takes the same time for every token. */
     private static byte[] digest(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return Sha256.of(text);
     }
 }

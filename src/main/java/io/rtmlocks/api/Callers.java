@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
+import io.rtmlocks.text.Sha256;
 import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.wire.CallFields;
@@ -22,7 +23,6 @@ final class Callers {
     private static final int FIRST_ATTEMPT_BITS = 48;
 
     private final Random random;
-    private final MessageDigest sha256;
 
     /** Starts at random, so that the attempts of different gateways differ. */
     private long lastAttempt;
@@ -31,11 +31,6 @@ final class Callers {
     Callers(Random random) {
         this.random = random;
         this.lastAttempt = random.nextLong() >>> (Long.SIZE - FIRST_ATTEMPT_BITS);
-        try {
-            this.sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     CallId withoutKey() {
@@ -54,7 +49,7 @@ final class Callers {
     }
 
     private byte[] hash(String text) {
-        return sha256.digest(text.getBytes(StandardCharsets.UTF_8));
+        return Sha256.of(text);
     }
 
     private static String encode(byte[] id) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
+import io.rtmlocks.text.Sha256;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.LockView;
 import io.vertx.core.json.JsonArray;
@@ -154,8 +155,7 @@ public final class TicketSigner {
                 String x = coordinate(point.getAffineX());
                 String y = coordinate(point.getAffineY());
                 String required = "{\"crv\":\"P-256\",\"kty\":\"EC\",\"x\":\"" + x + "\",\"y\":\"" + y + "\"}";
-                String id = TokenBuilder.base64(
-                        MessageDigest.getInstance("SHA-256").digest(required.getBytes(StandardCharsets.US_ASCII)));
+                String id = TokenBuilder.base64(Sha256.of(required));
                 JsonObject publicKey = new JsonObject(required)
                         .put("kid", id)
                         .put("alg", TokenAlgorithm.ES256.name())

@@ -174,6 +174,10 @@ final class Connection {
         }
     }
 
+    boolean isLoginPartial() {
+        return isLoginPartial;
+    }
+
     private void lose(int code, String reason) {
         LoginToken.Refusal refusal = code == TOKEN_REFUSED ? session.onTokenRefused() : LoginToken.Refusal.TRY_LATER;
         boolean isFinal = FINAL_CODES.contains(code) || refusal == LoginToken.Refusal.IS_FINAL;

@@ -132,6 +132,10 @@ final class Requests {
         this.timeoutMillis = timeoutMillis;
     }
 
+    boolean isLoginPartial() {
+        return connection.isLoginPartial();
+    }
+
     long timeoutMillis() {
         return timeoutMillis;
     }

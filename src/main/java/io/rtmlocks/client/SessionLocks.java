@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that a session has or waits for, and the proofs that extend their validities. Confined to the event loop, except {@link #request}.
+ * The locks that a session has or waits for, and the proofs that extend their validities. Confined to the event loop, except {@link
+ * #request}. /
  */
 final class SessionLocks {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -45,9 +46,6 @@ final class SessionLocks {
 
     /** As {@link #acknowledgedMillis}, but only while the shards counted the session as online. */
     private long provenMillis = NEVER;
-
-    /** Whether the login reply lacked the locks of a shard that is down. Heartbeats then say nothing about those locks. */
-    private boolean isLoginPartial;
 
     private Runnable cancelCheck = () -> {};
 
@@ -114,7 +112,6 @@ final class SessionLocks {
     void onLogin(Frame reply, long sentMillis) {
         heartbeatMillis = reply.number("heartbeatMs");
         heartbeatReplies.clear();
-        isLoginPartial = reply.flag("partial");
         waitChanges.onLogin();
         acknowledgedMillis = sentMillis;
         checkValidities();
@@ -172,8 +169,9 @@ final class SessionLocks {
         confirmDoubted();
     }
 
+    /** Heartbeats say nothing about the locks of a shard that the login reply lacked. */
     private boolean isUnreported(Validity validity) {
-        return isLoginPartial && validity.isDoubted();
+        return requests.isLoginPartial() && validity.isDoubted();
     }
 
     /** A heartbeat lists all grants of the session: the others have ended, and these need no other proof. */

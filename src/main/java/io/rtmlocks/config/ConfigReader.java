@@ -146,7 +146,6 @@ record ConfigReader(ResolvedSettings settings) {
                         number(ConfigKey.LIMITS_ANSWERS_PER_SESSION),
                         number(ConfigKey.LIMITS_ANSWER_KEPT_MS),
                         number(ConfigKey.SESSION_REMEMBERED_MS),
-                        TableLimits.STANDARD.deadlinesPerTickMax())
-                .withUserLimits(number(ConfigKey.LIMITS_PLACES_PER_USER), number(ConfigKey.LOCK_KEEP_MAX_SECONDS));
+                        TableLimits.STANDARD.deadlinesPerTickMax(), null, number(ConfigKey.LIMITS_PLACES_PER_USER), number(ConfigKey.LOCK_KEEP_MAX_SECONDS));
     }
 }

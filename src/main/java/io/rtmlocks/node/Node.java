@@ -311,6 +311,9 @@ public final class Node {
 
     /** This node, as its administration API uses it. */
     private final class LocalAdminNode implements AdminNode {
+        private final Meters meters = new Meters(parts.metrics());
+        private final Counter grants = meters.counter(Metric.LOCK_EVENTS, Label.lowerCaseName(LockEvent.Type.ACQUIRED));
+        private final Timer waits = meters.histogram(Metric.WAIT_SECONDS);
         @Override
         public Future<Status> status() {
             return counts().map(counts -> new Status(
@@ -324,9 +327,6 @@ public final class Node {
 
         @Override
         public Future<Totals> totals() {
-            Meters meters = new Meters(parts.metrics());
-            Counter grants = meters.counter(Metric.LOCK_EVENTS, Label.lowerCaseName(LockEvent.Type.ACQUIRED));
-            Timer waits = meters.histogram(Metric.WAIT_SECONDS);
             return counts().map(counts -> new Totals(counts.connections(), (long) grants.count(), waits.count(), (long)
                     waits.totalTime(TimeUnit.MILLISECONDS)));
         }

@@ -9,20 +9,20 @@ import org.junit.jupiter.api.Test;
 /** Of two sets of limits, the stricter value of each applies, in whatever order. */
 class StrictestLimitsTest {
 
-    private static final TableLimits ONE = new TableLimits(10, 300, 20, 5, 50, 5, 50, 5, 500, 5, 5_000, 50_000, 5);
-    private static final TableLimits OTHER = new TableLimits(40, 60, 50, 50, 5, 50, 5, 50, 50, 50, 500, 500_000, 50);
+    private static final TableLimits ONE = new TableLimits(10, 300, 20, 5, 50, 5, 50, 5, 500, 5, 5_000, 50_000, 5, null, 0, 0);
+    private static final TableLimits OTHER = new TableLimits(40, 60, 50, 50, 5, 50, 5, 50, 50, 50, 500, 500_000, 50, null, 0, 0);
 
     @Test
     void eachValue_isTheStricter() {
         assertThat(TableLimits.strictest(ONE, OTHER))
                 .isEqualTo(TableLimits.strictest(OTHER, ONE))
-                .isEqualTo(new TableLimits(40, 60, 20, 5, 5, 5, 5, 5, 50, 50, 5_000, 500_000, 5));
+                .isEqualTo(new TableLimits(40, 60, 20, 5, 5, 5, 5, 5, 50, 50, 5_000, 500_000, 5, null, 0, 0));
     }
 
     @Test
     void disjointRangesOfTtl_giveTheHigherMinimum() {
-        TableLimits short60 = new TableLimits(10, 60, 10, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
-        TableLimits long100 = new TableLimits(100, 300, 100, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+        TableLimits short60 = new TableLimits(10, 60, 10, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, null, 0, 0);
+        TableLimits long100 = new TableLimits(100, 300, 100, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, null, 0, 0);
 
         TableLimits strictest = TableLimits.strictest(short60, long100);
 

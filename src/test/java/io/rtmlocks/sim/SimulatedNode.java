@@ -151,7 +151,7 @@ final class SimulatedNode {
                 2_000,
                 REPLY_RETENTION_MILLIS,
                 300_000,
-                1_000);
+                1_000, null, 0, 0);
     }
 
     /** Records what each replica applies before the shard gets it. */

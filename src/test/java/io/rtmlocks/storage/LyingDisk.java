@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A disk that reports success for something it has not done. To the rest of the system, that looks like a bug in the log. */
-public final class LyingDisk implements Disk {
+public final class LyingDisk extends ForwardingDisk {
 
     /** What the disk lies about. */
     public enum Lie {
@@ -18,32 +18,11 @@ public final class LyingDisk implements Disk {
         RENAME_IS_IGNORED
     }
 
-    private final Disk disk;
     private final Lie lie;
 
     public LyingDisk(Disk disk, Lie lie) {
-        this.disk = disk;
+        super(disk);
         this.lie = lie;
-    }
-
-    @Override
-    public void lock() throws IOException {
-        disk.lock();
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        return disk.list();
-    }
-
-    @Override
-    public File create(String name) throws IOException {
-        return new LyingFile(disk.create(name));
-    }
-
-    @Override
-    public File open(String name) throws IOException {
-        return new LyingFile(disk.open(name));
     }
 
     @Override
@@ -54,11 +33,6 @@ public final class LyingDisk implements Disk {
     }
 
     @Override
-    public void delete(String name) throws IOException {
-        disk.delete(name);
-    }
-
-    @Override
     public void syncFolder() throws IOException {
         if (lie != Lie.FOLDER_SYNC_IS_IGNORED) {
             disk.syncFolder();
@@ -66,31 +40,15 @@ public final class LyingDisk implements Disk {
     }
 
     @Override
-    public void close() {
-        disk.close();
+    File wrap(File file) {
+        return new LyingFile(file);
     }
 
-    @Override
-    public String toString() {
-        return disk.toString();
-    }
-
-    private final class LyingFile implements File {
-        private final File file;
+    private final class LyingFile extends ForwardingFile {
         private boolean isSyncPending;
 
         LyingFile(File file) {
-            this.file = file;
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void read(ByteBuffer into, long position) throws IOException {
-            file.read(into, position);
+            super(file);
         }
 
         @Override

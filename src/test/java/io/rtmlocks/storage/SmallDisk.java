@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A folder on a disk that a test fills, so that files cannot grow, lets hang, so that no sync returns, or breaks. */
-public final class SmallDisk implements Disk {
-    private final Disk folder;
+public final class SmallDisk extends ForwardingDisk {
     private volatile boolean isFull;
     private final AtomicInteger syncsLeft = new AtomicInteger(Integer.MAX_VALUE);
     private boolean hangs;
 
     public SmallDisk(Path folder) throws StorageException {
-        this.folder = Disk.ofFolder(folder);
+        super(Disk.ofFolder(folder));
     }
 
     public void setFull(boolean isFull) {
@@ -44,61 +43,20 @@ public final class SmallDisk implements Disk {
     }
 
     @Override
-    public void lock() throws IOException {
-        folder.lock();
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        return folder.list();
-    }
-
-    @Override
-    public File create(String name) throws IOException {
-        return new SmallFile(folder.create(name));
-    }
-
-    @Override
-    public File open(String name) throws IOException {
-        return new SmallFile(folder.open(name));
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        folder.rename(from, to);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        folder.delete(name);
-    }
-
-    @Override
     public void syncFolder() throws IOException {
         awaitAnswer();
-        folder.syncFolder();
+        disk.syncFolder();
     }
 
     @Override
-    public void close() {
-        folder.close();
+    File wrap(File file) {
+        return new SmallFile(file);
     }
 
-    private final class SmallFile implements File {
-        private final File file;
+    private final class SmallFile extends ForwardingFile {
 
         SmallFile(File file) {
-            this.file = file;
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void read(ByteBuffer into, long position) throws IOException {
-            file.read(into, position);
+            super(file);
         }
 
         @Override
@@ -119,9 +77,5 @@ public final class SmallDisk implements Disk {
             file.sync();
         }
 
-        @Override
-        public void close() throws IOException {
-            file.close();
-        }
     }
 }

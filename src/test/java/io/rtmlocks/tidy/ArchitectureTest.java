@@ -52,7 +52,7 @@ class ArchitectureTest {
             client.spring:     client client.concurrent
             telemetry:         lock.model wire
             testing:           client lock lock.model version wire
-            gateway.web:       telemetry
+            gateway.web:       telemetry text
             log:               lock lock.model storage telemetry time version wire
             ops:               telemetry wire
             tls:               telemetry text
@@ -65,14 +65,14 @@ class ArchitectureTest {
             cluster:           bus config log telemetry time tls version wire
             raft:              bus lock lock.model log storage telemetry time version wire
             shard:             auth bus lock lock.journal lock.model log telemetry time version webhook
-            api:               auth budget lock.model telemetry wire
+            api:               auth budget lock.model telemetry text wire
             gateway.socket:    api budget config lock.model telemetry time tls wire
             gateway.session:   auth budget bus gateway.socket lock.model telemetry time version wire
             gateway.upstream:  api auth bus gateway.session gateway.socket lock.model time version wire
             gateway.fanout:    auth budget bus config gateway.session gateway.socket gateway.upstream lock.model telemetry time wire
             gateway:           api auth budget bus config gateway.fanout gateway.session gateway.socket gateway.upstream gateway.web
-                               lock.model telemetry time wire
-            admin:             auth budget bus config gateway lock lock.journal lock.model shard telemetry time wire
+                               lock.model telemetry time version wire
+            admin:             auth budget bus config gateway lock lock.journal lock.model shard telemetry text time wire
             node:              admin api auth budget bus cluster config gateway gateway.socket gateway.upstream gateway.web lock
                                lock.journal lock.model log ops raft shard storage telemetry time version webhook wire
             cli:               admin auth client config gateway.web node ops storage telemetry text version wire

@@ -59,46 +59,8 @@ public record TableLimits(
             200,
             86_400);
 
-    /** The limits that earlier formats have. */
-    public TableLimits(
-            int ttlMinSeconds,
-            int ttlMaxSeconds,
-            int ttlDefaultSeconds,
-            int locksPerChannelMax,
-            int waitersPerLockMax,
-            int locksPerUserMax,
-            int waitersPerUserMax,
-            int channelsMax,
-            int metadataBytesMax,
-            int cachedRepliesPerSessionMax,
-            long replyRetentionMillis,
-            long sessionRetentionMillis,
-            int deadlinesPerTickMax) {
-        this(
-                ttlMinSeconds,
-                ttlMaxSeconds,
-                ttlDefaultSeconds,
-                locksPerChannelMax,
-                waitersPerLockMax,
-                locksPerUserMax,
-                waitersPerUserMax,
-                channelsMax,
-                metadataBytesMax,
-                cachedRepliesPerSessionMax,
-                replyRetentionMillis,
-                sessionRetentionMillis,
-                deadlinesPerTickMax,
-                null,
-                0,
-                0);
-    }
-
     public TableLimits withJournal(@Nullable JournalSettings newJournal) {
         return with(newJournal, placesPerUserMax, keepSecondsMax);
-    }
-
-    public TableLimits withUserLimits(int newPlacesMax, int newKeepSecondsMax) {
-        return with(journal, newPlacesMax, newKeepSecondsMax);
     }
 
     private TableLimits with(@Nullable JournalSettings newJournal, int newPlacesMax, int newKeepSecondsMax) {
