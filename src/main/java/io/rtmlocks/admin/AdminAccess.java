@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.admin;
 
-import io.rtmlocks.text.Sha256;
 import io.rtmlocks.config.Config.ManagementSettings;
 import io.rtmlocks.config.HostAddress;
+import io.rtmlocks.text.Sha256;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
-import io.rtmlocks.text.Sha256;
 import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.text.Sha256;
 import io.rtmlocks.wire.CallFields;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Random;

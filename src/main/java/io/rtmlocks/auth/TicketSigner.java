@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.text.Sha256;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.text.Sha256;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.interfaces.ECPrivateKey;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import java.util.Objects;
 import io.rtmlocks.cluster.ClusterMap.ClusterNode;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -208,7 +208,8 @@ final class JoinHandshake {
             return "its cluster.shards is " + shards + " and not " + cluster.shards() + SAME_EVERYWHERE;
         }
         if (otherVersion < FormatVersion.PREVIOUS) {
-            return "its release has format " + otherVersion + ", and a rolling upgrade starts from format " + FormatVersion.PREVIOUS
+            return "its release has format " + otherVersion + ", and a rolling upgrade starts from format "
+                    + FormatVersion.PREVIOUS
                     + ": upgrade all nodes to that format first, or stop all nodes and upgrade them together";
         }
         if (otherVersion < requiredVersion) {

@@ -134,18 +134,21 @@ record ConfigReader(ResolvedSettings settings) {
 
     private TableLimits lockTable() {
         return new TableLimits(
-                        number(ConfigKey.LOCK_TTL_MIN_SECONDS),
-                        number(ConfigKey.LOCK_TTL_MAX_SECONDS),
-                        number(ConfigKey.LOCK_TTL_DEFAULT_SECONDS),
-                        number(ConfigKey.LIMITS_LOCKS_PER_CHANNEL),
-                        number(ConfigKey.LIMITS_WAITERS_PER_LOCK),
-                        number(ConfigKey.LIMITS_LOCKS_PER_USER),
-                        number(ConfigKey.LIMITS_WAITERS_PER_USER),
-                        number(ConfigKey.LIMITS_CHANNELS_PER_SHARD),
-                        number(ConfigKey.LIMITS_METADATA_BYTES),
-                        number(ConfigKey.LIMITS_ANSWERS_PER_SESSION),
-                        number(ConfigKey.LIMITS_ANSWER_KEPT_MS),
-                        number(ConfigKey.SESSION_REMEMBERED_MS),
-                        TableLimits.STANDARD.deadlinesPerTickMax(), null, number(ConfigKey.LIMITS_PLACES_PER_USER), number(ConfigKey.LOCK_KEEP_MAX_SECONDS));
+                number(ConfigKey.LOCK_TTL_MIN_SECONDS),
+                number(ConfigKey.LOCK_TTL_MAX_SECONDS),
+                number(ConfigKey.LOCK_TTL_DEFAULT_SECONDS),
+                number(ConfigKey.LIMITS_LOCKS_PER_CHANNEL),
+                number(ConfigKey.LIMITS_WAITERS_PER_LOCK),
+                number(ConfigKey.LIMITS_LOCKS_PER_USER),
+                number(ConfigKey.LIMITS_WAITERS_PER_USER),
+                number(ConfigKey.LIMITS_CHANNELS_PER_SHARD),
+                number(ConfigKey.LIMITS_METADATA_BYTES),
+                number(ConfigKey.LIMITS_ANSWERS_PER_SESSION),
+                number(ConfigKey.LIMITS_ANSWER_KEPT_MS),
+                number(ConfigKey.SESSION_REMEMBERED_MS),
+                TableLimits.STANDARD.deadlinesPerTickMax(),
+                null,
+                number(ConfigKey.LIMITS_PLACES_PER_USER),
+                number(ConfigKey.LOCK_KEEP_MAX_SECONDS));
     }
 }

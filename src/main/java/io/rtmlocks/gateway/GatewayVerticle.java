@@ -28,7 +28,6 @@ import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.gateway.web.StaticFiles;
-import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;

@@ -115,9 +115,8 @@ final class Heartbeats {
 
     private FrameDelivery.Standing standingOf(ClientSession session) {
         boolean isConfirmed = shardSender.isConfirmedOnline(session);
-        boolean isListed = isConfirmed
-                && session.options().withHeld()
-                && !session.shards().isPartlyReported();
+        boolean isListed =
+                isConfirmed && session.options().withHeld() && !session.shards().isPartlyReported();
         return new FrameDelivery.Standing(
                 isConfirmed, isListed ? session.grants().listed() : null, spreadMillis(nodeClients.getAsInt()));
     }

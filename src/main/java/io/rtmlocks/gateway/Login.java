@@ -7,7 +7,6 @@ import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingLogin;
-import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.session.SessionRegistry.Claims;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Effect;

@@ -2,10 +2,8 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
-import io.rtmlocks.auth.Rights;
 import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
-import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.ClientSocket.Closure;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.budget.Cost;
@@ -32,6 +31,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.telemetry.Limit;
+import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.NameRules;

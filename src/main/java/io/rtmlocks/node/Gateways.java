@@ -17,7 +17,6 @@ import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
-import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -36,7 +35,6 @@ import java.util.function.Supplier;
  * <p>The first one accepts clients when the node does; the others as soon as they reach all shards, see {@link GatewayVerticle#another}.
  */
 final class Gateways {
-
 
     /** Any free port, for servers that share it. */
     private static final int FREE_SHARED_PORT = -1;

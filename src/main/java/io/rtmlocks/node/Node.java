@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.shard.HostedShards;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.rtmlocks.admin.Admin;
@@ -19,6 +18,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.ops.ManagementVerticle;
+import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.LogEvent;
@@ -314,6 +314,7 @@ public final class Node {
         private final Meters meters = new Meters(parts.metrics());
         private final Counter grants = meters.counter(Metric.LOCK_EVENTS, Label.lowerCaseName(LockEvent.Type.ACQUIRED));
         private final Timer waits = meters.histogram(Metric.WAIT_SECONDS);
+
         @Override
         public Future<Status> status() {
             return counts().map(counts -> new Status(

@@ -78,7 +78,8 @@ final class DurableTransport implements Transport {
         entriesSentMillis.values().removeIf(sentMillis -> nowMillis - sentMillis >= RECENT_MILLIS);
         return entriesSentMillis.containsKey(follower)
                 && request.getFlowControlSequenceNumber() == 0
-                && request.getCommitIndex() > raft.get().node().getCommittedMembers().getLogIndex();
+                && request.getCommitIndex()
+                        > raft.get().node().getCommittedMembers().getLogIndex();
     }
 
     private RaftMessage withCommitIndex(RaftMessage message) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import java.lang.reflect.Field;
-
 /**
  * Lets a log be as long as {@link LogCompaction} wants it.
  *

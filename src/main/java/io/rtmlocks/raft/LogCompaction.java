@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import static io.rtmlocks.raft.RaftInternals.MODEL;
-
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotEntry;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
@@ -72,8 +70,7 @@ final class LogCompaction {
     void startIfDue(long index) {
         if (!snapshots.isRunning() && isDue() && !stateMachine.lacksEarlierCommand()) {
             int term = raft.entry(index).getTerm();
-            RaftGroupMembersView members =
-                    raft.committedMembers();
+            RaftGroupMembersView members = raft.committedMembers();
             countFromHere();
             snapshots.start(stateMachine.scan(), written -> {
                 snapshotBytes = written.bytes();

@@ -2,7 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.RaftRole;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
@@ -88,7 +87,9 @@ final class PeerLiveness {
 
     /** The place of this replica among the other voters. It depends on the shard, so that the new leaders spread over the nodes. */
     private int rankBeside(ReplicaEndpoint leader) {
-        List<String> voters = ReplicaEndpoint.listOf(raft.node().getEffectiveMembers().getVotingMembers()).stream()
+        List<String> voters = ReplicaEndpoint.listOf(
+                        raft.node().getEffectiveMembers().getVotingMembers())
+                .stream()
                 .filter(each -> !each.equals(leader))
                 .map(ReplicaEndpoint::node)
                 .sorted()
@@ -98,8 +99,7 @@ final class PeerLiveness {
     }
 
     private void askForVotes() {
-        if (isLeaderGone()
-                && raft.isFollower()) {
+        if (isLeaderGone() && raft.isFollower()) {
             raft.startPreVote();
         }
     }
@@ -114,15 +114,16 @@ final class PeerLiveness {
         if (!isLeaderGone()) {
             raft.node().handle(request);
         } else if (request instanceof VoteRequest vote) {
-            raft.node().handle(RaftInternals.MODEL
-                    .createVoteRequestBuilder()
-                    .setGroupId(vote.getGroupId())
-                    .setSender(vote.getSender())
-                    .setTerm(vote.getTerm())
-                    .setLastLogTerm(vote.getLastLogTerm())
-                    .setLastLogIndex(vote.getLastLogIndex())
-                    .setSticky(false)
-                    .build());
+            raft.node()
+                    .handle(RaftInternals.MODEL
+                            .createVoteRequestBuilder()
+                            .setGroupId(vote.getGroupId())
+                            .setSender(vote.getSender())
+                            .setTerm(vote.getTerm())
+                            .setLastLogTerm(vote.getLastLogTerm())
+                            .setLastLogIndex(vote.getLastLogIndex())
+                            .setSticky(false)
+                            .build());
         } else {
             executor.runBackdated(-timeoutMillis, () -> raft.handleNow((PreVoteRequest) request));
         }

@@ -25,9 +25,8 @@ record QuorumCheck(RaftInternals raft) {
     }
 
     private boolean hasLostQuorum() {
-        long responding = raft.voters().stream()
-                .filter(each -> isResponding(raft, each))
-                .count();
+        long responding =
+                raft.voters().stream().filter(each -> isResponding(raft, each)).count();
         return raft.asLeader() != null && responding < raft.quorumSize();
     }
 

@@ -4,7 +4,6 @@ package io.rtmlocks.raft;
 import static io.rtmlocks.raft.RaftInternals.MODEL;
 
 import io.microraft.MembershipChangeMode;
-import io.microraft.RaftRole;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
@@ -108,8 +107,13 @@ record RaftMessageHandler(
     }
 
     private boolean hasLostVoteIn(InstallSnapshotRequest offer) {
-        return raft.node().getCommittedMembers().getVotingMembers().contains(raft.node().getLocalEndpoint())
-                && !offer.getGroupMembersView().getVotingMembers().contains(raft.node().getLocalEndpoint());
+        return raft.node()
+                        .getCommittedMembers()
+                        .getVotingMembers()
+                        .contains(raft.node().getLocalEndpoint())
+                && !offer.getGroupMembersView()
+                        .getVotingMembers()
+                        .contains(raft.node().getLocalEndpoint());
     }
 
     /** An empty append request that follows the snapshot. MicroRaft answers it with this replica's commit index. */

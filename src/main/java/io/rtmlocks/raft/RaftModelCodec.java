@@ -2,9 +2,9 @@
 package io.rtmlocks.raft;
 
 import static io.rtmlocks.raft.RaftInternals.MODEL;
+
 import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
-import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
@@ -22,7 +22,6 @@ import java.util.List;
 
 /** Binary form of the parts of Raft messages: log entries, members and snapshot chunks. */
 final class RaftModelCodec {
-
 
     private static final BinaryCodec<ReplicaEndpoint> ENDPOINT = BinaryCodec.of(ReplicaEndpoint.class);
     private static final BinaryCodec<Members> MEMBERS = BinaryCodec.of(Members.class);

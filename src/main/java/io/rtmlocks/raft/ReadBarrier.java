@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.microraft.QueryPolicy;
 import io.rtmlocks.log.PendingReads;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -39,15 +37,14 @@ final class ReadBarrier {
             return;
         }
         long lastNumber = reads.lastNumber();
-        var unused = raft.confirmLeadership()
-                .whenComplete((result, failure) -> {
-                    isUnderWay = false;
-                    if (failure == null) {
-                        reads.runUpTo(lastNumber);
-                        request();
-                    } else {
-                        reads.drop(0).forEach(onDropped);
-                    }
-                });
+        var unused = raft.confirmLeadership().whenComplete((result, failure) -> {
+            isUnderWay = false;
+            if (failure == null) {
+                reads.runUpTo(lastNumber);
+                request();
+            } else {
+                reads.drop(0).forEach(onDropped);
+            }
+        });
     }
 }

@@ -7,7 +7,6 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
-import io.microraft.statemachine.StateMachine;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.AppliedMark;
 import io.rtmlocks.log.PendingReads;
@@ -308,7 +307,9 @@ public final class ReplicatedLog {
                     .filter(each -> !each.equals(self))
                     .toList();
         }
-        return raft.node().getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader ? List.of(leader) : List.of();
+        return raft.node().getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader
+                ? List.of(leader)
+                : List.of();
     }
 
     AppliedMark mark() {

@@ -128,8 +128,7 @@ final class SpareFollower {
         long commitIndex = raft.commitIndex();
         return other.node().equals(ports.rounds().fasterOf(current.pair))
                 && current.leader.matchIndexOf(other) >= commitIndex
-                && current.leader.flushedIndex()
-                        >= (raft.hasStore() ? commitIndex : 0)
+                && current.leader.flushedIndex() >= (raft.hasStore() ? commitIndex : 0)
                 && lacksLittle(current.leader.matchIndexOf(follower));
     }
 

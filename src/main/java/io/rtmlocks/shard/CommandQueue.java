@@ -9,7 +9,6 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.log.ShardLog;
-import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.LongSupplier;

@@ -8,7 +8,6 @@ import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -220,9 +220,7 @@ final class ShardLeader {
     private void append(CommandBatch batch, Command command) {
         String gateway = batch.gateway();
         quota.beforeAppend(command);
-        ShardLog.AppendResult result = command.isReadOnly()
-                ? log.read(gateway, command)
-                : log.append(gateway, command);
+        ShardLog.AppendResult result = command.isReadOnly() ? log.read(gateway, command) : log.append(gateway, command);
         if (result != ShardLog.AppendResult.ACCEPTED) {
             quota.onDone(command);
             gatewayStreams.close(gateway);

@@ -8,7 +8,6 @@ import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -80,7 +80,9 @@ class BufferBudgetTest {
         List<Allocation> allocations = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
             allocations.add(hold("h" + i, random.nextBoolean(), random.nextInt(300)));
-            allocations.get(random.nextInt(allocations.size())).hold(BufferBudget.FREE_BYTES + random.nextInt(900) - 300);
+            allocations
+                    .get(random.nextInt(allocations.size()))
+                    .hold(BufferBudget.FREE_BYTES + random.nextInt(900) - 300);
             nowMillis += random.nextInt(200);
             assertThat(budget.usedBytes()).isBetween(0L, 1_000L);
         }

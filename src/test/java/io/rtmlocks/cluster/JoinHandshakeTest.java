@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.ClusterSettings;
@@ -171,7 +171,9 @@ class JoinHandshakeTest {
 
         assertThat(connect(CLUSTER, "secret"))
                 .contains("has format 14", "upgrade all nodes to that format first, or stop all nodes");
-        assertThat(requiredVersion.get()).as("by which the other node refuses too").isEqualTo(FormatVersion.PREVIOUS);
+        assertThat(requiredVersion.get())
+                .as("by which the other node refuses too")
+                .isEqualTo(FormatVersion.PREVIOUS);
     }
 
     @Test

@@ -1,23 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.api.ApiClient;
-import java.util.List;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
+import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

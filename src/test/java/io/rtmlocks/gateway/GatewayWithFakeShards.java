@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
@@ -35,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -14,7 +14,6 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
-import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.api.ApiClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.LockView;
-import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
-import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +34,8 @@ class MixedReleasesTest {
     }
 
     private void expectRefusal() {
-        JsonObject refused = backend.send("DELETE", NEW_REQUEST, null).expect(503).json();
+        JsonObject refused =
+                backend.send("DELETE", NEW_REQUEST, null).expect(503).json();
 
         assertThat(refused.encode()).contains("UPGRADING", "some nodes run an older release");
         assertThat(gateway.received(Command.ClientRequest.class)).isEmpty();
@@ -48,7 +44,8 @@ class MixedReleasesTest {
     private void expectInShard(String path) {
         var unused = backend.start("DELETE", path, "");
 
-        Awaitility.await().until(() -> !gateway.received(Command.ClientRequest.class).isEmpty());
+        Awaitility.await()
+                .until(() -> !gateway.received(Command.ClientRequest.class).isEmpty());
     }
 
     @Test

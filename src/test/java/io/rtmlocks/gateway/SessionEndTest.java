@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.lock.model.Effect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
-import io.rtmlocks.version.FormatVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,6 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
-import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;

@@ -28,7 +28,22 @@ class ReplyCacheTest {
     private static final long RETENTION_MILLIS = 500;
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
     private static final TableLimits LIMITS = new TableLimits(
-            10, 300, 10, 32, 1_000, 2_000, 2_000, 250_000, 16 * 1024, REPLIES_MAX, RETENTION_MILLIS, 300_000, 1_000, null, 0, 0);
+            10,
+            300,
+            10,
+            32,
+            1_000,
+            2_000,
+            2_000,
+            250_000,
+            16 * 1024,
+            REPLIES_MAX,
+            RETENTION_MILLIS,
+            300_000,
+            1_000,
+            null,
+            0,
+            0);
 
     private final Map<Long, Snapshot.CachedReply> expected = new LinkedHashMap<>();
     private final TableClock clock = new TableClock();

@@ -28,7 +28,7 @@ record RunConfig(
     private static final TableLimits NARROW =
             new TableLimits(10, 40, 15, 2, 2, 2, 1, 2, 24, 12, 60_000, 300_000, 2, null, 1, 30);
     private static final TableLimits FEW_PLACES = new TableLimits(
-                    10, 300, 10, 2_000, 4, 2_000, 2_000, 250_000, 16_384, 4_000, 60_000, 300_000, 1_000, null, 1, 60);
+            10, 300, 10, 2_000, 4, 2_000, 2_000, 250_000, 16_384, 4_000, 60_000, 300_000, 1_000, null, 1, 60);
 
     static RunConfig of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);

@@ -9,8 +9,10 @@ import org.junit.jupiter.api.Test;
 /** Of two sets of limits, the stricter value of each applies, in whatever order. */
 class StrictestLimitsTest {
 
-    private static final TableLimits ONE = new TableLimits(10, 300, 20, 5, 50, 5, 50, 5, 500, 5, 5_000, 50_000, 5, null, 0, 0);
-    private static final TableLimits OTHER = new TableLimits(40, 60, 50, 50, 5, 50, 5, 50, 50, 50, 500, 500_000, 50, null, 0, 0);
+    private static final TableLimits ONE =
+            new TableLimits(10, 300, 20, 5, 50, 5, 50, 5, 500, 5, 5_000, 50_000, 5, null, 0, 0);
+    private static final TableLimits OTHER =
+            new TableLimits(40, 60, 50, 50, 5, 50, 5, 50, 50, 50, 500, 500_000, 50, null, 0, 0);
 
     @Test
     void eachValue_isTheStricter() {

@@ -25,8 +25,7 @@ class ReplicaEnvelopeTest {
         assertThat(envelope.sender()).isEqualTo(SENDER);
         assertThat(envelope.receiver()).isEqualTo(RECEIVER);
         assertThat(envelope.content()).containsExactly(1, 2, 3);
-        assertThat(envelope.isEndpointAnnouncement())
-                .isFalse();
+        assertThat(envelope.isEndpointAnnouncement()).isFalse();
     }
 
     @Test

@@ -11,9 +11,8 @@ public final class ReplicaRestart {
     public static void of(HostedShards shards, int shard) {
         shards.forEach(each -> {
             if (each.shard() == shard) {
-                ReplicatedLog.Host replica = (ReplicatedLog.Host) each.log();
-                replica.onFailed(new IllegalStateException("the test has stopped this replica"));
-                replica.onRemoved();
+                each.log().halt(new IllegalStateException("the test has stopped this replica"));
+                ((ReplicatedLog.Host) each.log()).onRemoved();
             }
         });
     }

@@ -15,9 +15,7 @@ public record Vote(int shard, ReplicaEndpoint voter, int term, ReplicaEndpoint c
     /** @return null for a message that tells of no vote */
     public static @Nullable Vote in(ReplicaMessage message) {
         ReplicaEnvelope envelope = ReplicaEnvelope.decode(message.bytes());
-        if (envelope == null
-                || envelope.isEndpointAnnouncement()
-                || TableTransfer.isMessage(envelope.content())) {
+        if (envelope == null || envelope.isEndpointAnnouncement() || TableTransfer.isMessage(envelope.content())) {
             return null;
         }
         try {

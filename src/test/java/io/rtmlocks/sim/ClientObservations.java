@@ -66,8 +66,7 @@ final class ClientObservations {
     /** A repeated request gets the same reply. */
     void checkSameOutcome(long id, String text) {
         String first = outcomeById.get(id);
-        if (first != null
-                && !first.equals(text)) {
+        if (first != null && !first.equals(text)) {
             throw new InvariantViolation(
                     "OneOutcome", client.name() + " heard " + first + ", and when it asked again " + text);
         }

@@ -200,7 +200,7 @@ final class GrantInvariants {
         }
 
         private void onReplied(Command command, Effect.Replied replied, CommittedHistory history) {
-                            GrantLedger.grantsIn(replied).forEach(grant -> acquireIds.merge(grant, replied.requestId(), Math::max));
+            GrantLedger.grantsIn(replied).forEach(grant -> acquireIds.merge(grant, replied.requestId(), Math::max));
             Rejection rejection = replied.stampedReply().reply().rejection();
             if (rejection != null
                     && rejection.detail() != null

@@ -44,8 +44,7 @@ class IdleTrafficTest {
 
     @Test
     void memberReports_doNotGrowWithNodesOrShards() throws BadMessageException {
-        assertThat(idleReportBytes(LARGE))
-                .isLessThan(idleReportBytes(SMALL) + 10);
+        assertThat(idleReportBytes(LARGE)).isLessThan(idleReportBytes(SMALL) + 10);
     }
 
     /** @return the size of the last report of a cluster that has begun */

@@ -28,7 +28,6 @@ import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.webhook.Webhooks;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
@@ -113,10 +112,7 @@ final class SimulatedNode {
                 replicas::get,
                 Simulation.BOOTSTRAP.encode());
         TableLimits limits = limits(nodeId).withJournal(simulation.receiver().settingsOf(nodeId));
-        Webhooks webhooks = new Webhooks(
-                simulation.receiver().endpointsFor(process),
-                METERS,
-                clocks);
+        Webhooks webhooks = new Webhooks(simulation.receiver().endpointsFor(process), METERS, clocks);
         bus.setLimits(limits);
         bus.setStateBudget(new StateBudget(simulation.stateBytesMax(nodeId), STATE_PERCENT_PER_USER));
         NodeClocks shardClocks =
@@ -151,7 +147,10 @@ final class SimulatedNode {
                 2_000,
                 REPLY_RETENTION_MILLIS,
                 300_000,
-                1_000, null, 0, 0);
+                1_000,
+                null,
+                0,
+                0);
     }
 
     /** Records what each replica applies before the shard gets it. */

@@ -3,7 +3,6 @@ package io.rtmlocks.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /** A disk that reports success for something it has not done. To the rest of the system, that looks like a bug in the log. */
 public final class LyingDisk extends ForwardingDisk {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A folder on a disk that a test fills, so that files cannot grow, lets hang, so that no sync returns, or breaks. */
@@ -76,6 +75,5 @@ public final class SmallDisk extends ForwardingDisk {
             }
             file.sync();
         }
-
     }
 }

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -196,7 +195,8 @@ public final class ShardSender {
     public void resendPending(ClientSession session, int shard) {
         for (PendingRequest pending : session.requests().all()) {
             Request request = pending.request();
-            if (shardOf(request.channel()) == shard && (pending.isWaitingAcquire() || session.rights().allowsRequest(request))) {
+            if (shardOf(request.channel()) == shard
+                    && (pending.isWaitingAcquire() || session.rights().allowsRequest(request))) {
                 send(session, pending);
             }
         }

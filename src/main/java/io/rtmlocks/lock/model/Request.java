@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
