@@ -131,9 +131,10 @@ final class ReplyCache {
             highestId = Math.max(highestId, number(oldestRow, REQUEST_ID));
             evictOldest();
         }
-        oldestRow = row(-1);
-        size++;
-        fill(oldestRow, dropped.get(dropped.size() - 1).toMarker(highestId));
+        List<Snapshot.CachedReply> kept = entries();
+        reset(capacity);
+        add(dropped.get(dropped.size() - 1).toMarker(highestId));
+        restore(kept);
         return dropped;
     }
 
@@ -195,10 +196,7 @@ final class ReplyCache {
         if (rowsById == null && cached.requestId() <= highestRequestId) {
             rowsById = indexRows();
         }
-        fill(row(size++), cached);
-    }
-
-    private void fill(int row, Snapshot.CachedReply cached) {
+        int row = row(size++);
         writeRow(row, cached);
         if (rowsById != null) {
             rowsById.put(cached.requestId(), row);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.model.ChannelKey;
@@ -101,6 +102,24 @@ class ReplyCacheTest {
         }
 
         assertThat(snapshotEntries).isEqualTo(expectedEntries).isNotEqualTo(cache.entries());
+    }
+
+    /** The reply to a wait comes after those to later requests, so the marker can have a higher id than the replies that remain. */
+    @Test
+    void marker_standsForEveryDroppedReply_inAnyOrderOfIds() {
+        SplittableRandom random = new SplittableRandom(7);
+        for (int round = 0; round < 500; round++) {
+            cache = new ReplyCache("u", clock);
+            List<Long> ids = new ArrayList<>();
+            for (long id = 100; id < 130; id++) {
+                ids.add(random.nextInt(8) == 0 ? id - 100 : id);
+                put(ids.get(ids.size() - 1), id);
+                while (cache.entries().size() > 2 && random.nextInt(3) == 0) {
+                    var unused = cache.forgetOlderHalf();
+                }
+                assertThat(ids).allMatch(each -> cache.get(each) != null);
+            }
+        }
     }
 
     @Test
