@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Asks the shards whether this client still has its locks, and extends the validities that they confirm (protocol.md §2). Heartbeats do
- * that while all is well. Confined to the event loop. /
+ * Asks the shards whether this client still has its locks, and extends the validities that they confirm (protocol/heartbeats.md).
+ * Heartbeats do that while all is well. Confined to the event loop. /
  */
 final class Proofs {
     /** A {@code getLock}; {@code done} completes when the validities have its result. */
