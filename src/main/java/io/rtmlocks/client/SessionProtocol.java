@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The session of a client, over as many connections as it takes: login, heartbeats, events and logout. It joins the connection, the
  * requests, the locks and the subscriptions.
  *
- * <p>After each login, in this order: validities that are over end, subscriptions are renewed, requests without a reply are sent again. When
+ * <p>After each login, in this order: expired grants end, subscriptions are renewed, requests without a reply are sent again. When
  * the service could not resume the session, its locks are lost.
  *
  * <p>Confined to the event loop, except {@link #awaitLogin} and {@link #close}.
