@@ -187,7 +187,7 @@ export class App {
     const acquire = () => (isPositional ? lock.acquireLock(channel, channelType, lockName, options) : lock.acquireLock(wish));
     const release = (grant) => {
       const which = this.world.chance(0.8) ? grant : { channel, lockName, lockNames };
-      if (!isPositional && this.world.chance(0.1)) return lock.commitLock({ ...which, ...this.#commitTerms() });
+      if (!isPositional && this.world.chance(lockNames ? 0.5 : 0.1)) return lock.commitLock({ ...which, ...this.#commitTerms() });
       return lock.releaseLock({ ...which, keep: this.draw.release().keep });
     };
     return this.#own("acquireLock", wish, acquire, release);
