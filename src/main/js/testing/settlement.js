@@ -8,7 +8,7 @@ import { WaitGraph } from "./wait-graph.js";
 /** @typedef {import("./lock.js").Lock} Lock */
 
 export class Settlement {
-  /** The locks that may have room for a waiter, a take-over that is due, or a wait in a new circle. @type {Lock[]} */
+  /** The locks that may have room for a waiter, a take-over that is due, or a wait in a new cycle. @type {Lock[]} */
   touched = [];
   /** The owner that has left a lock in this command, and why. @type {Map<Lock, { previousOwner: string, cause: string }>} */
   formerOwners = new Map();
@@ -32,7 +32,7 @@ export class Settlement {
       this.grantInOrder();
       for (const { channel } of this.touched.splice(0)) channels.add(channel);
       graphs = [...channels].map((channel) => new WaitGraph(channel));
-    } while (this.grantInCircles(graphs));
+    } while (this.grantInCycles(graphs));
     this.formerOwners.clear();
     this.movedGrants.clear();
     this.reportDeadlocks(graphs);
@@ -54,7 +54,7 @@ export class Settlement {
   }
 
   /** @param {WaitGraph[]} graphs @returns {boolean} whether a wait has passed others */
-  grantInCircles(graphs) {
+  grantInCycles(graphs) {
     let hasGranted = false;
     for (const graph of graphs) {
       for (const waiter of graph.waiters) {

@@ -3,9 +3,9 @@
  * Who waits for whom in a channel, at one moment (`lock/WaitGraph.java`).
  *
  * A wait needs the owners that leave it no room, and the first online wait in each of its queues. An owner needs its own waits, because a
- * session is taken to release nothing while it waits. An owner that is offline is in no circle, because its locks expire.
+ * session is taken to release nothing while it waits. An owner that is offline is in no cycle, because its locks expire.
  *
- * A circle that exists only because of the order of a queue opens when a wait passes. A circle of owners alone is a deadlock.
+ * A cycle that exists only because of the order of a queue opens when a wait passes. A cycle of owners alone is a deadlock.
  */
 
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./session.js").Session} Session */
@@ -78,17 +78,17 @@ export class WaitGraph {
   mayPass(/** @type {Waiter} */ waiter) {
     const { graph } = this;
     const { session, locks } = waiter;
-    const isOnCircle = (/** @type {Waiter | undefined} */ other) =>
+    const isOnCycle = (/** @type {Waiter | undefined} */ other) =>
       !!other && leadsTo(graph, other, session) && leadsTo(graph, session, other);
-    return locks.every((lock) => waiter.isKept(lock) || (lock.hasRoom(waiter) && isOnCircle(lock.nextWaiter()))) && isOnCircle(waiter);
+    return locks.every((lock) => waiter.isKept(lock) || (lock.hasRoom(waiter) && isOnCycle(lock.nextWaiter()))) && isOnCycle(waiter);
   }
 
-  /** The waits in circles of owners that cannot open by themselves, each with the first such owner that it waits for. */
+  /** The waits in cycles of owners that cannot open by themselves, each with the first such owner that it waits for. */
   deadlocks() {
     const ownership = stuckIn(filter(this.graph, (_node, _needed, { isOrder }) => !isOrder));
-    const circles = stuckIn(filter(ownership, (node, needed) => leadsTo(ownership, needed, node)));
+    const cycles = stuckIn(filter(ownership, (node, needed) => leadsTo(ownership, needed, node)));
     return this.waiters.flatMap((waiter) => {
-      const [need] = circles.get(waiter) ?? [];
+      const [need] = cycles.get(waiter) ?? [];
       return need ? [{ waiter, lock: /** @type {Lock} */ (need.lock), owner: /** @type {Session} */ (need.nodes[0]) }] : [];
     });
   }

@@ -28,11 +28,12 @@ final class AdminAccess {
     private static final String BEARER_PREFIX = "bearer ";
 
     private final boolean isLoopback;
+    /** Digests have the same length, so comparing them takes the same time for every token. */
     private final byte @Nullable [] tokenDigest;
 
     AdminAccess(ManagementSettings settings) {
         this.isLoopback = HostAddress.isLoopback(settings.host());
-        this.tokenDigest = settings.token().isEmpty() ? null : digest(settings.token());
+        this.tokenDigest = settings.token().isEmpty() ? null : Sha256.of(settings.token());
     }
 
     /** @throws AdminException if the client may not even load the page */
@@ -73,7 +74,7 @@ final class AdminAccess {
         String header = request.getHeader("Authorization");
         return header != null
                 && header.toLowerCase(Locale.ROOT).startsWith(BEARER_PREFIX)
-                && MessageDigest.isEqual(expected, digest(header.substring(BEARER_PREFIX.length())));
+                && MessageDigest.isEqual(expected, Sha256.of(header.substring(BEARER_PREFIX.length())));
     }
 
     private static void checkSameOrigin(HttpServerRequest request) {
@@ -92,10 +93,5 @@ final class AdminAccess {
 
     private static boolean isSameOrigin(String origin, @Nullable HostAndPort host) {
         return host != null && (origin.equals("http://" + host) || origin.equals("https://" + host));
-    }
-
-    /** Digests have the same length, so comparing them takes the same time for every token. */
-    private static byte[] digest(String text) {
-        return Sha256.of(text);
     }
 }

@@ -19,7 +19,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         LOCKS,
         /** One lock, and its history on each replica. */
         LOCK,
-        /** The channels whose storage has an item by a user. Nodes of earlier releases, which would list all, do not know it. */
+        /** The channels whose storage has an item by a user. */
         CHANNELS_OF_AUTHOR,
         /** The locks that an operator should see first. */
         ATTENTION,

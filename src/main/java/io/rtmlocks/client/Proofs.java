@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Asks the shards whether this client still has its locks, and extends the validities that they confirm (protocol/heartbeats.md).
- * Heartbeats do that while all is well. Confined to the event loop. /
+ * Heartbeats do that while all is well. Confined to the event loop.
  */
 final class Proofs {
     /** A {@code getLock}; {@code done} completes when the validities have its result. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The locks that a session has or waits for, and the proofs that extend their validities. Confined to the event loop, except {@link
- * #request}. /
+ * #request}.
  */
 final class SessionLocks {
     private static final long NEVER = Long.MIN_VALUE / 2;

@@ -10,6 +10,7 @@ import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.BootClock;
+import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -64,6 +65,7 @@ public final class Cluster extends VerticleBase {
     private final DuplicateNames duplicateNames;
     private volatile String networkProblem = "";
     private volatile boolean isNameTaken;
+    private volatile List<String> olderNodes = List.of();
     private volatile boolean isSelfDraining;
     private volatile boolean isDiskFit = true;
 
@@ -171,6 +173,22 @@ public final class Cluster extends VerticleBase {
         return isNameTaken;
     }
 
+    /**
+     * What has a format that this node cannot work with; empty if nothing has. The handshake refuses such a node, but a member of the
+     * previous release lets it in, and this node is then inactive.
+     */
+    public String olderFormat() {
+        if (!olderNodes.isEmpty()) {
+            return "the nodes " + olderNodes;
+        }
+        int version = bus.usedVersion();
+        return version > 0
+                        && version < FormatVersion.PREVIOUS
+                        && bus.liveNodes().commonVersion() < FormatVersion.OWN
+                ? "the shards"
+                : "";
+    }
+
     /** Gives all replicas of a node away, until it starts again. Every node must be told. */
     public void remove(String node) {
         context.runOnContext(v -> {
@@ -182,14 +200,20 @@ public final class Cluster extends VerticleBase {
     private void onMembers(List<Member> allMembers) {
         List<Member> activeMembers = duplicateNames.activeMembers(allMembers);
         isNameTaken = allMembers.contains(self) && !activeMembers.contains(self);
-        List<Member> currentMembers = isNameTaken ? List.of(self) : activeMembers;
+        olderNodes = activeMembers.stream()
+                .filter(each -> membership.versionOf(each) < FormatVersion.PREVIOUS)
+                .map(Member::name)
+                .sorted()
+                .toList();
+        boolean isInactive = isNameTaken || !olderNodes.isEmpty();
+        List<Member> currentMembers = isInactive ? List.of(self) : activeMembers;
         logMembershipChanges(currentMembers);
         members = currentMembers;
         Map<String, Member> currentByName = new HashMap<>();
         currentMembers.forEach(each -> currentByName.put(each.name(), each));
         currentByName.put(self.name(), self);
         membersByName = Map.copyOf(currentByName);
-        state.onMembers(isNameTaken ? List.of() : currentMembers);
+        state.onMembers(isInactive ? List.of() : currentMembers);
         updateBootstraps();
         broadcastReport();
     }

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -99,9 +98,12 @@ public final class ClusterState {
     /** Takes the report of another node. */
     public void onReport(byte[] bytes) throws BadMessageException {
         MemberReport report = MemberReport.decode(bytes);
+        MemberReport.Changes changes = report.changes();
+        if (changes == null) {
+            throw new BadMessageException("the report has the format of an older release");
+        }
         beginSizes.put(report.member(), report.beginSize());
-        Map<Integer, MemberReport.ShardStatus> changed =
-                statusExchange.onChanges(report.member(), Objects.requireNonNull(report.changes()));
+        Map<Integer, MemberReport.ShardStatus> changed = statusExchange.onChanges(report.member(), changes);
         for (int shard = 0; shard < protocols.size(); shard++) {
             MemberReport.ShardStatus status = changed.get(shard);
             if (status != null) {

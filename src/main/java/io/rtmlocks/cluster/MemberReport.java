@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param beginSize with how many nodes the member begins a new cluster, 0 if it only joins
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are to give away their replicas
- * @param changes never null between nodes that share a cluster
+ * @param changes null only in a format before 15
  */
 record MemberReport(
         Member member,

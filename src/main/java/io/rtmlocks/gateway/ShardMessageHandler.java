@@ -127,6 +127,7 @@ final class ShardMessageHandler implements EffectVisitor, GatewayEndpoint {
 
     @Override
     public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
+        gateway.bus().onVersionUsed(announcement.version());
         // A leader of the previous release announces itself also while its table has an older format.
         if (shardSender.hasShard(announcement.shard()) && announcement.version() >= FormatVersion.PREVIOUS) {
             shardSender.onLeaderAnnouncement(announcement, gateway.timers().millis());

@@ -29,7 +29,7 @@ final class Channel {
 
     final ChannelKey key;
     final Map<String, Lock> locks = new LinkedHashMap<>();
-    final ChannelStorage metadata;
+    final StoredItems metadata;
     final Channels.Totals totals;
     /** How many waits each session has in the channel. Its order differs between replicas. */
     final Map<Session, Integer> waitCounts = new HashMap<>();
@@ -44,7 +44,7 @@ final class Channel {
     private @Nullable String countedUser;
     private Map<String, Metadata.Item> countedItems = Map.of();
 
-    Channel(ChannelKey key, long seq, long lastToken, ChannelStorage metadata, Channels.Totals totals) {
+    Channel(ChannelKey key, long seq, long lastToken, StoredItems metadata, Channels.Totals totals) {
         this.key = key;
         this.seq = seq;
         this.lastToken = lastToken;

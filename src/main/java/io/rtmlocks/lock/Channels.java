@@ -90,7 +90,7 @@ final class Channels {
                         key,
                         highestEvictedSeq,
                         highestEvictedToken,
-                        new ChannelStorage(highestEvictedSeq, Map.of()),
+                        new StoredItems(highestEvictedSeq, Map.of()),
                         totals)
                 : channel;
     }

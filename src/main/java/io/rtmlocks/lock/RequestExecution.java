@@ -246,7 +246,7 @@ final class RequestExecution {
     }
 
     private void getMetadata(Request.GetMetadata request) {
-        ChannelStorage metadata = channels.getOrNew(request.channel()).metadata;
+        StoredItems metadata = channels.getOrNew(request.channel()).metadata;
         Map<String, Metadata.Item> items = metadata.items();
         context.reply(
                 session, new Reply.MetadataItems(request.channel(), items.size(), metadata.majorRevision(), items));

@@ -274,7 +274,7 @@ public record Snapshot(
     }
 
     static ChannelState stateOf(Channel channel) {
-        ChannelStorage metadata = channel.metadata;
+        StoredItems metadata = channel.metadata;
         List<LockState> locks = map(channel.locks.values(), Snapshot::stateOf);
         return new ChannelState(
                 channel.key,

@@ -50,7 +50,7 @@ final class SnapshotRestorer {
     }
 
     private void restoreChannel(Snapshot.ChannelState state) {
-        ChannelStorage metadata = new ChannelStorage(state.majorRevision(), state.items());
+        StoredItems metadata = new StoredItems(state.majorRevision(), state.items());
         Channel channel = new Channel(state.key(), state.seq(), state.lastToken(), metadata, table.channels.totals);
         channel.removedToken = state.removedToken();
         state.locks().forEach(lock -> channel.add(restoreLock(channel, lock)));

@@ -89,7 +89,7 @@ final class StateAdmission {
     }
 
     private static boolean addsStorage(Request.WriteMetadata request, Session session, Channels channels) {
-        ChannelStorage storage = channels.getOrNew(request.channel()).metadata;
+        StoredItems storage = channels.getOrNew(request.channel()).metadata;
         long growth = 0;
         for (Metadata.Change change : request.items() == null ? List.<Metadata.Change>of() : request.items()) {
             Metadata.Item former = storage.items().get(change.key());

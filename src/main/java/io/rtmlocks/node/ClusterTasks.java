@@ -175,7 +175,8 @@ final class ClusterTasks {
                 cluster.map().missingNodes(),
                 !cluster.map().bootstraps().isEmpty(),
                 isVoting(),
-                cluster.networkProblem());
+                cluster.networkProblem(),
+                cluster.olderFormat());
     }
 
     /** Whether every replica on this node votes. */

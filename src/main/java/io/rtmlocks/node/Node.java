@@ -208,7 +208,7 @@ public final class Node {
                 config.lockTable().ttlMaxSeconds(),
                 config.data().waitAfterLossSeconds());
         if (grants.trustedMillis() > 0) {
-            LogEvent.GRANTS_PAUSED.log(LOG, "forMs", grants.trustedMillis());
+            LogEvent.GRANTS_HELD.log(LOG, "forMs", grants.trustedMillis());
         }
         return grants;
     }

@@ -6,6 +6,7 @@ import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.telemetry.ServiceState.Problem;
+import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -60,6 +61,7 @@ final class ServiceRules {
      * @param hasBegun whether the cluster has begun
      * @param isVoting whether all replicas on this node vote
      * @param networkProblem a likely reason why messages between the nodes fail; empty for none
+     * @param olderFormat which nodes or shards are too old for this node; empty for none
      */
     record Peers(
             boolean hasQuorum,
@@ -68,10 +70,11 @@ final class ServiceRules {
             Set<String> missingNodes,
             boolean hasBegun,
             boolean isVoting,
-            String networkProblem) {
+            String networkProblem,
+            String olderFormat) {
 
         /** For a single node. */
-        static final Peers NONE = new Peers(true, false, Set.of(), Set.of(), true, true, "");
+        static final Peers NONE = new Peers(true, false, Set.of(), Set.of(), true, true, "", "");
     }
 
     /** @param startMillis on the clock of {@link #evaluate} */
@@ -89,7 +92,7 @@ final class ServiceRules {
                 condition,
                 reason,
                 nowMillis - sinceMillis.computeIfAbsent(condition, any -> nowMillis),
-                condition == Condition.GRANTS_PAUSED ? node.grantPauseMillis : 0)));
+                condition == Condition.GRANTS_HELD ? node.grantPauseMillis : 0)));
         ServiceState state = new ServiceState(problems);
         logMissingNodes(node.peers.missingNodes, nowMillis);
         logOutage(state, nowMillis);
@@ -119,7 +122,12 @@ final class ServiceRules {
                     Condition.NO_KEYS,
                     "waiting for a usable key from the identity provider at auth.keysUrl, or in auth.keysFile");
         }
-        if (!peers.hasQuorum) {
+        if (!peers.olderFormat.isEmpty()) {
+            reasons.put(
+                    Condition.WAITING_FOR_NODES,
+                    peers.olderFormat + " have a format before " + FormatVersion.PREVIOUS
+                            + ": upgrade all nodes to that format first, or stop all nodes and upgrade them together");
+        } else if (!peers.hasQuorum) {
             reasons.put(Condition.NO_QUORUM, "no quorum of nodes is reachable" + remedy(peers.missingNodes));
         } else if (!peers.hasBegun) {
             String present = "waiting for the other nodes; present so far: " + new TreeSet<>(peers.presentNodes);
@@ -135,7 +143,7 @@ final class ServiceRules {
     private static void addLimitations(Observation node, Map<Condition, String> reasons) {
         if (node.grantPauseMillis > 0) {
             reasons.put(
-                    Condition.GRANTS_PAUSED,
+                    Condition.GRANTS_HELD,
                     "granting no locks for another " + (node.grantPauseMillis + 999) / 1_000
                             + " s, because clients may still trust locks that were lost in a restart");
         }

@@ -26,7 +26,7 @@ public enum LogEvent {
             Level.ERROR, "an event loop has been blocked for 30 s, so the process exits: report the stack trace"),
     TIMES_DO_NOT_FIT(Level.WARN, "the configured timeouts are inconsistent: owners may lose their locks"),
     DATA_IN_MEMORY(Level.INFO, "data.dir is not set: locks and storage are kept in memory only"),
-    GRANTS_PAUSED(
+    GRANTS_HELD(
             Level.WARN,
             "clients may still hold locks from before the restart: no locks are granted until their ttl and"
                     + " data.waitAfterLossSeconds have passed, unless another node has the state. Longer leases and kept locks are lost"),

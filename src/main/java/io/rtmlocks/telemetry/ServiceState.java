@@ -46,7 +46,7 @@ public record ServiceState(List<Problem> problems) implements Described {
         CATCHING_UP(Status.NOT_READY),
         NO_LEADER(Status.NOT_READY),
         NO_KEYS(Status.NOT_READY),
-        GRANTS_PAUSED(Status.LIMITED),
+        GRANTS_HELD(Status.LIMITED),
         DISK_FULL(Status.LIMITED),
         STATE_FULL(Status.LIMITED),
         UNDER_REPLICATED(Status.READY);

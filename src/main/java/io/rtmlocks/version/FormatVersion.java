@@ -35,9 +35,6 @@ public final class FormatVersion {
     /** The version since which a grant names the one before it, and an acquire may carry a profile or leave the times of a grant alone. */
     public static final int GRANT_HISTORY = 15;
 
-    /** The version since which a leader answers reads without a log entry, and refuses requests when it is overloaded. */
-    public static final int READS = 15;
-
     /** The version since which a table notes who created a lock, and has a budget of bytes. */
     public static final int STATE_BUDGET = 15;
 

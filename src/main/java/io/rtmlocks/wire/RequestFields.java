@@ -326,37 +326,7 @@ public final class RequestFields {
             case SUBSCRIBE -> inChannel(WITH_LOCK, WITH_STORAGE, WITH_QUEUE_EVENTS, COMPACT);
             case UNSUBSCRIBE, GET_METADATA -> inChannel();
             case SET_LOCK -> inChannel(LOCK_NAME, TTL, IF_EXISTS, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE);
-            case ACQUIRE_LOCK ->
-                inChannel(
-                        NAME_OR_LIST,
-                        LOCK_NAMES,
-                        NAME_UNLESS_LIST,
-                        MODE,
-                        MAX_HOLD_SECONDS,
-                        WITH_WAITERS,
-                        KEEP_SECONDS,
-                        MIN_HOLD_SECONDS,
-                        refuse(
-                                "'keepSeconds' and 'minHoldSeconds' cannot be used together",
-                                set(KEEP_SECONDS),
-                                set(MIN_HOLD_SECONDS)),
-                        notShared(KEEP_SECONDS),
-                        notShared(MIN_HOLD_SECONDS),
-                        NOTE,
-                        RENEW,
-                        RETRY,
-                        TIMEOUT_MS,
-                        WITH_POSITION,
-                        CREATE,
-                        NEW_TTL,
-                        NEW_MAX_HOLDERS,
-                        TAKE_OVER,
-                        refuse(SHARED_OR_LISTED, set(TAKE_OVER), set(MODE)),
-                        refuse(SHARED_OR_LISTED, set(TAKE_OVER), set(LOCK_NAMES)),
-                        refuse(
-                                "'noticeSeconds' requires 'retry', because the request has to wait",
-                                new Condition(TAKE_OVER, NOTICE_SECONDS, true),
-                                unset(RETRY)));
+            case ACQUIRE_LOCK -> acquire();
             case CANCEL_ACQUIRE -> inChannel(LOCK_NAME, ACQUIRE_ID);
             case CHANGE_WAIT -> inChannel(LOCK_NAME, ACQUIRE_ID, PROMOTION);
             case ASK_FOR_LOCK -> inChannel(LOCK_NAME, MESSAGE);
@@ -388,6 +358,39 @@ public final class RequestFields {
             case SET_METADATA, UPDATE_METADATA -> write(DATA);
             case REMOVE_METADATA -> write(REMOVED_DATA);
         };
+    }
+
+    private static List<Check> acquire() {
+        return inChannel(
+                NAME_OR_LIST,
+                LOCK_NAMES,
+                NAME_UNLESS_LIST,
+                MODE,
+                MAX_HOLD_SECONDS,
+                WITH_WAITERS,
+                KEEP_SECONDS,
+                MIN_HOLD_SECONDS,
+                refuse(
+                        "'keepSeconds' and 'minHoldSeconds' cannot be used together",
+                        set(KEEP_SECONDS),
+                        set(MIN_HOLD_SECONDS)),
+                notShared(KEEP_SECONDS),
+                notShared(MIN_HOLD_SECONDS),
+                NOTE,
+                RENEW,
+                RETRY,
+                TIMEOUT_MS,
+                WITH_POSITION,
+                CREATE,
+                NEW_TTL,
+                NEW_MAX_HOLDERS,
+                TAKE_OVER,
+                refuse(SHARED_OR_LISTED, set(TAKE_OVER), set(MODE)),
+                refuse(SHARED_OR_LISTED, set(TAKE_OVER), set(LOCK_NAMES)),
+                refuse(
+                        "'noticeSeconds' requires 'retry', because the request has to wait",
+                        new Condition(TAKE_OVER, NOTICE_SECONDS, true),
+                        unset(RETRY)));
     }
 
     private static List<Check> write(Field data) {

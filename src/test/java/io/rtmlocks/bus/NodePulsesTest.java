@@ -12,7 +12,7 @@ import java.net.ConnectException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,8 +39,7 @@ class NodePulsesTest {
 
     @BeforeEach
     void start() {
-        bus.setLiveNodes(new LiveNodes(
-                Map.of(bus.address(), Pulse.SINCE, OTHER, Pulse.SINCE, "node.old", Pulse.SINCE - 1), 2, true));
+        bus.setLiveNodes(new LiveNodes(Set.of(bus.address(), OTHER), 2));
         RunningNode.await(pulses.open(() -> nowMillis));
     }
 
@@ -56,7 +55,7 @@ class NodePulsesTest {
     }
 
     @Test
-    void pulses_goToTheOtherNodesThatKnowThem() {
+    void pulses_goToTheOtherNodes() {
         pulses.send();
 
         assertThat(receivers).containsExactly(NodePulses.addressOf(OTHER));

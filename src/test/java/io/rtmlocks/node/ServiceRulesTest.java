@@ -39,7 +39,7 @@ class ServiceRulesTest {
     private long nowMillis;
 
     private static Observation member(boolean hasQuorum, boolean hasBegun, boolean isVoting, Set<String> missing) {
-        Peers peers = new Peers(hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "");
+        Peers peers = new Peers(hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "", "");
         return new Observation(false, false, Set.of(), false, GOOD, 0, peers);
     }
 
@@ -70,6 +70,11 @@ class ServiceRulesTest {
                 member(true, false, true, Set.of()),
                 Status.NOT_READY,
                 "waiting for the other nodes; present so far: [a, b]");
+        Peers withOlderNode = new Peers(false, false, Set.of("a"), Set.of("b"), true, true, "", "the nodes [b]");
+        expect(
+                new Observation(false, false, Set.of(), false, GOOD, 0, withOlderNode),
+                Status.NOT_READY,
+                "the nodes [b] have a format before 15: upgrade all nodes to that format first");
         expect(member(true, true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
         expect(alone(false, new ShardHealth(3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
         expect(alone(true, FULL, 1), Status.NOT_READY, "the disk with data.dir is not responding");
@@ -94,7 +99,7 @@ class ServiceRulesTest {
         assertThat(evaluateFor(alone(false, FULL, 5_000), 750).problems())
                 .extracting(problem -> List.of(problem.condition(), problem.forMillis(), problem.remainingMillis()))
                 .containsExactly(
-                        List.of(Condition.GRANTS_PAUSED, 500L, 5_000L), List.of(Condition.STATE_FULL, 1_500L, 0L));
+                        List.of(Condition.GRANTS_HELD, 500L, 5_000L), List.of(Condition.STATE_FULL, 1_500L, 0L));
 
         evaluateFor(HEALTHY, INTERVAL_MILLIS);
         assertThat(evaluateFor(alone(false, FULL, 0), INTERVAL_MILLIS).problems())

@@ -239,7 +239,6 @@ public final class ShardSender {
     }
 
     public void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
-        bus.onVersionUsed(announcement.version());
         stream(announcement.shard()).onLeaderAnnouncement(announcement, nowMillis);
     }
 

@@ -11,7 +11,7 @@ public enum Mode {
 
     private final String text = name().toLowerCase(Locale.ROOT);
 
-    /** @param mode null while nodes of an earlier release are in the cluster: then the field is left out */
+    /** @param mode null in a table with a format before 14: then the field is left out */
     static Described.FieldWriter write(Described.FieldWriter out, @Nullable Mode mode) {
         return mode == null ? out : out.text("mode", mode.text);
     }

@@ -47,7 +47,7 @@ public sealed interface Reply extends Described {
     /**
      * @param isWanted whether others wait for the lock that the session owns already
      * @param keptMillis for how long the lock stays taken, whatever becomes of the session; 0 when it ends with the session
-     * @param mode null while nodes of an earlier release are in the cluster; then no end is stated either
+     * @param mode null in a table with a format before 14; then no end is stated either
      * @param endsInMillis the latest end of the grant, by the longest time to hold or a take-over; 0 for none
      * @param previousToken no earlier grant of the lock had a higher token; 0 if that is not known
      * @param isFixed see {@link LockLimits#isFixed}

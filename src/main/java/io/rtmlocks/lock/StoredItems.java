@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every write that changes something increments the major revision and gives it to the items it wrote. So revisions never repeat, even
  * for a key that was removed. A write takes effect as a whole or not at all.
  */
-final class ChannelStorage {
+final class StoredItems {
 
     private static final int ITEM_OUTPUT_BYTES = 400;
 
@@ -31,7 +31,7 @@ final class ChannelStorage {
     private long majorRevision;
     private Map<String, Item> items;
 
-    ChannelStorage(long majorRevision, Map<String, Item> items) {
+    StoredItems(long majorRevision, Map<String, Item> items) {
         this.majorRevision = majorRevision;
         this.items = items;
     }
