@@ -12,9 +12,13 @@ declare module "lunr" {
   }
   export function stemmer(token: Token): Token;
   export function stopWordFilter(token: Token): Token | undefined;
+  export interface MatchData {
+    metadata: Record<string, object>;
+  }
   export class Builder {
-    field(name: string, options: { boost: number }): void;
-    add(document: { id: number }): void;
+    k1(saturation: number): void;
+    field(name: string): void;
+    add(document: { id: string; terms: string[] }): void;
     build(): Index;
   }
   interface Query {
@@ -23,7 +27,7 @@ declare module "lunr" {
   export class Index {
     static load(stored: object): Index;
     invertedIndex: Record<string, object>;
-    query(build: (query: Query) => void): { ref: string; score: number; matchData: { metadata: Record<string, object> } }[];
+    query(build: (query: Query) => void): { ref: string; score: number; matchData: MatchData }[];
     toJSON(): object;
   }
 }

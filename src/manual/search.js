@@ -1,20 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The search of the manual. The build creates the index, and the browser loads it when somebody begins to search. */
+/**
+ * The search of the manual. The build creates the index, and the browser loads it when somebody begins to search.
+ *
+ * A page is ranked by how well it matches as a whole and by how well its best section does. The whole finds the page that is about a
+ * topic, and the section finds a detail on a page about something else.
+ */
 import lunr from "lunr";
 
 /**
  * @typedef {{ path: string, title: string, id: string, heading: string, text: string }} Passage a section; the first of a page has no `id`
- * @typedef {{ passages: Passage[], index: object }} SearchIndex
+ * @typedef {{ passages: Passage[], pageIndex: object, sectionIndex: object }} SearchIndex
  * @typedef {{ text: string, isMatch: boolean }[]} Excerpt
  * @typedef {{ href: string, title: string, heading: string, excerpt: Excerpt }} Result
  */
 
-/** How much a match counts in each field. `summary` is what the index page says about a page. */
-const BOOSTS = { title: 2, summary: 1, heading: 2, text: 1 };
+/** How many times a word counts in each part of a page or section. `summary` is what the index page says about a page. */
+const WEIGHTS = { title: 12, summary: 12, keywords: 18, heading: 8, text: 1 };
+/** BM25's k1: the higher it is, the longer further occurrences of a word add to the score. */
+const SATURATION = { page: 24, section: 3 };
+/** How much the best section counts for the rank of its page, compared with the page as a whole. */
+const SECTION_WEIGHT = 0.3;
+/** How much a reference page counts, compared with other pages. A guide answers a question, and the reference defines a name. */
+const REFERENCE_WEIGHT = { question: 0.9, name: 2 };
+/** How much two neighbouring words of the query count if they are also neighbours in a title, summary, keyword or heading. */
+const PAIR_BOOST = 0.5;
 /** How much a match counts if it is only a prefix or has a typing error. */
 const INEXACT_BOOST = 0.2;
-/** How much each further section of a page counts for the page's rank, compared with the one before it. */
-const NEXT_SECTION_WEIGHT = 0.3;
 const PAGES_MAX = 8;
 const SECTIONS_PER_PAGE = 2;
 const QUERY_WORDS_MAX = 20;
@@ -22,6 +33,8 @@ const EXCERPT_WORDS = 28;
 const WORDS_BEFORE_MATCH = 8;
 
 const WORD = /[\p{L}\p{N}]+(?:['_-][\p{L}\p{N}]+)*/gu;
+/** A query such as `keepSeconds`, `data.dir` or `RATE_LIMITED`. */
+const EXACT_NAME = /^(?=\S+$).*(\w[._]\w|\p{Ll}\p{Lu})/u;
 
 const stem = (/** @type {string} */ word) => lunr.stemmer(new lunr.Token(word.toLowerCase())).toString();
 
@@ -34,20 +47,39 @@ const termsOf = (text) =>
     return (parts.length > 1 ? [parts.join(""), ...parts] : parts).filter((part) => !isStopWord(part)).map(stem);
   });
 
+/** A term for every two neighbouring terms of a phrase, which tells "release a lock" from "make a release". @param {string} text */
+const pairsOf = (text) =>
+  text.split(/[,.:;\n]/).map(termsOf).flatMap((terms) => terms.slice(1).map((term, i) => `+${terms[i]}+${term}`));
+
+/**
+ * All parts go into one field, because Lunr counts a word once for each field that has it, and would misjudge how rare it is.
+ * @param {({ id: string } & Partial<Record<keyof typeof WEIGHTS, string>>)[]} documents
+ * @param {number} saturation
+ */
+function indexOf(documents, saturation) {
+  const builder = new lunr.Builder();
+  builder.k1(saturation);
+  builder.field("terms");
+  for (const document of documents) {
+    const terms = Object.entries(WEIGHTS).flatMap(([part, weight]) => {
+      const text = document[/** @type {keyof typeof WEIGHTS} */ (part)] ?? "";
+      return [...termsOf(text), ...(part === "text" ? [] : pairsOf(text))].flatMap((term) => Array(weight).fill(term));
+    });
+    builder.add({ id: document.id, terms });
+  }
+  return builder.build().toJSON();
+}
+
 /** @param {(import("./site.js").Page & { summary: string })[]} pages @returns {SearchIndex} */
 export function createIndex(pages) {
-  const builder = new lunr.Builder();
-  for (const [field, boost] of Object.entries(BOOSTS)) builder.field(field, { boost });
-  /** @type {Passage[]} */
-  const passages = [];
-  for (const { path, title, summary, sections } of pages) {
-    for (const { depth, id, heading, text } of sections) {
-      const fields = { title, summary, heading, text };
-      builder.add({ id: passages.length, ...Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, termsOf(value)])) });
-      passages.push({ path, title, text, ...(depth > 1 ? { id, heading } : { id: "", heading: "" }) });
-    }
-  }
-  return { passages, index: builder.build().toJSON() };
+  const passages = pages.flatMap(({ path, title, sections }) =>
+    sections.map(({ depth, id, heading, text }) => ({ path, title, text, ...(depth > 1 ? { id, heading } : { id: "", heading: "" }) })));
+  const wholePages = pages.map(({ path, title, summary, keywords, sections }) => {
+    const [heading, text] = [sections.map(({ heading }) => heading).join("\n"), sections.map(({ text }) => text).join("")];
+    return { id: path, title, summary, keywords, heading, text };
+  });
+  const sections = passages.map(({ title, heading, text }, i) => ({ id: String(i), heading: heading || title, text }));
+  return { passages, pageIndex: indexOf(wholePages, SATURATION.page), sectionIndex: indexOf(sections, SATURATION.section) };
 }
 
 /** The words around the first match in the line that has most of the terms. @param {string} text @param {Set<string>} terms */
@@ -61,26 +93,33 @@ function excerptOf(text, terms) {
   return shown.split(new RegExp(`(${WORD.source})`, "u")).map((part) => ({ text: part, isMatch: matchesIn(part) > 0 }));
 }
 
+/** @param {Passage} passage @param {import("lunr").MatchData} matchData @returns {Result} */
+const resultOf = ({ path, title, id, heading, text }, matchData) =>
+  ({ href: id ? `${path}#${id}` : path, title, heading, excerpt: excerptOf(text, new Set(Object.keys(matchData.metadata))) });
+
 /**
  * @param {SearchIndex} searchIndex
  * @returns {(query: string) => Result[]} finds the best sections of the best pages. A query has no syntax, and need not match as a whole
  */
-export function createSearch({ passages, index: stored }) {
-  const index = lunr.Index.load(stored);
-  const isKnown = (/** @type {string} */ term) => term in index.invertedIndex;
+export function createSearch({ passages, pageIndex, sectionIndex }) {
+  const [pages, sections] = [lunr.Index.load(pageIndex), lunr.Index.load(sectionIndex)];
+  const isKnown = (/** @type {string} */ term) => term in pages.invertedIndex;
 
-  /** @param {string} text */
-  function find(text) {
+  /** The best match comes first. @param {import("lunr").Index} index @param {string} text */
+  function find(index, text) {
     const words = (text.match(WORD) ?? []).slice(0, QUERY_WORDS_MAX);
     // "back up" also finds "backup", and "log in" finds "login".
     const joined = words.slice(1).map((word, i) => stem(stem(words[i]) + word)).filter(isKnown);
-    const terms = new Set([...termsOf(words.join(" ")), ...joined]);
+    // An exact name is searched as a whole, not as its parts.
+    const name = EXACT_NAME.test(text.trim()) ? words.map((word) => termsOf(word)[0]) : [];
+    const terms = new Set(name.length && name.every(isKnown) ? name : [...termsOf(words.join(" ")), ...joined]);
     const unfinished = words.at(-1)?.toLowerCase() ?? "";
     if (!terms.size) return [];
     return index.query((query) => {
       for (const term of terms) {
         query.term(term, isKnown(term) || !/^\p{L}{5,20}$/u.test(term) ? {} : { editDistance: 1, boost: INEXACT_BOOST });
       }
+      for (const pair of pairsOf(words.join(" "))) query.term(pair, { boost: PAIR_BOOST });
       if (text.toLowerCase().endsWith(unfinished) && !isKnown(stem(unfinished)) && !isStopWord(unfinished)) {
         query.term(`${unfinished}*`, { boost: INEXACT_BOOST });
       }
@@ -88,21 +127,19 @@ export function createSearch({ passages, index: stored }) {
   }
 
   return (query) => {
-    const hits = find(query)
-      .map(({ ref, score, matchData }) => {
-        const terms = new Set(Object.keys(matchData.metadata));
-        return { passage: passages[Number(ref)], terms, score: score * terms.size };
+    const [pageHits, sectionHits] = [find(pages, query), find(sections, query)];
+    const isName = EXACT_NAME.test(query.trim());
+    return pageHits
+      .map(({ ref: path, score, matchData }) => {
+        const own = sectionHits.filter(({ ref }) => passages[Number(ref)].path === path);
+        const [whole, part] = [score / pageHits[0].score, own.length ? own[0].score / sectionHits[0].score : 0];
+        const weight = path.startsWith("reference/") ? REFERENCE_WEIGHT[isName ? "name" : "question"] : 1;
+        // A page that matches only by its keywords or its summary is shown with its introduction.
+        const shown = own.length ? own : [{ ref: passages.findIndex((passage) => passage.path === path), matchData }];
+        return { shown, rank: weight * (isName ? part : whole + SECTION_WEIGHT * part) };
       })
-      .sort((a, b) => b.score - a.score);
-    const pages = [...new Set(hits.map(({ passage }) => passage.path))].map((path) => {
-      const own = hits.filter(({ passage }) => passage.path === path);
-      return { own, score: own.reduce((sum, { score }, i) => sum + score * NEXT_SECTION_WEIGHT ** i, 0) };
-    });
-    return pages
-      .sort((a, b) => b.score - a.score)
+      .sort((a, b) => b.rank - a.rank)
       .slice(0, PAGES_MAX)
-      .flatMap(({ own }) => own.slice(0, SECTIONS_PER_PAGE))
-      .map(({ passage: { path, title, id, heading, text }, terms }) =>
-        ({ href: id ? `${path}#${id}` : path, title, heading, excerpt: excerptOf(text, terms) }));
+      .flatMap(({ shown }) => shown.slice(0, SECTIONS_PER_PAGE).map(({ ref, matchData }) => resultOf(passages[Number(ref)], matchData)));
   };
 }

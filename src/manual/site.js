@@ -21,13 +21,15 @@ import { settingsPage } from "./settings.js";
  * @property {(path: string) => boolean} isFile
  * @property {(path: string) => string} read
  *
- * @typedef {{ path: string, title: string, html: string, sections: import("./markdown.js").Section[] }} Page
+ * @typedef {{ path: string, title: string, keywords: string, html: string, sections: import("./markdown.js").Section[] }} Page
  */
 
 const DOCS = "src/docs";
 const CONFIGURATION = "conf/rtm-locks.yaml";
 const INDEX_PAGE = "README.md";
 const SETTINGS_PAGE = "reference/settings.md";
+/** Other words and phrases that readers use for a page's topic. Only the search sees them. */
+const KEYWORDS = /^<!-- keywords: ([^]*?)-->/m;
 
 /**
  * @param {Repository} repository
@@ -63,7 +65,8 @@ export function createSite(repository) {
     const idOf = path === SETTINGS_PAGE ? (/** @type {string} */ name) => name : undefined;
     const { html, sections } = render(markdown, { resolve: (href) => resolve(path, href), idOf });
     if (sections[0]?.depth !== 1) throw new Error(`${DOCS}/${path} must begin with a title.`);
-    return { path, title: sections[0].heading, html, sections };
+    const keywords = KEYWORDS.exec(markdown)?.[1].replaceAll("\n", " ") ?? "";
+    return { path, title: sections[0].heading, keywords, html, sections };
   });
 
   // The sidebar has the links in the lists of the index page, each target where it is first listed.

@@ -113,16 +113,57 @@ test("query_hasNoSyntax", () => {
   for (const query of ["", " ", "the", "*", "text:^~+-", "constructor", "__proto__", "x".repeat(5000)]) assert.deepEqual(search(query), []);
 });
 
-test("questions_findTheirPageFirst", () => {
-  const index = new URL("../../../target/classes/web-demo/manual/search-index.json", import.meta.url);
-  const search = createSearch(JSON.parse(readFileSync(index, "utf8")));
-  const answers = {
+test("search_findsAPageByItsKeywords_whichAreNotShown", () => {
+  const { page, search } = siteWith("# A\n\nText.\n\n## Step\n\nMore.\n\n<!-- keywords: RAM,\nfootprint -->");
+  assert.deepEqual(search("footprint").map(({ href }) => href), ["guides/a.md"]);
+  assert.doesNotMatch(page, /footprint/);
+});
+
+/** For each kind of reader, questions and the page that answers them. */
+const ANSWERS = {
+  appDevelopers: {
+    "how do I acquire a lock in the browser": "guides/lock-a-document.md",
+    "how do I release a lock": "guides/lock-a-document.md",
+    "how to wait in the queue with a timeout": "guides/lock-a-document.md",
+    "does a lock survive a page reload": "concepts/lock-lifetime.md",
+    "what happens when the connection drops": "concepts/lock-lifetime.md",
+    "how do I show who is editing": "guides/show-presence.md",
+    "how do I authenticate users": "guides/backend.md",
+    "how to log in with Keycloak": "guides/identity-providers.md",
+    "force unlock": "guides/hand-over-a-lock.md",
+    "list of error codes": "reference/protocol/errors.md",
+  },
+  operators: {
     "how do I back up a node": "operating/backup.md",
     "how do I add a node to the cluster": "operating/cluster.md",
-    "does a lock survive a page reload": "concepts/lock-lifetime.md",
-    "how do I show who is editing": "guides/show-presence.md",
-    "how to log in with Keycloak": "guides/identity-providers.md",
+    "how do I set up a three node cluster": "operating/go-live.md",
+    "how much memory does the server need": "operating/memory.md",
+    "how to run it in docker": "operating/deployment.md",
+    "how to enable TLS": "operating/security.md",
+    "put it behind a load balancer": "operating/proxies.md",
+    "server won't start": "operating/troubleshooting.md",
+    "how to change the log level": "reference/logs.md",
+    "data.dir": "reference/settings.md",
+  },
+  contributors: {
     "how do I run the tests": "internals/contributing.md",
-  };
-  for (const [question, page] of Object.entries(answers)) assert.equal(search(question)[0].href.replace(/#.*/, ""), page, question);
-});
+    "how do I build from source": "internals/contributing.md",
+    "code style and formatting": "internals/contributing.md",
+    "how do I submit a pull request": "internals/contributing.md",
+    "which license is it under": "internals/contributing.md",
+    "how do I add a new API endpoint": "internals/add-a-field.md",
+    "how is the source code structured": "internals/architecture.md",
+    "how does raft work here": "internals/consensus.md",
+    "how to run a load test": "internals/benchmarks.md",
+    "how is a release made": "internals/releasing.md",
+  },
+};
+
+for (const [readers, answers] of Object.entries(ANSWERS)) {
+  test(`questions_findTheirPageFirst: ${readers}`, () => {
+    const index = new URL("../../../target/classes/web-demo/manual/search-index.json", import.meta.url);
+    const search = createSearch(JSON.parse(readFileSync(index, "utf8")));
+    const found = Object.keys(answers).map((question) => [question, search(question)[0]?.href.replace(/#.*/, "")]);
+    assert.deepEqual(Object.fromEntries(found), answers);
+  });
+}
