@@ -110,7 +110,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                 .put("ready", notReadyReason.isEmpty())
                 .put("why", notReadyReason)
                 .put("status", service.getString("status"))
-                .put("problems", service.getJsonArray("problems"))
+                .put("problems", service.getJsonArray("problems", new JsonArray()))
                 .mergeIn(select(reply, "release", "clientsUrl", "managementUrl"))
                 .put("connections", reply.getInteger("connections", 0))
                 .put("httpConnections", reply.getInteger("httpConnections", 0))

@@ -178,8 +178,9 @@ public final class Cluster extends VerticleBase {
      * previous release lets it in, and this node is then inactive.
      */
     public String olderFormat() {
-        if (!olderNodes.isEmpty()) {
-            return "the nodes " + olderNodes;
+        List<String> older = olderNodes.isEmpty() ? membership.authenticator().olderPeers() : olderNodes;
+        if (!older.isEmpty() && !bus.liveNodes().hasQuorum()) {
+            return "the nodes " + older;
         }
         int version = bus.usedVersion();
         return version > 0

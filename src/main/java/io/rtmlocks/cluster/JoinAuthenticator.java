@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.Set;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.DefaultNodeContext;
 import com.hazelcast.instance.impl.DefaultNodeExtension;
@@ -36,6 +38,7 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
     private final List<ClusterKey> keys;
     private final LogThrottle logThrottle = new LogThrottle(System::nanoTime);
     private final SecureRandom random = new SecureRandom();
+    private final Set<String> olderPeers = new ConcurrentSkipListSet<>();
     private volatile int requiredVersion;
     private volatile long replyMillis;
 
@@ -47,6 +50,11 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
     /** How long the other node of the latest handshake took to reply: at least a round trip of the network. 0 without a handshake. */
     long replyMillis() {
         return replyMillis;
+    }
+
+    /** The addresses of the nodes whose format was too old when this node last reached them. */
+    List<String> olderPeers() {
+        return List.copyOf(olderPeers);
     }
 
     /** Refuses nodes that know only earlier versions from now on. */
@@ -91,10 +99,14 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
     @Override
     public void onConnect(Socket socket) throws IOException {
         String address = HostAddress.withPort(socket.getInetAddress().getHostAddress(), socket.getPort());
+        JoinHandshake handshake = new JoinHandshake(socket, cluster, keys, requiredVersion, HANDSHAKE_TIMEOUT_MS);
         try {
-            replyMillis = new JoinHandshake(socket, cluster, keys, requiredVersion, HANDSHAKE_TIMEOUT_MS)
-                    .handshakeAsConnector(random);
+            replyMillis = handshake.handshakeAsConnector(random);
+            olderPeers.remove(address);
         } catch (JoinHandshake.RefusedException e) {
+            if (handshake.isOtherTooOld()) {
+                olderPeers.add(address);
+            }
             logOnce(LogEvent.NOT_LET_IN, "at", address, String.valueOf(e.getMessage()), e.getMessage());
             throw e;
         } catch (EOFException e) {

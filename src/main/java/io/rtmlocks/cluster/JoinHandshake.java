@@ -66,6 +66,7 @@ final class JoinHandshake {
     private final List<ClusterKey> keys;
     private final int requiredVersion;
     private final ByteArrayOutputStream transcript = new ByteArrayOutputStream();
+    private boolean isOtherTooOld;
 
     /**
      * @param keys that of this node, and others that it accepts
@@ -167,6 +168,11 @@ final class JoinHandshake {
                 : "it does not speak the cluster protocol";
     }
 
+    /** Whether the other node was refused because its format is older than that of the previous release. */
+    boolean isOtherTooOld() {
+        return isOtherTooOld;
+    }
+
     private byte[] greeting(SecureRandom random) {
         byte[] name = cluster.name().getBytes(StandardCharsets.US_ASCII);
         byte[] nonce = new byte[NONCE_BYTES];
@@ -208,9 +214,8 @@ final class JoinHandshake {
             return "its cluster.shards is " + shards + " and not " + cluster.shards() + SAME_EVERYWHERE;
         }
         if (otherVersion < FormatVersion.PREVIOUS) {
-            return "its release has format " + otherVersion + ", and a rolling upgrade starts from format "
-                    + FormatVersion.PREVIOUS
-                    + ": upgrade all nodes to that format first, or stop all nodes and upgrade them together";
+            isOtherTooOld = true;
+            return "its release has format " + otherVersion + ", and " + FormatVersion.UPGRADE_ROUTE;
         }
         if (otherVersion < requiredVersion) {
             return "its release is too old for this cluster: upgrade it to the release that this node runs";

@@ -188,8 +188,13 @@ public final class Membership {
 
     /** Blocks until the other members are found or the join times out. */
     private static HazelcastInstance hazelcast(Config config, JoinAuthenticator authenticator) {
-        return HazelcastInstanceFactory.newHazelcastInstance(
+        try {
+            return HazelcastInstanceFactory.newHazelcastInstance(
                 config, HazelcastInstanceFactory.createInstanceName(config), authenticator.nodeContext());
+        } catch (IllegalStateException e) {
+            List<String> older = authenticator.olderPeers();
+            throw older.isEmpty() ? e : new IllegalStateException("the nodes " + older + " are too old; " + FormatVersion.UPGRADE_ROUTE);
+        }
     }
 
     /** The host and port of a member, for the log. */

@@ -125,8 +125,7 @@ final class ServiceRules {
         if (!peers.olderFormat.isEmpty()) {
             reasons.put(
                     Condition.WAITING_FOR_NODES,
-                    peers.olderFormat + " have a format before " + FormatVersion.PREVIOUS
-                            + ": upgrade all nodes to that format first, or stop all nodes and upgrade them together");
+                    peers.olderFormat + " are too old; " + FormatVersion.UPGRADE_ROUTE);
         } else if (!peers.hasQuorum) {
             reasons.put(Condition.NO_QUORUM, "no quorum of nodes is reachable" + remedy(peers.missingNodes));
         } else if (!peers.hasBegun) {

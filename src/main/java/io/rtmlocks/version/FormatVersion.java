@@ -23,6 +23,10 @@ public final class FormatVersion {
      */
     public static final int PREVIOUS = 15;
 
+    /** What an operator does about an older format. */
+    public static final String UPGRADE_ROUTE = "a rolling upgrade starts from format " + PREVIOUS
+            + " (release 0.2.0): upgrade all nodes to that format first, or stop all nodes and upgrade them together";
+
     /** The oldest version that can stand in the header of a message or a stored record. */
     public static final int OLDEST = 11;
 
