@@ -190,10 +190,12 @@ public final class Membership {
     private static HazelcastInstance hazelcast(Config config, JoinAuthenticator authenticator) {
         try {
             return HazelcastInstanceFactory.newHazelcastInstance(
-                config, HazelcastInstanceFactory.createInstanceName(config), authenticator.nodeContext());
+                    config, HazelcastInstanceFactory.createInstanceName(config), authenticator.nodeContext());
         } catch (IllegalStateException e) {
             List<String> older = authenticator.olderPeers();
-            throw older.isEmpty() ? e : new IllegalStateException("the nodes " + older + " are too old; " + FormatVersion.UPGRADE_ROUTE);
+            throw older.isEmpty()
+                    ? e
+                    : new IllegalStateException("the nodes " + older + " are too old; " + FormatVersion.UPGRADE_ROUTE);
         }
     }
 

@@ -124,8 +124,7 @@ final class ServiceRules {
         }
         if (!peers.olderFormat.isEmpty()) {
             reasons.put(
-                    Condition.WAITING_FOR_NODES,
-                    peers.olderFormat + " are too old; " + FormatVersion.UPGRADE_ROUTE);
+                    Condition.WAITING_FOR_NODES, peers.olderFormat + " are too old; " + FormatVersion.UPGRADE_ROUTE);
         } else if (!peers.hasQuorum) {
             reasons.put(Condition.NO_QUORUM, "no quorum of nodes is reachable" + remedy(peers.missingNodes));
         } else if (!peers.hasBegun) {

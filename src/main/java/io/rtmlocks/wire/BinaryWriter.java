@@ -18,7 +18,6 @@ public final class BinaryWriter {
     static final int VARINT_BITS = 7;
     static final int VARINT_MASK = 0x7f;
     static final int CONTINUATION_BIT = 0x80;
-    private static final int NUMBER_BYTES_MAX = 10;
     private static final char LATIN1_MAX = 0xff;
 
     private static final int REUSED_BYTES_MAX = 256 * 1024;
@@ -90,13 +89,11 @@ public final class BinaryWriter {
     /** Writes a number with variable length; numbers near zero are short. */
     public BinaryWriter number(long value) {
         long rest = (value << 1) ^ (value >> (Long.SIZE - 1));
-        ensureCapacity(NUMBER_BYTES_MAX);
-        int at = size;
-        for (; (rest & ~VARINT_MASK) != 0; rest >>>= VARINT_BITS) {
-            bytes[at++] = (byte) (rest | CONTINUATION_BIT);
+        while ((rest & ~VARINT_MASK) != 0) {
+            put((int) (rest & VARINT_MASK) | CONTINUATION_BIT);
+            rest >>>= VARINT_BITS;
         }
-        bytes[at++] = (byte) rest;
-        size = at;
+        put((int) rest);
         return this;
     }
 

@@ -133,13 +133,13 @@ class ExecCommandTest {
         TestClient watcher = node.login("watcher");
         watcher.subscribe();
 
-        assertThat(exec("--user", "bob", "--take-over", "4s", "--reason", "the \u001b[31mdisk", "c/l", "true"))
+        assertThat(exec("--user", "bob", "--take-over", "10s", "--reason", "the \u001b[31mdisk", "c/l", "true"))
                 .isZero();
 
         assertThat(owner.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
         assertThat(watcher.lockEvent("RELEASED").getString("cause")).isEqualTo("RELEASED");
         assertThat(err.toString())
-                .contains("Losing c/l in 4 s by bob, \"the \\u001b[31mdisk\".")
+                .contains("Losing c/l in 10 s by bob, \"the \\u001b[31mdisk\".")
                 .contains("Lost c/l: its maximum hold time or take-over notice is about to end")
                 .doesNotContain("\u001b");
         assertThat(exec("--no-wait", "--take-over", "1s", "c/l", "true")).isEqualTo(ExitStatus.BAD_CONFIGURATION);

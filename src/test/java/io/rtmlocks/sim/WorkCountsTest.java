@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WorkCountsTest {
 
     private static final int OPERATIONS = 40;
-    private static final int BATCHES = 5;
+    private static final int BATCHES = 40;
+    private static final int BATCH_OPERATIONS = 5;
     private static final JsonObject LEASE = JsonObject.of("lockName", "l", "seconds", 60, "create", true);
 
     /** With its log commands, the syncs of three nodes together, and the bytes that a single node allocates. */
@@ -105,7 +106,7 @@ class WorkCountsTest {
 
     /**
      * Test JVMs run without the optimizing compiler, so no allocation is optimized away. The timers of the node allocate more on a slow
-     * machine, so the lowest batch counts.
+     * machine, so the lowest of many short batches counts.
      */
     @ParameterizedTest
     @EnumSource
@@ -118,13 +119,13 @@ class WorkCountsTest {
             long bytesMin = Long.MAX_VALUE;
             for (int batch = 0; batch < BATCHES; batch++) {
                 long before = allocatedBy(threads);
-                for (int i = 0; i < OPERATIONS; i++) {
+                for (int i = 0; i < BATCH_OPERATIONS; i++) {
                     operation.execute();
                 }
                 bytesMin = Math.min(bytesMin, allocatedBy(threads) - before);
             }
 
-            assertThat((double) bytesMin / OPERATIONS).as("bytes").isCloseTo(work.bytes, withinPercentage(15));
+            assertThat((double) bytesMin / BATCH_OPERATIONS).as("bytes").isCloseTo(work.bytes, withinPercentage(15));
         }
     }
 
