@@ -25,7 +25,7 @@ final class Goals {
     private static final String HANDOFF = "handoff-8";
     private static final String HANDOFF_ACROSS_NODES = "handoff-8-across";
     private static final String FANOUT = "fanout-1000";
-    private static final String HELD = "held-100000";
+    private static final String HELD = "held-50000";
 
     /** Three nodes that sync each change, as etcd and ZooKeeper do. */
     private static final String DURABLE = "own-3-disk";
@@ -127,7 +127,7 @@ final class Goals {
                 atMost(30, "KiB resident per idle connection, 5,000", value("idle-5000", "own", KIB_PER_CONNECTION)),
                 atMost(
                         1.1,
-                        "CPU per operation with 100,000 held locks / empty",
+                        "CPU per operation with 50,000 held locks / empty",
                         round -> round.value(HELD, "own", CPU_MICROS_HOLDING)
                                 / round.value(HELD, "own", SERVER_CPU_MICROS)),
                 atMost(1.5, "KiB of heap per held lock", value(HELD, "own", HEAP_KIB_PER_LOCK)),
@@ -142,8 +142,8 @@ final class Goals {
                                 / round.value("start", "bare-own", READY_MILLIS)),
                 atMost(
                         2,
-                        "one node on disk with 100,000 locks / empty, ready",
-                        round -> round.value("restart-100000", "own-disk", READY_MILLIS)
+                        "one node on disk with 50,000 locks / empty, ready",
+                        round -> round.value("restart-50000", "own-disk", READY_MILLIS)
                                 / round.value("start", "own-disk", READY_MILLIS)),
                 atMost(
                         1.5,

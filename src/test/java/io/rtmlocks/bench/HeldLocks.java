@@ -2,6 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,10 @@ record HeldLocks(String name, int channels, int locksPerChannel) implements Work
             for (int i = 0; i < HOLDERS; i++) {
                 all.add(acquireShareOf(holders.get(i), i));
             }
-            return Future.all(all);
+            Promise<Object> done = Promise.promise();
+            failure.onFirstFailure(done::tryFail);
+            Future.all(all).onSuccess(done::tryComplete);
+            return done.future();
         });
         failure.rethrow();
         return holders;

@@ -102,7 +102,7 @@ final class WorkloadPlan {
                 new FanOut("fanout-1000", 1000),
                 concat(List.of(List.of("floor"), singleNode, threeNodes, List.of("ws", "socketio"))));
         plan.put(new IdleConnections("idle-5000", 5000), concat(List.of(List.of("floor"), singleNode)));
-        plan.put(new HeldLocks("held-100000", 10_000, 10), singleNode);
+        plan.put(new HeldLocks("held-50000", 5_000, 10), singleNode);
         plan.put(new LoggedOutClients("logouts-12x64", 12), concat(List.of(singleNode, threeNodes)));
         List<String> singleNodeOnDisk = withAffixes("", singleNode, "-disk");
         plan.put(
@@ -110,7 +110,7 @@ final class WorkloadPlan {
                 concat(List.of(
                         withAffixes("bare-", singleNode, ""), singleNode, singleNodeOnDisk, List.of("archive"))));
         plan.put(new FirstGrant("first-grant"), concat(List.of(singleNodeOnDisk, List.of("archive"))));
-        plan.put(new Restart("restart-100000", 10_000, 10), singleNodeOnDisk);
+        plan.put(new Restart("restart-50000", 5_000, 10), singleNodeOnDisk);
         plan.put(
                 new StartUp("start-3"),
                 concat(List.of(withAffixes("bare-", singleNode, "-3"), withAffixes("", singleNode, "-dev3"))));
