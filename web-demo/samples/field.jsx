@@ -8,11 +8,13 @@ export default function Field({ name, value }) {
     channel: "form", lockName: name, manual: true, wait: false,
     value, load, save, saveAfterMs: 100,
   });
+  const isTaken =
+    lock.otherTab || !["", rtm.userId].includes(lock.owner);
   return (
     <label>
       {name} <b>{lock.owner}</b>
       <input value={lock.value}
-        readOnly={lock.owner !== "" && !lock.mine}
+        readOnly={isTaken}
         onFocus={lock.acquire} onBlur={lock.release}
         onChange={(e) => lock.edit(e.target.value)} />
       {lock.drafts.map(({ value, discard }) => <button

@@ -9,13 +9,15 @@ const lock = useLock(rtm, () => ({
   channel: "form", lockName: props.name, manual: true, wait: false,
   value: props.value, load, save, saveAfterMs: 100,
 }));
+const isTaken = ({ owner, otherTab }) =>
+  otherTab || !["", rtm.userId].includes(owner);
 </script>
 
 <template>
   <label>
     {{ name }} <b>{{ lock.owner }}</b>
     <input :value="lock.value"
-      :readonly="lock.owner !== '' && !lock.mine"
+      :readonly="isTaken(lock)"
       @focus="lock.acquire" @blur="lock.release"
       @input="lock.edit($event.target.value)">
     <button v-for="{ value, discard } in lock.drafts" :key="value"
