@@ -580,9 +580,8 @@
         <configuration>
           <includes>**/*Test.java</includes>
           <forkCount>${test.jvm.count}</forkCount>
-          <!-- Mixed, so that classes that wait run beside classes that compute. -->
-          <runOrder>random</runOrder>
-          <runOrderRandomSeed>1</runOrderRandomSeed>
+          <!-- The long simulations start early and short classes come last, so that no core idles at the end. -->
+          <runOrder>reversealphabetical</runOrder>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
