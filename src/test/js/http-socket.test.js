@@ -156,7 +156,7 @@ class Slow {
 
 test("webSocketOnASlowLine_isNotTakenForBlocked", inNetwork(Slow, async ({ world, page, http }) => {
   globalThis.fetch = (...request) => new Promise((resolve) => setTimeout(() => resolve(http.fetch(...request)), 800));
-  const cause = (await page.module("transport/no-websocket.js")).explore("ws://one/rtm");
+  const cause = page.module("transport/no-websocket.js").explore("ws://one/rtm");
   await world.time.advance(5000);
   assert.equal(await cause, "");
 }));
@@ -208,7 +208,7 @@ test("webSocketGetsThroughAgain_isTakenWhenNothingIsAtStake", inNetwork(Refused,
 
 /** A socket of its own whose connection is open. */
 const connected = async ({ page, http }) => {
-  const { HttpSocket } = await page.module("http.js");
+  const { HttpSocket } = page.module("http.js");
   const socket = new HttpSocket("ws://one/rtm");
   const heard = [];
   socket.onmessage = ({ data }) => heard.push(JSON.parse(data).n);
@@ -308,7 +308,7 @@ test("serviceIsGone_closesWith1006", withSocket(async ({ http, heard }) => {
 
 test("proxyThatWantsCookies_getsThemFromTheNextSocket", inWorld(async (world) => {
   const page = await world.page();
-  const { HttpSocket } = await page.module("http.js");
+  const { HttpSocket } = page.module("http.js");
   const used = [];
   globalThis.location = { href: "https://shop.example/" };
   globalThis.fetch = async (_, { credentials }) => {

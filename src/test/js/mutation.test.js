@@ -7,7 +7,7 @@ import {
   dropping, inBrowser, inClient, inFrames, inHandles, inOptions, receiving, scaledTimeouts, sending, without,
 } from "./planted-defects.js";
 import { ReturnSimulation } from "./simulated-returns.js";
-import { loadSdk } from "./simulated-tab.js";
+import { sdkOfPage } from "./simulated-tab.js";
 import { Simulation } from "./simulation.js";
 import { IS_FULL } from "./test-size.js";
 
@@ -103,9 +103,9 @@ const MUTATIONS = new Map([
     theClocksRunSlow: [slowClocks, TRUST],
     aGrantHasNoLatestEnd: [receiving(without("endsInMs")), TRUST],
     aNoticeIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_ENDING")), TRUST, 55],
-    aProxyCanEndTheSession: [sending(without("announcesLeave")), TRUST],
-    aHeartbeatNeedsNoQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), TRUST],
-    aLossIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_LOST")), "aLossThatIsHeardAborts"],
+    aProxyCanEndTheSession: [sending(without("announcesLeave")), TRUST, 3],
+    aHeartbeatNeedsNoQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), TRUST, 6],
+    aLossIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_LOST")), "aLossThatIsHeardAborts", 4],
     theModeIsIgnored: [receiving(without("mode")), "aGrantHasItsMode", 39],
     loginsAreNotCounted: [sending((frame) => (frame.attempt ? { ...frame, attempt: 1 } : frame)), "aSessionHasOnePage"],
     aCopiedTabTakesTheSessionToo: [inBrowser(() => ({ localStorage: new TabStorage() })), "aSessionHasOnePage"],
@@ -117,7 +117,7 @@ const MUTATIONS = new Map([
     aCallNeverSettles: [pingHangs, "everyPromiseSettles"],
     aTimerIsLeft: [timerLeaks, "noTimerIsLeft"],
     aChangeOfHandsGoesUnnoticed: [nobodyInBetween, OVERWRITE, 33],
-    aWriteOfThePageGoesUnnoticed: [inWriters({ noteWrite() {} }), OVERWRITE],
+    aWriteOfThePageGoesUnnoticed: [inWriters({ noteWrite() {} }), OVERWRITE, 6],
     anotherPageOfTheTabGoesUnnoticed: [inWriters({ otherPages: () => 0 }), OVERWRITE, 30],
     aTaskWritesBesideASave: [inWriters({ turnOfTask() {} }), OVERWRITE, 11],
     aReleaseDoesNotWaitForTheSave: [savesAreNotAwaited, "theLastSaveComesFirst"],
@@ -126,7 +126,7 @@ const MUTATIONS = new Map([
     aDraftIsNotStored: [draftsStayInMemory, KEPT],
     aRefusedSaveCountsAsStored: [conflictsCountAsSaved, KEPT],
     aDeadlineIsIgnored: [deadlinesLookRenewable, "aDeadlineIsFinal", 37],
-    tasksTakeNoTurns: [tasksTakeNoTurns, "tasksExcludeEachOther"],
+    tasksTakeNoTurns: [tasksTakeNoTurns, "tasksExcludeEachOther", 7],
     theEndOfAWatchUnsubscribes: [endOfAWatchUnsubscribes, "watchingNeverAffectsHolding"],
     retriesDoNotWait: [scaledTimeouts(0.01), "nothingSpins"],
   }],
@@ -142,7 +142,7 @@ if (IS_FULL)
   for (const [World, mutations] of MUTATIONS)
     for (const [name, [plant, promise, firstSeed = 1]] of Object.entries(mutations))
       test(`${name}_breaks_${promise}`, async (t) => {
-        const Sdk = plant(loadSdk());
+        const Sdk = plant(sdkOfPage);
         const broken = new Set();
         let seed = firstSeed - 1;
         while (seed < SEEDS_MAX && !broken.has(promise))

@@ -1,19 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
 import { ScriptedServer, turn } from "./scripted-server.js";
+import { sdkModules } from "./sdk-modules.js";
 import { VirtualTime } from "./virtual-time.js";
 
-export const SDK = fileURLToPath(new URL("../../main/js/", import.meta.url));
-
-/** Copies of the SDK, from which pages load a part of it later. @type {string[]} */
-const folders = [];
-process.on("exit", () => folders.forEach((folder) => rmSync(folder, { recursive: true })));
-
-/** The folders of the SDK that a page does not load. */
-const UNUSED = ["dist", "elements", "node_modules", "testing"].map((name) => join(SDK, name));
+const newModules = sdkModules();
 
 /** One tab's `sessionStorage`. */
 export class TabStorage {
@@ -39,28 +29,23 @@ export class TabStorage {
 export class Page {
   window = new EventTarget();
 
+  /** The exports of a module of this page's SDK, by its path. */
+  module = newModules();
+
   /** @param {World} world @param {TabStorage | undefined} storage */
   constructor(world, storage) {
     this.world = world;
     this.storage = storage;
   }
 
+  /** Like a real page, it runs in a later task than the page before it. */
   async load() {
     const { window } = this;
-    const folder = mkdtempSync(join(tmpdir(), "page-"));
-    cpSync(SDK, folder, { recursive: true, filter: (path) => !UNUSED.includes(path) && !path.endsWith(".d.ts") });
     globalThis.addEventListener = (...args) => window.addEventListener(...args);
     globalThis.removeEventListener = (...args) => window.removeEventListener(...args);
-    const { default: RTM, RtmError } = await import(pathToFileURL(join(folder, "rtm-locks.js")).href);
-    // The client does so when no WebSocket opens: then it is there at once.
-    await import(pathToFileURL(join(folder, "transport/no-websocket.js")).href);
-    folders.push(folder);
-    return Object.assign(this, { RTM, RtmError, folder });
-  }
-
-  /** Another module of this page's SDK. */
-  module(name) {
-    return import(pathToFileURL(join(this.folder, name)).href);
+    await turn();
+    const { RTM, RtmError } = this.module("rtm-locks.js");
+    return Object.assign(this, { RTM, RtmError });
   }
 
   /** A client of this page, not logged in. */

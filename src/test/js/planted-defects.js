@@ -4,7 +4,7 @@
  * Defects for the mutation tests. Each one wraps the SDK and tampers with what it exchanges with its page: frames, clocks, timers,
  * storage or options. To a simulation, the result looks like an SDK with a bug. Frames are changed on WebSockets only.
  *
- * @typedef {(browser: Record<string, any>) => any} Sdk what `loadSdk` returns: gives the class `RTM` of a page with these globals
+ * @typedef {(browser: Record<string, any>) => any} Sdk like `sdkOfPage`, gives the class `RTM` of a page with these globals
  * @typedef {(Sdk: Sdk) => Sdk} Defect
  * @typedef {(frame: Record<string, any>) => Record<string, any> | undefined} FrameChange returns `undefined` to drop the frame
  */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setMaxListeners } from "node:events";
-import { readFileSync } from "node:fs";
-import { join, posix } from "node:path";
-import { SDK, TabStorage } from "./page.js";
+import { TabStorage } from "./page.js";
+import { sdkModules } from "./sdk-modules.js";
 import { QUICK_TEXT, SimulatedProxy } from "./simulated-proxy.js";
 
 /**
@@ -19,31 +18,12 @@ const ENTRIES = ["rtm-locks.js", "handle.js", "several.js", "using.js", "hooks/l
 const MATH = Object.fromEntries(Object.getOwnPropertyNames(Math).map((name) => [name, Math[name]]));
 /** Quicker than Node's own, and an error in the task is an unhandled rejection, which fails the run. */
 const queueMicrotask = (task) => void Promise.resolve().then(task);
-const IMPORT = /^import (\{[^}]*\}) from "(\..*)";$/gm;
-const EXPORT = /^export (?:default )?((?:async )?(?:const|class|function) (\w+))/gm;
+const newModules = sdkModules(GLOBALS);
 
 /** The SDK as one function of an object with the `GLOBALS` of a browser; each call is a page with modules of its own. */
-export function loadSdk() {
-  const seen = new Set();
-  const moduleOf = (name) => {
-    if (seen.has(name)) return "";
-    seen.add(name);
-    const text = readFileSync(join(SDK, name), "utf8");
-    const resolve = (from) => posix.join(name, "..", from);
-    const before = [...text.matchAll(IMPORT)].map(([, , from]) => moduleOf(resolve(from))).join("");
-    const names = [...text.matchAll(EXPORT)].map((found) => found[2]);
-    const body = text
-      .replace(IMPORT, (_, imported, from) => `const ${imported} = modules["${resolve(from)}"];`)
-      .replace(EXPORT, "$1")
-      .replace(/^export \{.*\};$/m, "");
-    return `${before}modules["${name}"] = (() => {\n${body}\nreturn { ${names} };\n})();\n`;
-  };
-  const whole = [...ENTRIES, "transport/no-websocket.js"]
-    .map(moduleOf)
-    .join("")
-    .replace('import("./no-websocket.js")', 'Promise.resolve(modules["transport/no-websocket.js"])');
-  const result = `Object.assign(modules["rtm-locks.js"].RTM, ${ENTRIES.map((name) => `modules["${name}"]`)})`;
-  return new Function(`{ ${GLOBALS} }`, `const modules = {};\n${whole}\nreturn ${result};`);
+export function sdkOfPage(globals) {
+  const loadModule = newModules(globals);
+  return Object.assign(loadModule("rtm-locks.js").RTM, ...ENTRIES.map(loadModule));
 }
 
 /** One connection: what the SDK sees of it, the two directions between, and what the service sees of it. */

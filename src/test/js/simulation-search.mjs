@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // node simulation-search.mjs COUNT [SEED…]: runs the given seeds and so many fresh ones, and counts the failures by cause.
-import { loadSdk } from "./simulated-tab.js";
+import { sdkOfPage } from "./simulated-tab.js";
 import { Simulation, freshSeed } from "./simulation.js";
 
 const SEEDS_PER_REPORT = 100;
@@ -10,11 +10,10 @@ Error.stackTraceLimit = 0;
 
 const [count, ...given] = process.argv.slice(2).map(Number);
 const seeds = [...given, ...Array.from({ length: count }, freshSeed)];
-const Sdk = loadSdk();
 const failures = new Map();
 let overHttp = 0;
 for (const [i, seed] of seeds.entries()) {
-  await new Simulation(seed, Sdk).run().catch(({ promise = "error", message }) => {
+  await new Simulation(seed, sdkOfPage).run().catch(({ promise = "error", message }) => {
     failures.set(promise, (failures.get(promise) ?? 0) + 1);
     console.log(`${seed} ${message}`);
   });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { loadSdk } from "./simulated-tab.js";
+import { sdkOfPage } from "./simulated-tab.js";
 import { Simulation, freshSeed } from "./simulation.js";
 import { IS_FULL, testSize } from "./test-size.js";
 
@@ -31,8 +31,8 @@ function fieldsOfRequests() {
   return fields;
 }
 
-async function run(seed, Sdk, { tell = RTM_JS_TRACE && console.log, onRequest } = {}) {
-  const simulation = Object.assign(new Simulation(seed, Sdk, tell), { onRequest });
+async function run(seed, { tell = RTM_JS_TRACE && console.log, onRequest } = {}) {
+  const simulation = Object.assign(new Simulation(seed, sdkOfPage, tell), { onRequest });
   try {
     await simulation.run();
   } catch (error) {
@@ -41,32 +41,30 @@ async function run(seed, Sdk, { tell = RTM_JS_TRACE && console.log, onRequest } 
   }
 }
 
-if (RTM_JS_SEED) test("theSeed_breaksNoPromise", () => run(Number(RTM_JS_SEED), loadSdk()));
+if (RTM_JS_SEED) test("theSeed_breaksNoPromise", () => run(Number(RTM_JS_SEED)));
 else if (RTM_JS_SECONDS)
   test("noFreshSeed_breaksAPromise", async () => {
-    const Sdk = loadSdk();
     const end = performance.now() + RTM_JS_SECONDS * 1000;
     let runs = 0;
-    for (; performance.now() < end; runs++) await run(freshSeed(), Sdk);
+    for (; performance.now() < end; runs++) await run(freshSeed());
     console.log(`simulation: ${runs} seeds in ${RTM_JS_SECONDS} s`);
   });
 else {
   test("noTrouble_breaksAPromise_andEveryFieldOfTheProtocolIsSent", async () => {
-    const Sdk = loadSdk();
     const unsent = fieldsOfRequests();
     assert.ok(unsent.has("acquireLock.takeOver.noticeSeconds") && unsent.has("login.reloadMs"), "the schema is read");
     const onRequest = ({ op, ...fields }) => {
       for (const field of Object.keys(fields)) unsent.delete(`${op}.${field}`);
       for (const part of Object.keys(fields.takeOver ?? {})) unsent.delete(`${op}.takeOver.${part}`);
     };
-    for (let seed = -SEEDS; seed <= SEEDS; seed++) await run(seed, Sdk, { onRequest });
+    for (let seed = -SEEDS; seed <= SEEDS; seed++) await run(seed, { onRequest });
     if (IS_FULL) assert.deepEqual([...unsent], NEVER_SENT);
   });
 
   /** Otherwise a seed would say nothing. */
   test("theSameSeed_isTheSameRun", async () => {
     const told = [[], []];
-    for (const lines of told) await run(1, loadSdk(), { tell: (line) => lines.push(line) });
+    for (const lines of told) await run(1, { tell: (line) => lines.push(line) });
     assert.ok(told[0].length > 500);
     assert.deepEqual(told[0], told[1]);
   });
