@@ -281,6 +281,11 @@ public final class StaticFiles {
                         export { RTM as default, RTM };
                         export const { LockLostError, RtmError } = RTM;
                         """),
+                "/sdk/handle.js",
+                new SdkModule("dist/", "handle.min.js", "const exports = {}; ", """
+
+                        export const { lockHandle } = exports;
+                        """),
                 "/sdk/testing/index.js",
                 new SdkModule("../dist/", "testing.min.js", """
                         import RTM from "../rtm-locks.js"; const require = () => RTM, exports = {}; \

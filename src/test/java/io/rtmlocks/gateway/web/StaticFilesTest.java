@@ -87,6 +87,13 @@ class StaticFilesTest {
     }
 
     @Test
+    void handle_isOneFile() throws IOException, InterruptedException {
+        assertThat(request("GET", "/sdk/handle.js").body())
+                .doesNotContain("from \"./")
+                .contains("export const { lockHandle }");
+    }
+
+    @Test
     void sdk_isOneCompressedFile_thatABrowserLoadsOnce() throws IOException, InterruptedException {
         HttpResponse<String> plain = request("GET", "/sdk/rtm-locks.js");
         HttpResponse<String> compressed = request("GET", "/sdk/rtm-locks.js", "Accept-Encoding", "br, gzip");
