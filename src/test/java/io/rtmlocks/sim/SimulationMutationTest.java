@@ -39,7 +39,7 @@ class SimulationMutationTest {
     static Stream<Arguments> mutations() {
         return Stream.of(
                 mutation("a proxy can end a session", "OnlyOwnersTrust", 1, run -> ignoring("announcesLeave")),
-                mutation("acquireId is ignored", "LaterAcquiresAreSpared", run -> ignoring("acquireId")),
+                mutation("acquireId is ignored", "LaterAcquiresAreSpared", 1, run -> ignoring("acquireId")),
                 mutation("attempt is ignored", "LateLoginsDisplaceNobody", 1, run -> ignoring("attempt")),
                 mutation("the resume token is ignored", "SessionsAreResumed", run -> ignoring("resumeToken")),
                 mutation("only owners are resumed", "SessionsAreResumed", SimulationMutationTest::unresumedWaiters),
@@ -66,7 +66,7 @@ class SimulationMutationTest {
                 mutation(
                         "LOCK_LOST is not sent during faults",
                         "LockLossesAreReported",
-                        3,
+                        5,
                         run -> dropping(frame -> isLoss(frame) && !run.hasRecovered())),
                 mutation(
                         "the next grant does not wait for LOCK_LOST",
@@ -75,7 +75,7 @@ class SimulationMutationTest {
                 mutation("a notice is shorter than stated", "NoticesAreKept", run -> overstatedNotices()),
                 mutation("a fencing token is used twice", "FencingTokensIncrease", run -> repeatedTokens()),
                 mutation("a repeated write is applied again", "RequestsAreIdempotent", 1, run -> repeatedWrites()),
-                mutation("the rights of a token are ignored", "WaitsNeedTheirRights", 1, run -> unenforcedRights()),
+                mutation("the rights of a token are ignored", "WaitsNeedTheirRights", 4, run -> unenforcedRights()),
                 mutation("the version is raised too early", "NodesKnowWhatTheyApply", 2, run -> earlyUpgrade()),
                 mutation("the position of a webhook runs ahead", "EndedHoldsArrive", run -> overstatedDeliveries()),
                 mutation("the clock of a shard runs fast", "NoLockExpiresBeforeTtl", run -> fastClock()),

@@ -70,18 +70,19 @@ public final class SimulatedDisk implements Disk {
 
         /** Writes each unsynced sector to the disk, or only some. No later sync writes the others. */
         void sync(BooleanSupplier isWritten) {
-            durable = withUnsynced(bytes.length, isWritten);
+            if (durable.length != bytes.length) {
+                durable = Arrays.copyOf(durable, bytes.length);
+            }
+            copyUnsynced(durable, isWritten);
             unsynced.clear();
         }
 
-        byte[] withUnsynced(int length, BooleanSupplier isWritten) {
-            byte[] left = Arrays.copyOf(durable, length);
+        void copyUnsynced(byte[] target, BooleanSupplier isWritten) {
             unsynced.stream().map(sector -> sector * SECTOR_BYTES).forEach(at -> {
-                if (isWritten.getAsBoolean() && at < length) {
-                    System.arraycopy(bytes, at, left, at, Math.min(SECTOR_BYTES, length - at));
+                if (isWritten.getAsBoolean() && at < target.length) {
+                    System.arraycopy(bytes, at, target, at, Math.min(SECTOR_BYTES, target.length - at));
                 }
             });
-            return left;
         }
     }
 
@@ -143,7 +144,8 @@ public final class SimulatedDisk implements Disk {
     private static Content afterPowerCut(Content file, Random dice) {
         boolean oldSize = file.bytes.length != file.durable.length && dice.nextBoolean();
         Content next = new Content();
-        next.bytes = file.withUnsynced(oldSize ? file.durable.length : file.bytes.length, dice::nextBoolean);
+        next.bytes = Arrays.copyOf(file.durable, oldSize ? file.durable.length : file.bytes.length);
+        file.copyUnsynced(next.bytes, dice::nextBoolean);
         next.durable = next.bytes.clone();
         return next;
     }
