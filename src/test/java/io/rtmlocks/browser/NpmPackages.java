@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +16,9 @@ import java.util.Objects;
 /** The libraries that test pages load from npm, because Maven Central lacks several of them. Each is downloaded when it is first needed. */
 final class NpmPackages {
 
-    private static final Path FOLDER = Path.of("target/npm").toAbsolutePath();
+    /** Each test JVM has a folder of its own. */
+    private static final Path FOLDER =
+            Path.of("target/npm", System.getProperty("rtm.test.fork", "0")).toAbsolutePath();
 
     /** By the first part of a file's path. */
     private static final Map<String, String> PACKAGES = Map.ofEntries(
@@ -36,39 +40,56 @@ final class NpmPackages {
 
     private NpmPackages() {}
 
-    /** Needs npm and tar on the path. Only the package itself is downloaded, without its dependencies. */
-    static synchronized Path file(String path) {
+    static Path file(String path) {
         String[] parts = path.split("/", 2);
         String name = Objects.requireNonNull(PACKAGES.get(parts[0]), path);
-        // Each test JVM has a folder of its own.
-        Path folder = FOLDER.resolve(System.getProperty("rtm.test.fork", "0")).resolve(name.replace('/', '-'));
+        download(List.of(name));
+        return folderOf(name).resolve("package").resolve(parts[1]);
+    }
+
+    /** Downloads all packages, which would otherwise count against the time limit of a page. */
+    static void download() {
+        download(PACKAGES.values());
+    }
+
+    /** Needs npm and tar on the path. Only the packages themselves are downloaded, without their dependencies. */
+    private static synchronized void download(Collection<String> names) {
+        List<String> missing = names.stream()
+                .filter(name -> !Files.exists(folderOf(name).resolve("complete")))
+                .toList();
+        if (missing.isEmpty()) {
+            return;
+        }
         try {
-            if (!Files.exists(folder.resolve("complete"))) {
-                Files.createDirectories(folder);
-                String archive = run(folder, "npm", "pack", "--silent", "--prefer-offline", name);
-                run(folder, "tar", "xzf", archive.strip());
+            List<String> command = new ArrayList<>(List.of("npm", "pack", "--silent", "--prefer-offline"));
+            command.addAll(missing);
+            List<String> archives = run(FOLDER, command).lines().toList();
+            for (int i = 0; i < missing.size(); i++) {
+                Path folder = folderOf(missing.get(i));
+                run(
+                        folder,
+                        List.of("tar", "xzf", FOLDER.resolve(archives.get(i)).toString()));
                 Files.createFile(folder.resolve("complete"));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return folder.resolve("package").resolve(parts[1]);
     }
 
-    private static String run(Path folder, String... command) throws IOException {
+    private static Path folderOf(String name) {
+        return FOLDER.resolve(name.replace('/', '-'));
+    }
+
+    private static String run(Path folder, List<String> command) throws IOException {
+        Files.createDirectories(folder);
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         if (process.onExit().join().exitValue() != 0) {
-            throw new IOException(List.of(command) + ": " + output);
+            throw new IOException(command + ": " + output);
         }
         return output;
-    }
-
-    /** Downloads all packages, which would otherwise count against the time limit of a page. */
-    static void download() {
-        PACKAGES.keySet().forEach(name -> file(name + "/package.json"));
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 /** The examples in react-and-vue.md, as a browser without a bundler runs them, and the libraries that they take from npm. */
 public final class ExampleApp {
     private static final Path LIBRARIES = Path.of("target/libraries");
+    private static final String ESBUILD = "target/node/node_modules/esbuild/bin/esbuild";
     private static final Path PAGE = Path.of("src/test/js/hooks/examples.jsx");
     private static final Pattern BLOCK = Pattern.compile("(?s)```jsx?\n// (\\S+)\n(.*?)```");
 
@@ -62,17 +63,16 @@ public final class ExampleApp {
 
     private static Map<String, String> compiledInto(Path directory, Map<String, String> examples, List<Path> others)
             throws Exception {
-        List<Path> sources = new ArrayList<>();
-        for (Path other : others) {
-            sources.add(Files.copy(other, directory.resolve(other.getFileName())));
-        }
-        for (Map.Entry<String, String> example : examples.entrySet()) {
-            sources.add(Files.writeString(directory.resolve(example.getKey()), example.getValue()));
-        }
         Path output = directory.resolve("compiled");
-        NodeRuntime.Outcome outcome =
-                TypeScriptCompiler.unpackedInto(Path.of("target/typescript")).compile(sources, output);
-        assertThat(output).as(outcome.output()).isNotEmptyDirectory();
+        List<String> command =
+                new ArrayList<>(List.of(ESBUILD, "--jsx=automatic", "--entry-names=[name]", "--outdir=" + output));
+        others.forEach(other -> command.add(other.toString()));
+        for (Map.Entry<String, String> example : examples.entrySet()) {
+            command.add(Files.writeString(directory.resolve(example.getKey()), example.getValue())
+                    .toString());
+        }
+        NodeRuntime.Outcome outcome = NodeRuntime.run(command);
+        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
         Map<String, String> modules = new HashMap<>();
         try (var files = Files.list(output)) {
             for (Path file : files.toList()) {

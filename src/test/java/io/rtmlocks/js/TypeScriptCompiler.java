@@ -48,17 +48,6 @@ final class TypeScriptCompiler {
         }
     }
 
-    /** Compiles modules, with JSX or without, to what browsers run. Neither checks types nor looks for other modules. */
-    NodeRuntime.Outcome compile(List<Path> files, Path output) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>();
-        arguments.add(directory.resolve("tsc.js").toString());
-        arguments.addAll(
-                List.of("--allowJs", "--noCheck", "--noResolve", "--jsx", "react-jsx", "--outDir", output.toString()));
-        arguments.addAll(List.of("--module", "esnext", "--moduleResolution", "bundler", "--target", "es2022"));
-        files.forEach(file -> arguments.add(file.toString()));
-        return NodeRuntime.run(arguments);
-    }
-
     private static String quoted(Path path) {
         return '"' + path.toAbsolutePath().toString().replace("\\", "\\\\") + '"';
     }
