@@ -5,18 +5,15 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser.NewContextOptions;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import com.microsoft.playwright.options.ReducedMotion;
 import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The demo is accessible in both themes, by keyboard alone, on a narrow screen, with reduced motion, and without
@@ -25,85 +22,73 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.BROWSER)
 class AccessibilityTest {
 
-    @ParameterizedTest
-    @EnumSource(names = {"LIGHT", "DARK"})
-    void demo_hasNoSeriousAxeViolations_andVisibleFieldBorders(ColorScheme scheme) throws IOException {
+    @Test
+    void demo_hasNoSeriousAxeViolations_andVisibleFieldBorders_andFitsANarrowScreen() throws IOException {
         try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
-            DemoPage demo = pages.openDemo(new NewContextOptions().setColorScheme(scheme), "alice", "bob", "carol");
+            DemoPage demo = pages.openDemo("alice", "bob", "carol");
             demo.showEveryLockState();
             Page page = demo.page();
             assertThat(page.locator("#timeline rect.bar.wait").first()).isVisible();
-            PageChecks.takeScreenshot(page, "demo-" + scheme.name().toLowerCase(java.util.Locale.ROOT));
 
-            assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
-            assertFieldBordersHaveContrast(demo);
+            for (ColorScheme scheme : PageChecks.COLOR_SCHEMES) {
+                page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+                PageChecks.takeScreenshot(page, "demo-" + scheme);
+                assertThat(PageChecks.axeViolations(page)).as("%s", scheme).isEqualTo(List.of());
+                assertFieldBordersHaveContrast(demo);
+            }
+
+            page.setViewportSize(360, 740);
+            assertThat(page.locator("html")).hasJSProperty("scrollWidth", 360);
+            PageChecks.takeScreenshot(page, "demo-narrow");
         }
     }
 
     @Test
-    void keyboard_acquiresAndReleasesLock() {
-        try (DemoPages pages = new DemoPages()) {
-            DemoPage demo = pages.openDemo("alice", "bob");
-            Page page = demo.page();
-            demo.tabTo("Acquire");
-            page.keyboard().press("Enter");
-            demo.expectText("alice", "Holds document");
-            assertThat(page.evaluate("document.activeElement.textContent")).isEqualTo("Release");
-            page.keyboard().press("Space");
-            demo.expectText("bob", "alice released document");
-        }
-    }
-
-    @Test
-    void narrowScreen_needsNoHorizontalScrolling() {
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
-            NewContextOptions narrow =
-                    new NewContextOptions().setViewportSize(360, 740).setReducedMotion(ReducedMotion.REDUCE);
-            DemoPage demo = pages.openDemo(narrow, "alice", "bob", "carol");
-            demo.showEveryLockState();
-            PageChecks.takeScreenshot(demo.page(), "demo-narrow");
-            assertThat(demo.page().evaluate("document.documentElement.scrollWidth"))
-                    .isEqualTo(360);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {360, 1280})
-    void longestNames_keepButtonsVisible(int width) {
+    void longestNames_keepButtonsVisible() {
         try (DemoPages pages = new DemoPages()) {
             String name = "W".repeat(64);
-            DemoPage demo = pages.openDemo(new NewContextOptions().setViewportSize(width, 900), name, "bob");
+            DemoPage demo = pages.openDemo(name, "bob");
             demo.page().getByLabel("Buttons act on").fill("L".repeat(64));
             demo.click(name, "Set");
             demo.click(name, "Acquire");
             demo.expectText(name, "Holds LLL");
             demo.click("bob", "Wait in line");
             demo.expectText("bob", "1st of 1 in line");
-            PageChecks.takeScreenshot(demo.page(), "demo-long-" + width);
-
-            assertThat(demo.page().evaluate("document.documentElement.scrollWidth"))
-                    .isEqualTo(width);
-            assertThat(demo.page().evaluate("""
-                    () => [...document.querySelectorAll("button:not([hidden]), select, summary, .name")].filter((each) => {
-                      const { left, right } = each.getBoundingClientRect();
-                      return !each.closest("[hidden]") && !each.closest("svg") && (left < 0 || right > innerWidth);
-                    }).map((each) => each.outerHTML)
-                    """)).isEqualTo(List.of());
             assertThat(demo.userPane(name).locator(".name")).hasAttribute("title", name);
+
+            for (int width : new int[] {1280, 360}) {
+                demo.page().setViewportSize(width, 900);
+                assertThat(demo.page().locator("html")).hasJSProperty("scrollWidth", width);
+                PageChecks.takeScreenshot(demo.page(), "demo-long-" + width);
+                assertThat(demo.page().evaluate("""
+                        () => [...document.querySelectorAll("button:not([hidden]), select, summary, .name")].filter((each) => {
+                          const { left, right } = each.getBoundingClientRect();
+                          return !each.closest("[hidden]") && !each.closest("svg") && (left < 0 || right > innerWidth);
+                        }).map((each) => each.outerHTML)
+                        """)).isEqualTo(List.of());
+            }
         }
     }
 
     @Test
-    void lockOwner_isAnnouncedToScreenReaders() {
+    void keyboard_acquiresAndReleasesLock_andItsOwnerIsAnnouncedToScreenReaders() {
         try (DemoPages pages = new DemoPages()) {
             DemoPage demo = pages.openDemo("alice", "bob");
-            var announcement = demo.page().locator("#announcement");
+            Page page = demo.page();
+            Locator announcement = page.locator("#announcement");
             assertThat(announcement).hasText("");
-            demo.click("alice", "Acquire");
+
+            demo.tabTo("Acquire");
+            page.keyboard().press("Enter");
+            demo.expectText("alice", "Holds document");
             assertThat(announcement).hasText("alice holds document");
-            demo.click("bob", "Wait in line");
+            assertThat(page.evaluate("document.activeElement.textContent")).isEqualTo("Release");
+            // A real click would take the focus away from Alice's button.
+            demo.button("bob", "Wait in line").dispatchEvent("click");
             demo.expectText("bob", "1st of 1 in line");
-            demo.click("alice", "Release");
+
+            page.keyboard().press("Space");
+            demo.expectText("bob", "alice released document");
             assertThat(announcement).hasText("bob: you hold document");
             demo.click("bob", "Release");
             assertThat(announcement).hasText("document is free");

@@ -21,13 +21,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Operators find a lock, read its history, and act on it, in both themes, by keyboard and on a phone. The page says
@@ -50,22 +47,25 @@ class AdminPageTest {
         assertThat(pageErrors).isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"LIGHT", "DARK"})
-    void adminPage_hasNoSeriousAxeViolations(ColorScheme scheme) throws IOException {
-        Page page = open(withLocks(startNode()), new NewContextOptions().setColorScheme(scheme));
-        String name = "admin-" + scheme.name().toLowerCase(Locale.ROOT);
+    @Test
+    void adminPage_hasNoSeriousAxeViolations() throws IOException {
+        Page page = open(withLocks(startNode()), new NewContextOptions());
         page.getByText("Shards, their leaders").click();
         assertThat(page.locator("#shards tbody tr")).hasCount(16);
-        PageChecks.takeScreenshot(page, name);
-        assertNoAxeViolations(page);
+        assertAccessibleInBothThemes(page, "admin");
         openLock(page);
-        PageChecks.takeScreenshot(page, name + "-lock");
-        assertNoAxeViolations(page);
+        assertAccessibleInBothThemes(page, "admin-lock");
         page.getByText("Revoke …").click();
         assertThat(page.getByRole(AriaRole.DIALOG)).isVisible();
-        PageChecks.takeScreenshot(page, name + "-confirm");
-        assertNoAxeViolations(page);
+        assertAccessibleInBothThemes(page, "admin-confirm");
+    }
+
+    private static void assertAccessibleInBothThemes(Page page, String screenshot) throws IOException {
+        for (ColorScheme scheme : PageChecks.COLOR_SCHEMES) {
+            page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+            PageChecks.takeScreenshot(page, screenshot + "-" + scheme);
+            assertNoAxeViolations(page);
+        }
     }
 
     @Test

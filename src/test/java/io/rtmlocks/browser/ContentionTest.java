@@ -13,31 +13,7 @@ import org.junit.jupiter.api.Test;
 class ContentionTest {
 
     @Test
-    void twoPages_contendAndSeeEachOthersEvents() {
-        try (DemoPages pages = new DemoPages()) {
-            DemoPage left = pages.openDemo("alice");
-            DemoPage right = pages.openDemo("bob");
-
-            left.click("alice", "Acquire");
-            left.expectText("alice", "Holds document");
-            right.expectText("bob", "alice got document");
-
-            right.click("bob", "Acquire");
-            right.expectText("bob", "(-14007)");
-
-            right.click("bob", "Wait in line");
-            right.expectText("bob", "1st of 1 in line");
-            assertThat(left.lockCard("document").getByRole(AriaRole.LISTITEM)).containsText("bob");
-
-            left.click("alice", "Release");
-            right.expectText("bob", "Holds document");
-            left.expectText("alice", "bob got document");
-            left.expectLockText("document", "Held by bob");
-        }
-    }
-
-    @Test
-    void threePages_areGrantedInQueueOrder() {
+    void threePages_areGrantedInQueueOrder_andSeeEachOthersEvents() {
         try (DemoPages pages = new DemoPages()) {
             DemoPage first = pages.openDemo("alice");
             DemoPage second = pages.openDemo("bob", "dave");
@@ -45,8 +21,13 @@ class ContentionTest {
 
             first.click("alice", "Acquire");
             first.expectText("alice", "Holds document");
+            second.expectText("bob", "alice got document");
+            second.click("bob", "Acquire");
+            second.expectText("bob", "(-14007)");
+
             second.click("bob", "Wait in line");
             second.expectText("bob", "1st of 1 in line");
+            assertThat(first.lockCard("document").getByRole(AriaRole.LISTITEM)).containsText("bob");
             third.click("carol", "Wait in line");
             third.expectText("carol", "2nd of 2 in line");
             second.click("dave", "Wait in line");
@@ -59,6 +40,8 @@ class ContentionTest {
 
             first.click("alice", "Release");
             third.expectText("carol", "Holds document");
+            first.expectText("alice", "carol got document");
+            first.expectLockText("document", "Held by carol");
             first.click("alice", "Revoke");
             third.expectText("carol", "lost document (revoked)");
             second.expectText("dave", "Holds document");

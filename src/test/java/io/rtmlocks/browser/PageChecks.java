@@ -2,6 +2,7 @@
 package io.rtmlocks.browser;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,8 @@ import java.util.Objects;
 
 /** Looks at a page as a whole: axe rules and screenshots. */
 final class PageChecks {
+
+    static final List<ColorScheme> COLOR_SCHEMES = List.of(ColorScheme.LIGHT, ColorScheme.DARK);
 
     private static final String AXE_RESOURCE = "axe.min.js";
 

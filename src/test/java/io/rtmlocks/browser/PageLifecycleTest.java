@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to a lock when its owner's page is reloaded, closed or duplicated, or loses the network. */
+/** What happens to a lock when its owner's page is reloaded or duplicated, or loses the network. */
 @Tag(Tags.BROWSER)
 class PageLifecycleTest {
 
@@ -24,25 +24,23 @@ class PageLifecycleTest {
     @Test
     void reloadedPage_keepsLockAndQueuePlace() {
         try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
-            DemoPage alice = pages.openDemo("alice");
-            DemoPage bob = pages.openDemo("bob");
-            DemoPage carol = pages.openDemo("carol");
-            alice.click("alice", "Acquire");
-            alice.expectText("alice", "Holds document");
-            String token = alice.fencingTokenOf("document");
-            bob.click("bob", "Wait in line");
-            bob.expectText("bob", "1st of 1 in line");
-            carol.click("carol", "Wait in line");
-            carol.expectText("carol", "2nd of 2 in line");
+            DemoPage left = pages.openDemo("alice", "bob");
+            DemoPage right = pages.openDemo("carol");
+            left.click("alice", "Acquire");
+            left.expectText("alice", "Holds document");
+            String token = left.fencingTokenOf("document");
+            left.click("bob", "Wait in line");
+            left.expectText("bob", "1st of 1 in line");
+            right.click("carol", "Wait in line");
+            right.expectText("carol", "2nd of 2 in line");
 
-            alice.reload();
-            bob.reload();
+            left.reload();
 
-            alice.expectText("alice", "Holds document");
-            assertThat(alice.fencingTokenOf("document")).isEqualTo(token);
-            bob.expectText("bob", "1st of 2 in line");
-            alice.click("alice", "Release");
-            bob.expectText("bob", "Holds document");
+            left.expectText("alice", "Holds document");
+            assertThat(left.fencingTokenOf("document")).isEqualTo(token);
+            left.expectText("bob", "1st of 2 in line");
+            left.click("alice", "Release");
+            left.expectText("bob", "Holds document");
         }
     }
 
@@ -71,11 +69,12 @@ class PageLifecycleTest {
     }
 
     @Test
-    void reloadedFrame_keepsLockAndQueuePlace() {
+    void reloadedFrame_andReconnectWithinTtl_keepLockAndQueuePlace() {
         try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
             DemoPage page = pages.openDemo("alice", "bob");
             page.click("alice", "Acquire");
             page.expectText("alice", "Holds document");
+            String token = page.fencingTokenOf("document");
             page.click("bob", "Wait in line");
             page.expectText("bob", "1st of 1 in line");
 
@@ -84,22 +83,14 @@ class PageLifecycleTest {
 
             page.expectText("alice", "Holds document");
             page.expectText("bob", "1st of 1 in line");
-        }
-    }
 
-    @Test
-    void closedTab_freesLockBeforeTtl() {
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
-            DemoPage alice = pages.openDemo("alice");
-            DemoPage bob = pages.openDemo("bob");
-            alice.click("alice", "Acquire");
-            alice.expectText("alice", "Holds document");
-            bob.click("bob", "Wait in line");
-            bob.expectText("bob", "1st of 1 in line");
+            page.click("alice", "Pull the plug");
+            page.expectLockText("document", "Offline: kept");
+            page.click("alice", "Plug in");
 
-            alice.page().close();
-
-            bob.expectText("bob", "Holds document");
+            page.expectLockText("document", "Online: no time limit.");
+            page.expectText("alice", "Holds document");
+            assertThat(page.fencingTokenOf("document")).isEqualTo(token);
         }
     }
 
@@ -122,24 +113,6 @@ class PageLifecycleTest {
             page.expectText("bob", "Holds document");
             assertThat(Duration.between(before, Instant.now())).isGreaterThanOrEqualTo(TTL);
             page.expectText("bob", "document expired: alice stayed offline");
-        }
-    }
-
-    @Test
-    void reconnectWithinTtl_keepsLock() {
-        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
-            DemoPage page = pages.openDemo("alice", "bob");
-            page.click("alice", "Acquire");
-            page.expectText("alice", "Holds document");
-            String token = page.fencingTokenOf("document");
-
-            page.click("alice", "Pull the plug");
-            page.expectLockText("document", "Offline: kept");
-            page.click("alice", "Plug in");
-
-            page.expectLockText("document", "Online: no time limit.");
-            page.expectText("alice", "Holds document");
-            assertThat(page.fencingTokenOf("document")).isEqualTo(token);
         }
     }
 

@@ -67,9 +67,11 @@ class SeatsPageTest {
     }
 
     @Test
-    void everybodyWantsOneSeat_eachGetsItInTurn() {
+    void everybodyWantsOneSeat_eachGetsItInTurn_andAPhoneShowsTheStoryWithoutSidewaysScrolling() {
         try (DemoPages pages = new DemoPages()) {
-            Page page = openSeats(pages, new NewContextOptions().setColorScheme(ColorScheme.LIGHT));
+            Page page = openSeats(
+                    pages, new NewContextOptions().setViewportSize(390, 844).setColorScheme(ColorScheme.DARK));
+            assertThat(page.getByText("A lock service for browser apps")).isInViewport();
             Locator story = page.locator("#story");
             assertThat(story).hasText("Seat B2 is free.");
 
@@ -77,6 +79,11 @@ class SeatsPageTest {
             page.locator("#everybody").click();
 
             assertThat(story).hasText("Alice has B2. Bob is next, then Carol.");
+            PageChecks.takeScreenshot(page, "seats-phone");
+            assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
+            window(page, "Carol").scrollIntoViewIfNeeded();
+            assertThat(story).isInViewport();
+
             page.evaluate("leaveSeat()");
             assertThat(story).hasText("Bob has B2. Carol is next.");
             page.evaluate("leaveSeat()");
@@ -124,31 +131,13 @@ class SeatsPageTest {
     }
 
     @Test
-    void closedWindow_passesItsSeatOn() {
-        try (DemoPages pages = new DemoPages()) {
-            Page page = openSeats(pages, new NewContextOptions());
-            seat(page, "Alice", "A1").click();
-            assertThat(seat(page, "Alice", "A1")).containsText("yours");
-            seat(page, "Bob", "A1").click();
-            assertThat(window(page, "Bob")).containsText("1st in line for A1");
-            assertThat(seat(page, "Carol", "A1")).containsText("Alice");
-
-            window(page, "Alice").getByText("Close window").click();
-
-            assertThat(seat(page, "Bob", "A1")).containsText("yours");
-            assertThat(window(page, "Alice")).containsText("This window is closed.");
-            window(page, "Alice").getByText("Open again").click();
-            assertThat(window(page, "Alice")).containsText("No seat yet");
-        }
-    }
-
-    @Test
-    void sofaForTwo_thirdPersonWaits() {
+    void sofaForTwo_thirdPersonWaitsUntilAWindowIsClosed() {
         try (DemoPages pages = new DemoPages()) {
             Page page = openSeats(pages, new NewContextOptions());
             assertThat(seat(page, "Alice", "Sofa")).containsText("room for 2");
             seat(page, "Alice", "Sofa").click();
             assertThat(seat(page, "Alice", "Sofa")).containsText("yours");
+            assertThat(seat(page, "Carol", "Sofa")).containsText("Alice");
             seat(page, "Bob", "Sofa").click();
             assertThat(seat(page, "Bob", "Sofa")).containsText("yours and Alice’s");
             seat(page, "Carol", "Sofa").click();
@@ -158,6 +147,9 @@ class SeatsPageTest {
             window(page, "Alice").getByText("Close window").click();
 
             assertThat(seat(page, "Carol", "Sofa")).containsText("yours and Bob’s");
+            assertThat(window(page, "Alice")).containsText("This window is closed.");
+            window(page, "Alice").getByText("Open again").click();
+            assertThat(window(page, "Alice")).containsText("No seat yet");
         }
     }
 
@@ -213,23 +205,6 @@ class SeatsPageTest {
             window(page, "Alice").getByText("Open again").click();
             assertThat(seat(page, "Alice", "Box")).containsText("yours");
             assertThat(window(page, "Bob")).containsText("1st in line for Box");
-        }
-    }
-
-    @Test
-    void phone_showsStoryAndWindowsWithoutSidewaysScrolling() {
-        try (DemoPages pages = new DemoPages()) {
-            Page page = openSeats(
-                    pages, new NewContextOptions().setViewportSize(390, 844).setColorScheme(ColorScheme.DARK));
-            assertThat(page.getByText("A lock service for browser apps")).isInViewport();
-            keepPeopleSeated(page);
-            page.locator("#everybody").click();
-            assertThat(page.locator("#story")).hasText("Alice has B2. Bob is next, then Carol.");
-            PageChecks.takeScreenshot(page, "seats-phone");
-
-            assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
-            window(page, "Carol").scrollIntoViewIfNeeded();
-            assertThat(page.locator("#story")).isInViewport();
         }
     }
 

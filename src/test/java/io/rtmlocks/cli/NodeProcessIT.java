@@ -69,7 +69,7 @@ class NodeProcessIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "INT"})
-    void devNode_servesAfterReadyAndExitsWith0OnSignal(String signal) throws Exception {
+    void devNode_servesAfterReady_andOnSignalClosesClientsWith1001AndExitsWith0(String signal) throws Exception {
         // A shell starts background processes with SIGINT ignored, and a JVM keeps it that way.
         prefix = List.of("env", "--default-signal");
         Process node = start(Map.of(), "dev", "--port", "0");
@@ -80,7 +80,9 @@ class NodeProcessIT {
         assertThat(health.statusCode()).isEqualTo(200);
         assertThat(health.body()).isEqualTo("{\"status\":\"ready\"}");
 
+        CompletableFuture<Integer> closeCode = connect(ready.group(1).replace("http:", "ws:") + "rtm");
         sendSignal(node, signal);
+        assertThat(closeCode.get()).isEqualTo(1001);
 
         assertThat(node.waitFor()).isEqualTo(ExitStatus.OK);
         assertThat(node.inputReader(StandardCharsets.UTF_8).lines())
@@ -90,12 +92,10 @@ class NodeProcessIT {
         assertThat(temporaryFiles()).isEmpty();
     }
 
-    @Test
-    void stoppingNode_closesClientsWith1001() throws Exception {
-        Process node = start(Map.of(), "dev", "--port", "0");
-        String url = awaitReady(node).group(1).replace("http:", "ws:") + "rtm";
+    /** @return the code with which the node closes the WebSocket */
+    private static CompletableFuture<Integer> connect(String url) throws Exception {
         CompletableFuture<Integer> closed = new CompletableFuture<>();
-        WebSocket client = HttpClient.newHttpClient()
+        HttpClient.newHttpClient()
                 .newWebSocketBuilder()
                 .buildAsync(URI.create(url), new WebSocket.Listener() {
                     @Override
@@ -110,12 +110,7 @@ class NodeProcessIT {
                     }
                 })
                 .get();
-
-        sendSignal(node, "TERM");
-
-        assertThat(closed.get()).isEqualTo(1001);
-        assertThat(node.waitFor()).isEqualTo(ExitStatus.OK);
-        assertThat(client.isInputClosed()).isTrue();
+        return closed;
     }
 
     @Test

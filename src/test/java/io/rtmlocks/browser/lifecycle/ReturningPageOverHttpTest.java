@@ -4,7 +4,7 @@ package io.rtmlocks.browser.lifecycle;
 import io.rtmlocks.gateway.RunningNode;
 
 /** The same steps behind a proxy that refuses WebSockets, in Chromium or with {@code -Drtm.http.browser=FIREFOX} or {@code WEBKIT}. */
-class ReturningPageOverHttpTest extends SingleBrowserPageTests {
+class ReturningPageOverHttpTest extends ReturningPageTests {
 
     ReturningPageOverHttpTest() {
         super(WebBrowser.valueOf(System.getProperty("rtm.http.browser", "CHROMIUM")));
