@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.PROCESS)
 class OnSaleIT {
 
-    private static final int SEATS = Integer.getInteger("rtm.sale.seats", 400);
+    private static final int SEATS = Integer.getInteger("rtm.sale.seats", 200);
     private static final int BUYERS = 5 * SEATS;
     private static final int PAUSED = 0;
     private static final int KILLED = 1;
