@@ -808,7 +808,7 @@
       <properties>
         <excludedGroups/>
         <rtm.all>true</rtm.all>
-        <test.jvm.count>6</test.jvm.count>
+        <test.jvm.count>5</test.jvm.count>
         <!-- Page faults are expensive in virtual machines. -->
         <test.jvm.linux>-XX:+UseTransparentHugePages</test.jvm.linux>
         <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF ${nullaway}</analysis.main>
