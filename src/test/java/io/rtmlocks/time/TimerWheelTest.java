@@ -3,7 +3,10 @@ package io.rtmlocks.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.sim.Stub;
+import io.rtmlocks.sim.VirtualScheduler;
 import io.rtmlocks.time.TimerWheel.Timer;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
@@ -88,18 +91,26 @@ class TimerWheelTest {
     }
 
     @Test
-    void periodicTimersStartedTogether_runApart(Vertx vertx, VertxTestContext test) {
-        vertx.runOnContext(v -> {
-            TimerWheel timers = timers(vertx, NodeClocks.SYSTEM::monotonicMillis);
-            long periodMillis = 20 * TICK;
-            for (String name : List.of("a", "b")) {
-                timers.every(periodMillis, () -> {
-                    done.add(name);
-                    vertx.runOnContext(w -> done.add("turn"));
-                });
-            }
-            timers.after(2 * periodMillis, () -> expect(test, "a", "b", "turn", "turn", "a", "turn", "b", "turn"));
-        });
+    void periodicTimersStartedTogether_runApart() {
+        VirtualScheduler scheduler = new VirtualScheduler();
+        TimerWheel timers = timers(withTimersOf(scheduler), scheduler::nowMillis);
+        for (String name : List.of("a", "b")) {
+            timers.every(20 * TICK, () -> done.add(name + " at tick " + scheduler.nowMillis() / TICK));
+        }
+
+        scheduler.runUntil(40 * TICK);
+
+        assertThat(done).containsExactly("a at tick 20", "b at tick 20", "a at tick 28", "b at tick 36");
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Vertx withTimersOf(VirtualScheduler scheduler) {
+        return new Stub()
+                .answer("setTimer", given -> {
+                    scheduler.after((Long) given[0], () -> ((Handler<Long>) given[1]).handle(0L));
+                    return 0L;
+                })
+                .as(Vertx.class);
     }
 
     /** Each connection starts three timers, and the second one is periodic. */
