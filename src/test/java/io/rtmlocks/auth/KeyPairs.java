@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
+import static java.math.BigInteger.ONE;
+
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.Key;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
@@ -14,14 +17,25 @@ import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.EdECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.security.spec.RSAPrivateCrtKeySpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Creates key pairs for tests, and encodes them as PEM and JSON Web Keys. */
 public final class KeyPairs {
+    /** Each gives a prime when it is added to 3 × 2¹⁰²². A search for primes takes seconds without the optimizing compiler. */
+    private static final List<Integer> PRIME_OFFSETS =
+            List.of(1037, 1697, 1937, 2087, 2197, 3031, 3727, 5111, 5209, 8329, 8401, 9661);
+
+    private static final AtomicInteger primesUsed = new AtomicInteger();
+
     private KeyPairs() {}
 
-    /** A new pair for RS256, ES256, EdDSA or Ed448. */
+    /** Another pair for RS256, ES256, EdDSA or Ed448. Those for RS256 repeat after six calls. */
     public static KeyPair of(String algorithm) {
         if (algorithm.startsWith("Ed")) {
             try {
@@ -31,7 +45,27 @@ public final class KeyPairs {
                 throw new AssertionError(e);
             }
         }
-        return algorithm.equals("RS256") ? rsa(2_048) : ec("secp256r1");
+        return algorithm.equals("RS256") ? rsa(nextPrime(), nextPrime()) : ec("secp256r1");
+    }
+
+    private static BigInteger nextPrime() {
+        int offset = PRIME_OFFSETS.get(primesUsed.getAndIncrement() % PRIME_OFFSETS.size());
+        return BigInteger.valueOf(3).shiftLeft(1_022).add(BigInteger.valueOf(offset));
+    }
+
+    private static KeyPair rsa(BigInteger p, BigInteger q) {
+        BigInteger n = p.multiply(q);
+        BigInteger e = RSAKeyGenParameterSpec.F4;
+        BigInteger d = e.modInverse(p.subtract(ONE).multiply(q.subtract(ONE)));
+        try {
+            KeyFactory factory = KeyFactory.getInstance("RSA");
+            return new KeyPair(
+                    factory.generatePublic(new RSAPublicKeySpec(n, e)),
+                    factory.generatePrivate(new RSAPrivateCrtKeySpec(
+                            n, e, d, p, q, d.mod(p.subtract(ONE)), d.mod(q.subtract(ONE)), q.modInverse(p))));
+        } catch (GeneralSecurityException failure) {
+            throw new AssertionError(failure);
+        }
     }
 
     static KeyPair rsa(int bits) {
@@ -82,9 +116,7 @@ public final class KeyPairs {
     }
 
     public static String keySet(JsonObject... keys) {
-        return new JsonObject()
-                .put("keys", new JsonArray(java.util.List.of(keys)))
-                .encode();
+        return new JsonObject().put("keys", new JsonArray(List.of(keys))).encode();
     }
 
     private static String number(BigInteger value, int bytes) {

@@ -183,7 +183,7 @@ class TicketSignerTest {
 
     @Test
     void otherKeys_areRefused() throws IOException {
-        for (KeyPair pair : List.of(KeyPairs.rsa(2_048), KeyPairs.ec("secp384r1"))) {
+        for (KeyPair pair : List.of(KeyPairs.of("RS256"), KeyPairs.ec("secp384r1"))) {
             Path path = Files.writeString(directory.resolve("keys.pem"), KeyPairs.pem(pair.getPrivate()));
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> KeyFile.ofTicketKeys(path))
