@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,34 +13,40 @@ final class PreviousRelease {
 
     private static final Path JAR = Path.of("target/releases", COMMIT + ".jar").toAbsolutePath();
 
+    private static final String BUILD = """
+            set -e
+            sources=$(mktemp -d)
+            trap 'rm -r "$sources"' EXIT
+            git archive "$0" | tar -x -C "$sources"
+            cd "$sources"
+            mvn -B -q -DskipTests package
+            mv target/rtm-locks.jar "$1"
+            """;
+
     private PreviousRelease() {}
 
-    /**
-     * @param directory an empty folder for the build
-     * @return nothing in a shallow clone or a source archive
-     */
-    static Optional<Path> jar(Path directory) throws IOException, InterruptedException {
-        if (!Files.exists(JAR) && run(directory, "git cat-file -e " + COMMIT)) {
-            boolean isBuilt = run(
-                    directory,
-                    "git archive " + COMMIT + " | tar -x -C \"$0\" && cd \"$0\" && mvn -B -q -DskipTests package");
-            assertThat(isBuilt).as(Files.readString(logIn(directory))).isTrue();
+    /** {@code .ci/run} starts this source file while the tests are being compiled, so it may use nothing but the JDK. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        jar();
+    }
+
+    /** @return nothing in a shallow clone or a source archive */
+    static Optional<Path> jar() throws IOException, InterruptedException {
+        if (!Files.exists(JAR) && succeeds("git cat-file -e $0")) {
             Files.createDirectories(JAR.getParent());
-            Files.move(directory.resolve("target/rtm-locks.jar"), JAR);
+            if (!succeeds(BUILD)) {
+                throw new IOException("The release " + COMMIT + " cannot be built. Maven's output is above.");
+            }
         }
         return Optional.of(JAR).filter(Files::exists);
     }
 
-    /** @param script gets the folder as {@code $0} */
-    private static boolean run(Path directory, String script) throws IOException, InterruptedException {
-        Process shell = new ProcessBuilder("sh", "-c", script, directory.toString())
+    /** @param script gets the commit as {@code $0}, and the path of the jar as {@code $1} */
+    private static boolean succeeds(String script) throws IOException, InterruptedException {
+        Process shell = new ProcessBuilder("sh", "-c", script, COMMIT, JAR.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(logIn(directory).toFile())
                 .start();
+        shell.getInputStream().transferTo(System.out);
         return shell.waitFor() == 0;
-    }
-
-    private static Path logIn(Path directory) {
-        return directory.resolve("build.log");
     }
 }

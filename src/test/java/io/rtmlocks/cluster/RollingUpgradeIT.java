@@ -37,12 +37,12 @@ class RollingUpgradeIT {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void nodesUpgradedInTurn_locksAreKept(@TempDir Path sources) throws Exception {
+    void nodesUpgradedInTurn_locksAreKept() throws Exception {
         Map<String, String> settings = new TreeMap<>(
                 Map.of("RTM_DATA_DIR", directory.resolve("data").toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
         String earlierJar = System.getProperty("rtm.earlier.jar");
         if (earlierJar == null) {
-            earlierJar = PreviousRelease.jar(sources).map(Path::toString).orElse(null);
+            earlierJar = PreviousRelease.jar().map(Path::toString).orElse(null);
         }
         if (earlierJar == null) {
             System.out.println("The Git history lacks " + PreviousRelease.COMMIT + ", so this build imitates it.");
