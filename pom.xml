@@ -580,8 +580,8 @@
         <configuration>
           <includes>**/*Test.java</includes>
           <forkCount>${test.jvm.count}</forkCount>
-          <!-- The long simulations start early and short classes come last, so that no core idles at the end. -->
-          <runOrder>reversealphabetical</runOrder>
+          <!-- The classes that wait for browsers and commands start early, so that no core idles at the end. -->
+          <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.browser.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.gateway.RunningNode;
+import java.util.List;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.By;
+
+/** {@link ReturningPageTests} in one browser after another. They mostly wait, and as classes of their own would fill every test JVM. */
+class ReturningPageTest {
+
+    /** Adds the cases in which neither browsers nor transports differ. */
+    @Nested
+    class InChromium extends ReturningPageTests {
+
+        InChromium() {
+            super(WebBrowser.CHROMIUM);
+        }
+
+        @Test
+        void pageReplacedByScript_givesLockUp() throws Exception {
+            startService();
+            openOwner(urlOf(site.port(), LONG_TTL + "&script=turbo.js"));
+
+            browser.findElement(By.id("other")).click();
+            await().untilAsserted(() -> assertThat(stateOf("two")).startsWith("owner"));
+
+            assertGivesLockUp();
+        }
+
+        @Test
+        void tokenEndpointFailingForSeconds_delaysLock() {
+            startService();
+            site.failTokenRequestsFor(5000);
+
+            openOwner(urlOf(site.port(), ""));
+        }
+
+        @Test
+        void pageOpenedBeforeNode_getsLock() {
+            startService();
+            NetworkLine line = NetworkLine.to(port, node.vertx(), 0);
+            AppSite earlySite = AppSite.withOwnSdk(node.vertx(), List.of(line.port()));
+            line.openAfter(12_000);
+
+            openOwner(urlOf(earlySite.port(), ""));
+
+            await().untilAsserted(() ->
+                    assertThat(browser.findElement(By.id("owners")).getText()).contains("\"" + lock + "\":\"alice\""));
+        }
+    }
+
+    @Nested
+    class InFirefox extends ReturningPageTests {
+
+        InFirefox() {
+            super(WebBrowser.FIREFOX);
+        }
+    }
+
+    @Nested
+    class InWebKit extends ReturningPageTests {
+
+        InWebKit() {
+            super(WebBrowser.WEBKIT);
+        }
+    }
+
+    /** The same steps behind a proxy that refuses WebSockets, in Chromium or with {@code -Drtm.http.browser=FIREFOX} or {@code WEBKIT}. */
+    @Nested
+    class OverHttp extends ReturningPageTests {
+
+        OverHttp() {
+            super(WebBrowser.valueOf(System.getProperty("rtm.http.browser", "CHROMIUM")));
+        }
+
+        @Override
+        int portForPages(RunningNode node) {
+            return new ObstructingProxy(node.vertx(), ObstructingProxy.Kind.REFUSES, node.port()).port();
+        }
+    }
+}
