@@ -6,12 +6,14 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import java.util.List;
 
 /** The demo page in one window. Tests find elements by role, label and text, as users do. */
 record DemoPage(Page page) {
 
     static final String MOVE_BUTTON = "Move to another node";
 
+    private static final List<String> ORDINALS = List.of("1st", "2nd");
     private static final String READY_SELECTOR = "html[data-ready=true]";
 
     /** Opens the demo in this tab, and waits until its users are logged in. */
@@ -73,12 +75,20 @@ record DemoPage(Page page) {
         assertThat(lockCard(lock)).containsText(text);
     }
 
-    /** A lock with a queue, one kept for an offline owner, a free one, a refusal, and open code. */
-    void showEveryLockState() {
+    /** Alice acquires the document, and the others wait for it in this order. Returns her fencing token. */
+    String queueBehindAlice(String... waiters) {
         click("alice", "Acquire");
         expectText("alice", "Holds document");
-        click("bob", "Wait in line");
-        expectText("bob", "1st of 1 in line");
+        for (int place = 1; place <= waiters.length; place++) {
+            click(waiters[place - 1], "Wait in line");
+            expectText(waiters[place - 1], "%s of %d in line".formatted(ORDINALS.get(place - 1), place));
+        }
+        return fencingTokenOf("document");
+    }
+
+    /** A lock with a queue, one kept for an offline owner, a free one, a refusal, and open code. */
+    void showEveryLockState() {
+        queueBehindAlice("bob");
         page.getByLabel("Buttons act on").fill("printer");
         click("carol", "Set");
         click("carol", "Acquire");

@@ -58,11 +58,7 @@ class NodeFailoverIT {
         try (DemoPages pages = new DemoPages(cluster)) {
             DemoPage page = openDemo(pages, "alice", "bob");
             awaitOnlineClients(2, 1, 0);
-            page.click("alice", "Acquire");
-            page.expectText("alice", "Holds document");
-            String token = page.fencingTokenOf("document");
-            page.click("bob", "Wait in line");
-            page.expectText("bob", "1st of 1 in line");
+            String token = page.queueBehindAlice("bob");
 
             page.move("alice", "node-2");
             page.expectText("alice", "Holds document");
@@ -82,12 +78,7 @@ class NodeFailoverIT {
     void waiterMovingToAnotherNode_keepsItsPlace() throws IOException {
         try (DemoPages pages = new DemoPages(cluster)) {
             DemoPage page = openDemo(pages, "alice", "bob", "carol");
-            page.click("alice", "Acquire");
-            page.expectText("alice", "Holds document");
-            page.click("bob", "Wait in line");
-            page.expectText("bob", "1st of 1 in line");
-            page.click("carol", "Wait in line");
-            page.expectText("carol", "2nd of 2 in line");
+            page.queueBehindAlice("bob", "carol");
 
             page.move("bob", "node-3");
             page.expectText("bob", "1st of 2 in line");
@@ -140,13 +131,7 @@ class NodeFailoverIT {
     void clientsOfStoppedNode_keepLocksAndPlacesAtAnother() throws IOException {
         try (DemoPages pages = new DemoPages(cluster)) {
             DemoPage page = openDemo(pages, "alice", "bob", "carol", "dave");
-            page.click("alice", "Acquire");
-            page.expectText("alice", "Holds document");
-            String token = page.fencingTokenOf("document");
-            page.click("dave", "Wait in line");
-            page.expectText("dave", "1st of 1 in line");
-            page.click("bob", "Wait in line");
-            page.expectText("bob", "2nd of 2 in line");
+            String token = page.queueBehindAlice("dave", "bob");
 
             cluster.stop(0);
 

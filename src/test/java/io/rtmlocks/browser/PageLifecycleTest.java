@@ -26,11 +26,7 @@ class PageLifecycleTest {
         try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
             DemoPage left = pages.openDemo("alice", "bob");
             DemoPage right = pages.openDemo("carol");
-            left.click("alice", "Acquire");
-            left.expectText("alice", "Holds document");
-            String token = left.fencingTokenOf("document");
-            left.click("bob", "Wait in line");
-            left.expectText("bob", "1st of 1 in line");
+            String token = left.queueBehindAlice("bob");
             right.click("carol", "Wait in line");
             right.expectText("carol", "2nd of 2 in line");
 
@@ -49,11 +45,7 @@ class PageLifecycleTest {
         String[] settings = {"data.dir", data.toString(), "lock.ttlMinSeconds", "200"};
         try (DemoPages pages = new DemoPages(settings)) {
             DemoPage page = pages.openDemo("alice", "bob");
-            page.click("alice", "Acquire");
-            page.expectText("alice", "Holds document");
-            page.click("bob", "Wait in line");
-            page.expectText("bob", "1st of 1 in line");
-            String token = page.fencingTokenOf("document");
+            String token = page.queueBehindAlice("bob");
 
             pages.stopNodeNow();
             page.expectLockText("document", "Last known state");
@@ -72,11 +64,7 @@ class PageLifecycleTest {
     void reloadedFrame_andReconnectWithinTtl_keepLockAndQueuePlace() {
         try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
             DemoPage page = pages.openDemo("alice", "bob");
-            page.click("alice", "Acquire");
-            page.expectText("alice", "Holds document");
-            String token = page.fencingTokenOf("document");
-            page.click("bob", "Wait in line");
-            page.expectText("bob", "1st of 1 in line");
+            String token = page.queueBehindAlice("bob");
 
             page.click("alice", "Reload");
             page.click("bob", "Reload");
@@ -98,10 +86,7 @@ class PageLifecycleTest {
     void disconnectedOwner_losesLockAfterTtl() {
         try (DemoPages pages = new DemoPages()) {
             DemoPage page = pages.openDemo("alice", "bob");
-            page.click("alice", "Acquire");
-            page.expectText("alice", "Holds document");
-            page.click("bob", "Wait in line");
-            page.expectText("bob", "1st of 1 in line");
+            page.queueBehindAlice("bob");
             assertThat(page.lockCard("document")).hasAttribute("data-state", "held");
 
             Instant before = Instant.now();
