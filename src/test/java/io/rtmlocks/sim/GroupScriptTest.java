@@ -98,27 +98,28 @@ class GroupScriptTest {
         }
 
         private void waitFor(int millis) {
-            for (int i = 0; i < millis; i++) {
-                simulation.runFor(1);
-                String leader = simulation.leader();
-                if (!leader.equals(lastLeader)) {
-                    effects.add(leader.isEmpty() ? "nobody leads" : leader + " leads");
-                    lastLeader = leader;
-                }
-                String stopped = simulation.nodes().stream()
-                        .filter(each -> each.replica().isStopped())
-                        .map(each -> " " + each.process().name())
-                        .collect(Collectors.joining());
-                if (!stopped.equals(lastStopped)) {
-                    effects.add(stopped.isEmpty() ? "none is stopped" : "stopped" + stopped);
-                    lastStopped = stopped;
-                }
-                ReplicaGroup group = simulation.group().latest(lastGroup);
-                if (group.index() > lastGroup.index()) {
-                    effects.add("voters " + String.join(" ", group.voters())
-                            + (group.learners().isEmpty() ? "" : ", learners " + String.join(" ", group.learners())));
-                    lastGroup = group;
-                }
+            simulation.runFor(millis, this::recordEffects);
+        }
+
+        private void recordEffects() {
+            String leader = simulation.leader();
+            if (!leader.equals(lastLeader)) {
+                effects.add(leader.isEmpty() ? "nobody leads" : leader + " leads");
+                lastLeader = leader;
+            }
+            String stopped = simulation.nodes().stream()
+                    .filter(each -> each.replica().isStopped())
+                    .map(each -> " " + each.process().name())
+                    .collect(Collectors.joining());
+            if (!stopped.equals(lastStopped)) {
+                effects.add(stopped.isEmpty() ? "none is stopped" : "stopped" + stopped);
+                lastStopped = stopped;
+            }
+            ReplicaGroup group = simulation.group().latest(lastGroup);
+            if (group.index() > lastGroup.index()) {
+                effects.add("voters " + String.join(" ", group.voters())
+                        + (group.learners().isEmpty() ? "" : ", learners " + String.join(" ", group.learners())));
+                lastGroup = group;
             }
         }
     }

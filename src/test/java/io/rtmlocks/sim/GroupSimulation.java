@@ -117,6 +117,17 @@ final class GroupSimulation {
         shard.runFor(millis);
     }
 
+    /** Calls the observer after the first millisecond, and after each later one in which something has happened. */
+    void runFor(long millis, Runnable observer) {
+        for (int i = 0; i < millis; i++) {
+            boolean isEventful = i == 0 || shard.scheduler().hasTaskWithin(1);
+            shard.runFor(1);
+            if (isEventful) {
+                observer.run();
+            }
+        }
+    }
+
     PlantedFailures failures() {
         return failures;
     }
