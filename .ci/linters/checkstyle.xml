@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!-- Layout is the formatter's job, and likely bugs are Error Prone's. A rule with the id "main" or "tests" applies only there.
-     The rules read formatted text. A TreeWalker would parse every file, which takes ten times as long as all of them together. -->
+     The rules read formatted text. A TreeWalker would parse every file, which takes seven times as long as all of them together. -->
 <module name="Checker">
   <module name="SuppressionSingleFilter">
     <property name="id" value="main"/>
