@@ -14,7 +14,7 @@ import { IS_FULL, testSize } from "./test-size.js";
 const { RTM_JS_SEED, RTM_JS_SECONDS, RTM_JS_TRACE } = process.env;
 
 /** For each transport. */
-const SEEDS = testSize(4, 12);
+const SEEDS = testSize(2, 12);
 
 /** The SDK releases the locks of a list one by one. */
 const NEVER_SENT = ["releaseLock.lockNames"];

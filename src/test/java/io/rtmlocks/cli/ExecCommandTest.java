@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command runs only while its lock is held. The lock is released afterwards, and the exit status tells the outcome. */
+@Tag(Tags.SLOW)
 class ExecCommandTest {
     private static final String SECRET = "0123456789012345678901234567890123456789";
 
@@ -362,7 +363,6 @@ class ExecCommandTest {
     }
 
     @Test
-    @Tag(Tags.SLOW)
     void longestTimeToHold_endsTheCommandBeforeTheLock_alsoWhenTheNetworkStalls() throws Exception {
         TestClient bob = node.login("bob");
         bob.callLock("setLock", "l", "ttl", 60, "maxHoldSeconds", 4);
@@ -474,7 +474,6 @@ class ExecCommandTest {
     }
 
     @Test
-    @Tag(Tags.SLOW)
     void serviceThatDoesNotDecide_isNotTakenForAnotherOwner() throws Exception {
         String reason = "the service has not answered the request. See: rtm-locks nodes list";
         Vertx vertx = Vertx.vertx();

@@ -3,6 +3,7 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,6 +48,7 @@ class AsyncApiTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
+    @Tag(Tags.SLOW)
     void scenarioOverHttp_runsTheSame(AsyncApi.Scenario scenario) {
         assertThat(new ScenarioPlayer(API, scenario, true).run()).isEmpty();
     }

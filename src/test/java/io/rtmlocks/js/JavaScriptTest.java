@@ -3,12 +3,14 @@ package io.rtmlocks.js;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +49,7 @@ class JavaScriptTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void sdkTypes_areValid(@TempDir Path directory) throws Exception {
         List<Path> sources = new ArrayList<>(filesUnder(SDK, ".js", ".d.ts"));
         sources.addAll(filesUnder(Path.of("src/main/python/rtm_locks"), ".js"));
@@ -59,6 +62,7 @@ class JavaScriptTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void typesOfTheManualsBuild_areValid() throws Exception {
         NodeRuntime.Outcome outcome = TypeScriptCompiler.unpackedInto(TYPESCRIPT)
                 .check(MANUAL.resolve("tsconfig.json"), filesUnder(MANUAL, ".js", ".d.ts"));
@@ -68,6 +72,7 @@ class JavaScriptTest {
 
     /** Each as the body of a function of its own, which finds what the examples take for granted. */
     @Test
+    @Tag(Tags.SLOW)
     void examplesInTypeDeclarations_areValid(@TempDir Path directory) throws Exception {
         Path types = SDK.resolve("rtm-locks.d.ts").toAbsolutePath();
         StringBuilder script =

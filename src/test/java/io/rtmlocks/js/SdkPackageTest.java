@@ -3,6 +3,7 @@ package io.rtmlocks.js;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +100,7 @@ class SdkPackageTest {
         "nodenext, nodenext, cts mts",
         "bundler,  esnext,   ts",
     })
+    @Tag(Tags.SLOW)
     void typeScriptProgram_compiles(String resolution, String module, String endings) throws Exception {
         List<Path> programs = new ArrayList<>();
         for (String ending : endings.split(" ")) {

@@ -29,7 +29,7 @@ class LockTablePropertyTest {
 
     static final int COMMANDS_PER_RUN = 500;
     static final int FULL_RUNS = 100;
-    private static final int RUNS = TestSize.of(40, FULL_RUNS);
+    private static final int RUNS = TestSize.of(20, FULL_RUNS);
     private static final int UNCHECKED_COMMANDS = TestSize.of(30_000, 100_000);
 
     private static final int REQUEST_COVERAGE_RUNS = 20;

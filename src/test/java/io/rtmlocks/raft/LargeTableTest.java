@@ -4,6 +4,7 @@ package io.rtmlocks.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.rtmlocks.Tags;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.model.Caller;
@@ -34,12 +35,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * No turn of a shard's event loop grows with its table, on three durable replicas in virtual time. The work of a turn is counted as the
  * bytes that it allocates. {@code -Drtm.sessions=N} sets the size of the larger table; the output has the time of the longest turns.
  */
+@Tag(Tags.SLOW)
 class LargeTableTest {
 
     private static final int SMALL_SESSIONS = 3_000;

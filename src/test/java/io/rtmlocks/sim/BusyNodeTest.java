@@ -3,6 +3,7 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Times;
@@ -10,9 +11,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Busy event loops cause no election, and do not delay the one that a real failure causes. */
+@Tag(Tags.SLOW)
 class BusyNodeTest {
 
     private static final int SEEDS = 10;

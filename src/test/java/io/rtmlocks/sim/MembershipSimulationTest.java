@@ -23,7 +23,7 @@ class MembershipSimulationTest {
 
     private static final String SEARCH = "rtm.sim.elastic";
     private static final int SEEDS = Integer.getInteger(SEARCH, TestSize.of(1, 2));
-    private static final int REPLICA_SEEDS = Integer.getInteger(SEARCH, 1) * 5;
+    private static final int REPLICA_SEEDS = Integer.getInteger(SEARCH) == null ? TestSize.of(1, 5) : 5 * SEEDS;
 
     private enum Subject {
         REPLICAS_IN_MEMORY,
