@@ -9,6 +9,8 @@ import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three processes are upgraded one after another while a client keeps its locks. Nodes of both releases serve every operation and lead
  * shards in turn.
  *
- * <p>The earlier release is the {@link PreviousRelease}, or the jar that {@code -Drtm.earlier.jar=FILE} names (releasing.md). Without
+ * <p>The earlier release is built from the Git history, or is the jar that {@code -Drtm.earlier.jar=FILE} names (releasing.md). Without
  * either, this build imitates it by using the previous {@link FormatVersion}.
  */
 @Tag(Tags.PROCESS)
@@ -40,12 +42,9 @@ class RollingUpgradeIT {
     void nodesUpgradedInTurn_locksAreKept() throws Exception {
         Map<String, String> settings = new TreeMap<>(
                 Map.of("RTM_DATA_DIR", directory.resolve("data").toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
-        String earlierJar = System.getProperty("rtm.earlier.jar");
-        if (earlierJar == null) {
-            earlierJar = PreviousRelease.jar().map(Path::toString).orElse(null);
-        }
-        if (earlierJar == null) {
-            System.out.println("The Git history lacks " + PreviousRelease.COMMIT + ", so this build imitates it.");
+        String earlierJar = earlierJar();
+        if (earlierJar.isEmpty()) {
+            System.out.println("The Git history lacks the previous release, so this build imitates it.");
             settings.put(OPTIONS, "-Drtm.format.version=" + FormatVersion.PREVIOUS);
         } else {
             settings.put(ProcessCluster.JAR, earlierJar);
@@ -74,6 +73,20 @@ class RollingUpgradeIT {
                         "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
             }
         }
+    }
+
+    /** Empty if there is none. */
+    private static String earlierJar() throws IOException, InterruptedException {
+        String givenJar = System.getProperty("rtm.earlier.jar");
+        if (givenJar != null) {
+            return givenJar;
+        }
+        Process build = new ProcessBuilder("src/build/previous-release.sh")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String builtJar = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertThat(build.waitFor()).as("the build of the previous release").isZero();
+        return builtJar;
     }
 
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */

@@ -1,0 +1,19 @@
+#!/bin/sh
+# Builds the jar of the previous release from the Git history, keeps it in target, and prints its path. Prints no path in a shallow clone
+# or a source archive.
+set -eu
+cd "$(dirname "$0")/../.."
+
+commit=052db1f5
+jar=$PWD/target/releases/$commit.jar
+
+if [ ! -f "$jar" ]; then
+  git cat-file -e $commit || exit 0
+  sources=$(mktemp -d)
+  trap 'rm -r "$sources"' EXIT
+  git archive $commit | tar -x -C "$sources"
+  (cd "$sources" && mvn -B -q -DskipTests package >&2)
+  mkdir -p target/releases
+  mv "$sources/target/rtm-locks.jar" "$jar"
+fi
+echo "$jar"
