@@ -117,15 +117,13 @@ final class GroupSimulation {
         shard.runFor(millis);
     }
 
-    /** Calls the observer after the first millisecond, and after each later one in which something has happened. */
+    /** Calls the observer after each task. */
     void runFor(long millis, Runnable observer) {
-        for (int i = 0; i < millis; i++) {
-            boolean isEventful = i == 0 || shard.scheduler().hasTaskWithin(1);
-            shard.runFor(1);
-            if (isEventful) {
-                observer.run();
-            }
-        }
+        VirtualScheduler scheduler = shard.scheduler();
+        scheduler.runUntil(scheduler.nowMillis() + millis, task -> {
+            task.run();
+            observer.run();
+        });
     }
 
     PlantedFailures failures() {

@@ -29,10 +29,6 @@ public final class VirtualScheduler {
         scheduledTasks.add(new ScheduledTask(nowMillis + Math.max(0, millis), ++lastSerial, task));
     }
 
-    public boolean hasTaskWithin(long millis) {
-        return !scheduledTasks.isEmpty() && scheduledTasks.peek().atMillis <= nowMillis + millis;
-    }
-
     /** Ends the run after the current task. */
     public void fail(Throwable failure) {
         firstFailure = firstFailure == null ? failure : firstFailure;
