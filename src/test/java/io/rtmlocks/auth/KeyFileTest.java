@@ -101,7 +101,7 @@ class KeyFileTest {
                 arguments("-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----", "neither RSA nor EC"),
                 arguments(KeyPairs.pem(RSA.getPrivate()), "contains a PRIVATE KEY"),
                 arguments(KeyPairs.pem(RSA.getPublic()).replace("PUBLIC", "RSA PUBLIC"), "contains a RSA PUBLIC KEY"),
-                arguments(KeyPairs.pem(KeyPairs.rsa(1_024).getPublic()), "2048 bits"),
+                arguments(KeyPairs.pem(KeyPairs.shortRsa().getPublic()), "2048 bits"),
                 arguments(KeyPairs.pem(KeyPairs.of("Ed448").getPublic()), "neither RSA nor EC"),
                 arguments("{", "not a valid JSON Web Key Set"),
                 arguments("{\n\"keys\":[],}", "not a JSON object (line 2)"),

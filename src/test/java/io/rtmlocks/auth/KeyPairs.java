@@ -68,14 +68,10 @@ public final class KeyPairs {
         }
     }
 
-    static KeyPair rsa(int bits) {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-            generator.initialize(bits);
-            return generator.generateKeyPair();
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError(e);
-        }
+    /** Has 1,024 bits. */
+    static KeyPair shortRsa() {
+        BigInteger p = BigInteger.valueOf(3).shiftLeft(510).nextProbablePrime();
+        return rsa(p, p.nextProbablePrime());
     }
 
     static KeyPair ec(String curve) {
