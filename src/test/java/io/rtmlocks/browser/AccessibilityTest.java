@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.options.ColorScheme;
 import io.rtmlocks.Tags;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -23,19 +21,17 @@ import org.junit.jupiter.api.Test;
 class AccessibilityTest {
 
     @Test
-    void demo_hasNoSeriousAxeViolations_andVisibleFieldBorders_andFitsANarrowScreen() throws IOException {
+    void demo_hasNoSeriousAxeViolations_andVisibleFieldBorders_andFitsANarrowScreen() {
         try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
             DemoPage demo = pages.openDemo("alice", "bob", "carol");
             demo.showEveryLockState();
             Page page = demo.page();
             assertThat(page.locator("#timeline rect.bar.wait").first()).isVisible();
 
-            for (ColorScheme scheme : PageChecks.COLOR_SCHEMES) {
-                page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
-                PageChecks.takeScreenshot(page, "demo-" + scheme);
-                assertThat(PageChecks.axeViolations(page)).as("%s", scheme).isEqualTo(List.of());
+            PageChecks.inBothThemes(page, "demo", () -> {
+                assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
                 assertFieldBordersHaveContrast(demo);
-            }
+            });
 
             page.setViewportSize(360, 740);
             assertThat(page.locator("html")).hasJSProperty("scrollWidth", 360);

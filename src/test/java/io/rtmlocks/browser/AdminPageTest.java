@@ -10,7 +10,6 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
-import com.microsoft.playwright.options.ColorScheme;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
@@ -48,7 +47,7 @@ class AdminPageTest {
     }
 
     @Test
-    void adminPage_hasNoSeriousAxeViolations() throws IOException {
+    void adminPage_hasNoSeriousAxeViolations() {
         Page page = open(withLocks(startNode()), new NewContextOptions());
         page.getByText("Shards, their leaders").click();
         assertThat(page.locator("#shards tbody tr")).hasCount(16);
@@ -60,12 +59,8 @@ class AdminPageTest {
         assertAccessibleInBothThemes(page, "admin-confirm");
     }
 
-    private static void assertAccessibleInBothThemes(Page page, String screenshot) throws IOException {
-        for (ColorScheme scheme : PageChecks.COLOR_SCHEMES) {
-            page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
-            PageChecks.takeScreenshot(page, screenshot + "-" + scheme);
-            assertNoAxeViolations(page);
-        }
+    private static void assertAccessibleInBothThemes(Page page, String screenshot) {
+        PageChecks.inBothThemes(page, screenshot, () -> assertNoAxeViolations(page));
     }
 
     @Test

@@ -75,15 +75,14 @@ record DemoPage(Page page) {
         assertThat(lockCard(lock)).containsText(text);
     }
 
-    /** Alice acquires the document, and the others wait for it in this order. Returns her fencing token. */
-    String queueBehindAlice(String... waiters) {
+    /** Alice acquires the document, and one or two others wait for it in this order. */
+    void queueBehindAlice(String... waiters) {
         click("alice", "Acquire");
         expectText("alice", "Holds document");
         for (int place = 1; place <= waiters.length; place++) {
             click(waiters[place - 1], "Wait in line");
             expectText(waiters[place - 1], "%s of %d in line".formatted(ORDINALS.get(place - 1), place));
         }
-        return fencingTokenOf("document");
     }
 
     /** A lock with a queue, one kept for an offline owner, a free one, a refusal, and open code. */

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions;
-import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
@@ -204,9 +203,6 @@ class DjangoAdminTest {
     }
 
     private static void look(Page page, String name) {
-        for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
-            page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
-            PageChecks.takeScreenshot(page, "django-" + name + "-" + scheme);
-        }
+        PageChecks.inBothThemes(page, "django-" + name, () -> {});
     }
 }

@@ -58,7 +58,8 @@ class NodeFailoverIT {
         try (DemoPages pages = new DemoPages(cluster)) {
             DemoPage page = openDemo(pages, "alice", "bob");
             awaitOnlineClients(2, 1, 0);
-            String token = page.queueBehindAlice("bob");
+            page.queueBehindAlice("bob");
+            String token = page.fencingTokenOf("document");
 
             page.move("alice", "node-2");
             page.expectText("alice", "Holds document");
@@ -131,7 +132,8 @@ class NodeFailoverIT {
     void clientsOfStoppedNode_keepLocksAndPlacesAtAnother() throws IOException {
         try (DemoPages pages = new DemoPages(cluster)) {
             DemoPage page = openDemo(pages, "alice", "bob", "carol", "dave");
-            String token = page.queueBehindAlice("dave", "bob");
+            page.queueBehindAlice("dave", "bob");
+            String token = page.fencingTokenOf("document");
 
             cluster.stop(0);
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
@@ -9,11 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Looks at a page as a whole: axe rules and screenshots. */
 final class PageChecks {
-
-    static final List<ColorScheme> COLOR_SCHEMES = List.of(ColorScheme.LIGHT, ColorScheme.DARK);
 
     private static final String AXE_RESOURCE = "axe.min.js";
 
@@ -38,6 +39,15 @@ final class PageChecks {
                   .filter(({ impact }) => !ignoredImpacts.includes(impact))
                   .map(({ id, nodes }) => `${id}: ${nodes.map(({ html, failureSummary }) => html + failureSummary).join(" | ")}`)
                 """, ignoredImpacts);
+    }
+
+    /** Shows the page in the light theme and then in the dark one. Takes a screenshot of each, and runs the check. */
+    static void inBothThemes(Page page, String screenshot, ThrowingCallable check) {
+        for (ColorScheme scheme : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
+            page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+            takeScreenshot(page, screenshot + "-" + scheme);
+            assertThatCode(check).as("%s", scheme).doesNotThrowAnyException();
+        }
     }
 
     /** Saves the whole page in {@code target/screenshots}, only with {@code -Drtm.screenshots=true}: no test looks at it. */

@@ -26,7 +26,8 @@ class PageLifecycleTest {
         try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
             DemoPage left = pages.openDemo("alice", "bob");
             DemoPage right = pages.openDemo("carol");
-            String token = left.queueBehindAlice("bob");
+            left.queueBehindAlice("bob");
+            String token = left.fencingTokenOf("document");
             right.click("carol", "Wait in line");
             right.expectText("carol", "2nd of 2 in line");
 
@@ -45,7 +46,8 @@ class PageLifecycleTest {
         String[] settings = {"data.dir", data.toString(), "lock.ttlMinSeconds", "200"};
         try (DemoPages pages = new DemoPages(settings)) {
             DemoPage page = pages.openDemo("alice", "bob");
-            String token = page.queueBehindAlice("bob");
+            page.queueBehindAlice("bob");
+            String token = page.fencingTokenOf("document");
 
             pages.stopNodeNow();
             page.expectLockText("document", "Last known state");
@@ -64,7 +66,8 @@ class PageLifecycleTest {
     void reloadedFrame_andReconnectWithinTtl_keepLockAndQueuePlace() {
         try (DemoPages pages = new DemoPages("session.leaveGraceMs", "30000", "lock.ttlMinSeconds", "200")) {
             DemoPage page = pages.openDemo("alice", "bob");
-            String token = page.queueBehindAlice("bob");
+            page.queueBehindAlice("bob");
+            String token = page.fencingTokenOf("document");
 
             page.click("alice", "Reload");
             page.click("bob", "Reload");

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 
-/** {@link ReturningPageTests} in one browser after another. They mostly wait, and as classes of their own would fill every test JVM. */
+/** {@link ReturningPageScenarios} in one browser after another. They mostly wait, and as classes of their own would fill every test JVM. */
 class ReturningPageTest {
 
     /** Adds the cases in which neither browsers nor transports differ. */
     @Nested
-    class InChromium extends ReturningPageTests {
+    class InChromium extends ReturningPageScenarios {
 
         InChromium() {
             super(WebBrowser.CHROMIUM);
@@ -54,7 +54,7 @@ class ReturningPageTest {
     }
 
     @Nested
-    class InFirefox extends ReturningPageTests {
+    class InFirefox extends ReturningPageScenarios {
 
         InFirefox() {
             super(WebBrowser.FIREFOX);
@@ -62,7 +62,7 @@ class ReturningPageTest {
     }
 
     @Nested
-    class InWebKit extends ReturningPageTests {
+    class InWebKit extends ReturningPageScenarios {
 
         InWebKit() {
             super(WebBrowser.WEBKIT);
@@ -71,7 +71,7 @@ class ReturningPageTest {
 
     /** The same steps behind a proxy that refuses WebSockets, in Chromium or with {@code -Drtm.http.browser=FIREFOX} or {@code WEBKIT}. */
     @Nested
-    class OverHttp extends ReturningPageTests {
+    class OverHttp extends ReturningPageScenarios {
 
         OverHttp() {
             super(WebBrowser.valueOf(System.getProperty("rtm.http.browser", "CHROMIUM")));

@@ -35,7 +35,7 @@ import org.openqa.selenium.remote.RemoteWebDriver;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag(Tags.BROWSER)
-abstract class ReturningPageTests {
+abstract class ReturningPageScenarios {
 
     /** Only a test that fails waits for so long. */
     private static final Duration STEP_MAX = Duration.ofSeconds(60);
@@ -63,7 +63,7 @@ abstract class ReturningPageTests {
 
     String lock;
 
-    ReturningPageTests(WebBrowser kind) {
+    ReturningPageScenarios(WebBrowser kind) {
         this.kind = kind;
     }
 
