@@ -23,7 +23,7 @@ public final class Tags {
     /** Plants a fault, and expects a simulation to detect it. */
     public static final String MUTATION = "mutation";
 
-    /** Needs nothing special, but takes too long for every build: it waits in real time, or puts nodes under load. */
+    /** Needs nothing special, but takes too long for every build: it waits in real time, puts nodes under load, or computes a lot. */
     public static final String SLOW = "slow";
 
     private Tags() {}
