@@ -76,7 +76,8 @@ final class FolderDisk implements Disk {
             if (parent != null && !Files.isDirectory(parent)) {
                 createFolder(parent);
             }
-            Files.createDirectory(absolute, attributes);
+            // Unlike createDirectory, this succeeds if another node has just created the folder.
+            Files.createDirectories(absolute, attributes);
         }
         syncName(absolute);
     }

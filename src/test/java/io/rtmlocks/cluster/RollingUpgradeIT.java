@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,8 +41,10 @@ class RollingUpgradeIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void nodesUpgradedInTurn_locksAreKept() throws Exception {
-        Map<String, String> settings = new TreeMap<>(
-                Map.of("RTM_DATA_DIR", directory.resolve("data").toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
+        // Nodes of the previous release can fail if they create the parent of their folders at the same time.
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Map<String, String> settings =
+                new TreeMap<>(Map.of("RTM_DATA_DIR", data.toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
         String earlierJar = earlierJar();
         if (earlierJar.isEmpty()) {
             System.out.println("The Git history lacks the previous release, so this build imitates it.");

@@ -16,8 +16,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +71,31 @@ class FolderTest {
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder)))
                 .isEqualTo("rwx------");
+    }
+
+    /** As nodes on one machine do when they start together. */
+    @Test
+    void foldersCreatedAtOnce_shareTheirNewParent() throws Exception {
+        int nodes = 3;
+        CyclicBarrier together = new CyclicBarrier(nodes);
+        ExecutorService threads = Executors.newFixedThreadPool(nodes);
+        try {
+            for (int round = 0; round < 50; round++) {
+                Path parent = temporary.resolve(round + "/var/lib/data");
+                List<Callable<Disk>> starts = IntStream.range(0, nodes)
+                        .<Callable<Disk>>mapToObj(node -> () -> {
+                            together.await();
+                            return Disk.ofFolder(parent.resolve("n" + node));
+                        })
+                        .toList();
+
+                for (Future<Disk> disk : threads.invokeAll(starts)) {
+                    assertThat(disk.get().list()).isEmpty();
+                }
+            }
+        } finally {
+            threads.shutdown();
+        }
     }
 
     @Test
