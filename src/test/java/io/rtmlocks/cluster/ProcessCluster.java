@@ -51,11 +51,16 @@ final class ProcessCluster implements AutoCloseable {
         this.directory = directory;
         this.settings = settings;
         String members = addresses.stream().map(ProcessCluster::member).collect(Collectors.joining(","));
-        for (NodeAddresses address : addresses) {
-            add(address, members, addresses.size());
-        }
-        for (int i = 0; i < addresses.size(); i++) {
-            awaitReady(i);
+        try {
+            for (NodeAddresses address : addresses) {
+                add(address, members, addresses.size());
+            }
+            for (int i = 0; i < addresses.size(); i++) {
+                awaitReady(i);
+            }
+        } catch (IOException | AssertionError e) {
+            close();
+            throw e;
         }
     }
 
