@@ -307,7 +307,7 @@ public final class TestClient {
         });
         if (taken.get() == null) {
             throw new AssertionError("no " + what + " came" + (isClosed() ? " before the end, " + closeCode.join() : "")
-                    + "; there is " + inbox);
+                    + "; there is " + received());
         }
         return taken.get();
     }
