@@ -38,8 +38,7 @@ class ArchiveIT {
                     .filter(name -> name.endsWith(".tar.gz"))
                     .findFirst()
                     .orElseThrow();
-            Process tar = new ProcessBuilder("tar", "xzf", archive, "-C", folder.toString()).start();
-            assertThat(tar.waitFor()).isZero();
+            Programs.run("tar", "xzf", archive, "-C", folder.toString());
         }
         Path path = Files.createDirectory(directory.resolve("path"));
         Files.createSymbolicLink(path.resolve("rtm-locks"), home.resolve("bin/rtm-locks"));

@@ -7,7 +7,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,12 +24,8 @@ class JarIT {
     @Test
     void helpOption_printsOnlyUsage() throws Exception {
         String java = ProcessHandle.current().info().command().orElse("java");
-        Process process = new ProcessBuilder(java, "-jar", PackagedJar.PATH.toString(), "--help")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = Programs.run(java, "-jar", PackagedJar.PATH.toString(), "--help");
 
-        assertThat(process.waitFor()).as(output).isZero();
         assertThat(output).containsIgnoringCase("usage: ").contains("rtm-locks");
     }
 
@@ -93,11 +88,7 @@ class JarIT {
         // It accepts connections and says nothing.
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = "ws://127.0.0.1:" + silent.getLocalPort();
-            Process process = new ProcessBuilder(java, "-cp", "target/rtm-locks-client.jar", program.toString(), url)
-                    .redirectErrorStream(true)
-                    .start();
-            output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor()).as(output).isZero();
+            output = Programs.run(java, "-cp", "target/rtm-locks-client.jar", program.toString(), url);
         }
         assertThat(output).contains("could not log in within 1000 ms");
         try (JarFile jar = new JarFile("target/rtm-locks-client.jar")) {

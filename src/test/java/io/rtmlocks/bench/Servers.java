@@ -2,6 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Programs;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -185,14 +186,7 @@ final class Servers implements AutoCloseable {
 
     private static String jcmd(long pid, String command) throws IOException, InterruptedException {
         Path java = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        Process process = new ProcessBuilder(java.toString(), String.valueOf(pid), command)
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(output);
-        }
-        return output;
+        return Programs.run(java.toString(), String.valueOf(pid), command);
     }
 
     private void killAll() {

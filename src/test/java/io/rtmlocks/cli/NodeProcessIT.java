@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.version.FormatVersion;
 import java.io.BufferedReader;
@@ -362,10 +363,7 @@ class NodeProcessIT {
     }
 
     private static void sendSignal(Process process, String name) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
-                .inheritIO()
-                .start();
-        assertThat(kill.waitFor()).isZero();
+        Programs.run("kill", "-" + name, String.valueOf(process.pid()));
     }
 
     private static HttpResponse<String> get(String url) throws IOException, InterruptedException {

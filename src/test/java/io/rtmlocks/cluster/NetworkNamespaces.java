@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -26,8 +26,8 @@ final class NetworkNamespaces {
 
     /** Creates the namespaces and interfaces. */
     NetworkNamespaces(int nodes) throws IOException, InterruptedException {
-        hasTimeNamespaces =
-                succeeds("unshare", "--time", "--monotonic", String.valueOf(CLOCK_OFFSET_SECONDS), "--fork", "true");
+        hasTimeNamespaces = Programs.succeeds(
+                "unshare", "--time", "--monotonic", String.valueOf(CLOCK_OFFSET_SECONDS), "--fork", "true");
         run("ip link add mesh type bridge");
         run("ip link set mesh up");
         run("ip link add web type bridge");
@@ -122,19 +122,6 @@ final class NetworkNamespaces {
 
     /** Runs a command, whose parts single spaces separate. */
     static void run(String command) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
-        String output = String.join("\n", process.inputReader().lines().toList());
-        if (process.waitFor() != 0) {
-            throw new IllegalStateException(command + ": " + output);
-        }
-    }
-
-    private static boolean succeeds(String... command) throws InterruptedException {
-        try {
-            return new ProcessBuilder(Arrays.asList(command)).start().waitFor() == 0;
-        } catch (IOException e) {
-            return false;
-        }
+        Programs.run(command.split(" "));
     }
 }

@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.gateway.TestClient;
@@ -10,7 +11,6 @@ import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -84,12 +84,9 @@ class RollingUpgradeIT {
         if (givenJar != null) {
             return givenJar;
         }
-        Process build = new ProcessBuilder("src/build/previous-release.sh")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String builtJar = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        assertThat(build.waitFor()).as("the build of the previous release").isZero();
-        return builtJar;
+        return Programs.run(new ProcessBuilder("src/build/previous-release.sh")
+                        .redirectError(ProcessBuilder.Redirect.INHERIT))
+                .strip();
     }
 
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */

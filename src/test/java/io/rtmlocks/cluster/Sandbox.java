@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.rtmlocks.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,14 +32,10 @@ final class Sandbox {
     private Sandbox() {}
 
     /** Fails the test if this machine cannot run a sandbox. */
-    static void checkAvailable() throws IOException, InterruptedException {
-        Process check = new ProcessBuilder(inSandbox(CAPABILITY_CHECK))
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(check.waitFor())
-                .as("network namespaces need root and the packages iproute2 and iptables: %s", output)
-                .isZero();
+    static void checkAvailable() {
+        assertThatCode(() -> Programs.run(new ProcessBuilder(inSandbox(CAPABILITY_CHECK))))
+                .as("network namespaces need root and the packages iproute2 and iptables")
+                .doesNotThrowAnyException();
     }
 
     /** Runs a main class in a sandbox, with the class path of this process. Prints its output and returns its exit status. */

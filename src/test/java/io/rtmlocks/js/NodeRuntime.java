@@ -2,6 +2,7 @@
 package io.rtmlocks.js;
 
 import com.microsoft.playwright.impl.driver.Driver;
+import io.rtmlocks.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,15 +36,8 @@ public final class NodeRuntime {
         List<String> command =
                 new ArrayList<>(List.of("npm", "install", "--silent", "--no-audit", "--no-fund", "--install-links"));
         command.addAll(List.of(packages));
-        Process npm = new ProcessBuilder(command)
-                .directory(app.toFile())
-                .redirectErrorStream(true)
-                .start();
         // Node.js would make inherited streams non-blocking, and Surefire talks to this JVM through them.
-        String output = new String(npm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (npm.waitFor() != 0) {
-            throw new IOException(output);
-        }
+        Programs.run(new ProcessBuilder(command).directory(app.toFile()));
     }
 
     /** Runs Node in the project's directory. Throws if it takes more than four minutes. */

@@ -3,6 +3,7 @@ package io.rtmlocks.js;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.vertx.core.json.JsonObject;
@@ -44,12 +45,7 @@ class SdkPackageTest {
         Path tarball = app.resolve("rtm-locks.tgz");
         HttpClient.newHttpClient().send(HttpRequest.newBuilder(url).build(), BodyHandlers.ofFile(tarball));
         Path installed = Files.createDirectories(app.resolve("node_modules/rtm-locks"));
-        int exitCode = new ProcessBuilder("tar", "xzf", tarball.toString(), "--strip-components=1")
-                .directory(installed.toFile())
-                .inheritIO()
-                .start()
-                .waitFor();
-        assertThat(exitCode).isZero();
+        Programs.run("tar", "xzf", tarball.toString(), "--strip-components=1", "-C", installed.toString());
     }
 
     @AfterAll

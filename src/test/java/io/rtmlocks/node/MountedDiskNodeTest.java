@@ -3,6 +3,7 @@ package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningNode;
@@ -48,31 +49,18 @@ class MountedDiskNodeTest {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(IMAGE_BYTES);
         }
-        assertThat(succeeds("mkfs.ext4", "-q", image.toString()) && mount())
+        assertThat(Programs.succeeds("mkfs.ext4", "-q", image.toString()) && mount())
                 .as("this test needs root, a loop device and mkfs.ext4 (package e2fsprogs)")
                 .isTrue();
     }
 
     @AfterEach
     void unmount() throws Exception {
-        boolean unused = succeeds("umount", "-l", mounted.toString());
+        boolean unused = Programs.succeeds("umount", "-l", mounted.toString());
     }
 
     private boolean mount() throws Exception {
-        return succeeds("mount", "-o", "loop,errors=remount-ro", image.toString(), mounted.toString());
-    }
-
-    private static boolean succeeds(String... command) throws InterruptedException {
-        try {
-            return new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException e) {
-            return false;
-        }
+        return Programs.succeeds("mount", "-o", "loop,errors=remount-ro", image.toString(), mounted.toString());
     }
 
     @Test
@@ -95,7 +83,7 @@ class MountedDiskNodeTest {
         try (RunningNode node = start()) {
             TestClient alice = node.login("alice");
             write(alice);
-            assertThat(succeeds("mount", "-o", "remount,abort", mounted.toString()))
+            assertThat(Programs.succeeds("mount", "-o", "remount,abort", mounted.toString()))
                     .isTrue();
             alice.send(nextWrite(alice));
             RunningNode.await(node.node().failed());
@@ -103,7 +91,7 @@ class MountedDiskNodeTest {
         // This process still has files open there, so the system would mount the same read-only file system again.
         image = Files.copy(image, directory.resolve("copy"));
         unmount();
-        boolean unused = succeeds("fsck.ext4", "-y", image.toString());
+        boolean unused = Programs.succeeds("fsck.ext4", "-y", image.toString());
         assertThat(mount()).isTrue();
         assertLastWriteIsThere();
     }

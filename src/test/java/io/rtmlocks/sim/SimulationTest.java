@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.TestSize;
 import java.io.IOException;
@@ -97,24 +97,21 @@ class SimulationTest {
     /** Otherwise a seed would say nothing. Objects without a hash of their own have other ones there: serial numbers. */
     @Test
     @Tag(Tags.SLOW)
-    void sameSeedInOtherProcess_sameTrace() throws IOException {
+    void sameSeedInOtherProcess_sameTrace() throws IOException, InterruptedException {
         assertThat(traceHashInProcess("-XX:hashCode=3"))
                 .isEqualTo(run(SEED_OF_MANY_SUBSCRIPTIONS).traceHash());
     }
 
-    private static int traceHashInProcess(String option) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UnlockExperimentalVMOptions",
-                        "-XX:TieredStopAtLevel=1",
-                        option,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        TraceHashMain.class.getName(),
-                        String.valueOf(SEED_OF_MANY_SUBSCRIPTIONS))
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    private static int traceHashInProcess(String option) throws IOException, InterruptedException {
+        String output = Programs.run(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UnlockExperimentalVMOptions",
+                "-XX:TieredStopAtLevel=1",
+                option,
+                "-cp",
+                System.getProperty("java.class.path"),
+                TraceHashMain.class.getName(),
+                String.valueOf(SEED_OF_MANY_SUBSCRIPTIONS));
         // Log lines come before the hash.
         return Integer.parseInt(output.substring(output.lastIndexOf('\n') + 1));
     }

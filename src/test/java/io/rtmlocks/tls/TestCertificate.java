@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.tls;
 
+import io.rtmlocks.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -56,38 +57,31 @@ public final class TestCertificate {
     private static KeyStore runKeytool(Path directory, String name, String validFrom, int validityDays)
             throws Exception {
         Path storeFile = directory.resolve(name + ".jks");
-        Process tool = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                .toString(),
-                        "-J-XX:TieredStopAtLevel=1",
-                        "-J-XX:+UseSerialGC",
-                        "-genkeypair",
-                        "-alias",
-                        name,
-                        "-keyalg",
-                        "EC",
-                        "-dname",
-                        "CN=" + name,
-                        "-ext",
-                        alternativeName(name),
-                        "-startdate",
-                        validFrom,
-                        "-validity",
-                        String.valueOf(validityDays),
-                        "-storetype",
-                        "JKS",
-                        "-keystore",
-                        storeFile.toString(),
-                        "-keypass",
-                        PASSWORD,
-                        "-storepass",
-                        PASSWORD)
-                .redirectErrorStream(true)
-                .start();
-        String toolOutput = new String(tool.getInputStream().readAllBytes());
-        if (tool.waitFor() != 0) {
-            throw new IOException(toolOutput);
-        }
+        Programs.run(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC",
+                "-genkeypair",
+                "-alias",
+                name,
+                "-keyalg",
+                "EC",
+                "-dname",
+                "CN=" + name,
+                "-ext",
+                alternativeName(name),
+                "-startdate",
+                validFrom,
+                "-validity",
+                String.valueOf(validityDays),
+                "-storetype",
+                "JKS",
+                "-keystore",
+                storeFile.toString(),
+                "-keypass",
+                PASSWORD,
+                "-storepass",
+                PASSWORD);
         KeyStore keyStore = KeyStore.getInstance("JKS");
         try (InputStream in = Files.newInputStream(storeFile)) {
             keyStore.load(in, PASSWORD.toCharArray());
