@@ -4,7 +4,7 @@
 set -eu
 cd "$(dirname "$0")/../.."
 
-commit=052db1f5
+commit=395ada9c
 jar=$PWD/target/releases/$commit.jar
 
 if [ ! -f "$jar" ]; then

@@ -846,6 +846,8 @@ components:
             description: "How many sessions may share the lock. 0 means no limit, which is the default for a new lock."}
           renewable: {type: boolean,
             description: "If false, the maximum hold time is a deadline that no owner can restart. A new lock is renewable by default."}
+          temporary: {type: boolean, default: false,
+            description: "If true, a new lock is temporary, and an existing one does not become permanent."}
         # end of generated part
       examples:
         - name: setLock

@@ -325,6 +325,8 @@ export interface SetLockOptions {
   maxHoldSeconds?: number;
   /** How many sessions may share the lock. 0 means no limit, which is the default for a new lock. Must be 0 to 1,000,000. */
   maxHolders?: number;
+  /** If true, a new lock is temporary, and an existing one does not become permanent. Defaults to `false`. */
+  temporary?: boolean;
   // end of generated part
   /**
    * With false, the maximum hold time is a deadline: an owner cannot restart it, and `keepLock` and handles do not take the lock again when

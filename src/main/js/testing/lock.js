@@ -19,15 +19,16 @@ export class Lock {
   remainder = undefined;
 
   /** Not in its channel yet. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */
-  constructor(channel, lockName, { op, ttl, maxHoldSeconds, maxHolders, renewable }) {
+  constructor(channel, lockName, { op, ttl, maxHoldSeconds, maxHolders, renewable, temporary }) {
     this.service = channel.service;
     this.channel = channel;
     this.ref = { ...channel.ref, lockName };
     this.ttl = this.ttlInRange(ttl);
-    this.isTemporary = op === "acquireLock";
-    this.maxHoldSeconds = this.isTemporary ? 0 : maxHoldSeconds;
+    const isAcquired = op === "acquireLock";
+    this.isTemporary = isAcquired || temporary;
+    this.maxHoldSeconds = isAcquired ? 0 : maxHoldSeconds;
     this.maxHolders = maxHolders;
-    this.renewable = this.isTemporary || renewable !== false;
+    this.renewable = isAcquired || renewable !== false;
     /** No grant of the lock had a higher token. */
     this.lastToken = channel.removedToken;
     this.notifier = new QueueNotifier(this);
@@ -96,7 +97,7 @@ export class Lock {
   }
 
   /** A longer ttl applies at once, a shorter one from the next grant on. @param {any} request */
-  update({ ttl, maxHoldSeconds, maxHolders, renewable }) {
+  update({ ttl, maxHoldSeconds, maxHolders, renewable, temporary }) {
     if (ttl !== undefined) this.ttl = this.ttlInRange(ttl);
     this.maxHolders = maxHolders ?? this.maxHolders;
     this.maxHoldSeconds = maxHoldSeconds ?? this.maxHoldSeconds;
@@ -113,6 +114,12 @@ export class Lock {
   limits() {
     const { maxHoldSeconds, maxHolders, renewable } = this;
     return { maxHoldSeconds: maxHoldSeconds || undefined, maxHolders: maxHolders || undefined, renewable: renewable ? undefined : false };
+  }
+
+  /** Whether an acquire renews a grant, reclaims a kept lock, or moves a lock within its user. @param {Waiter} waiter */
+  isHeldByCaller({ session, request }) {
+    const isMove = request.takeOver?.own && this.owners[0]?.session.userId === session.userId;
+    return !!(isMove || this.ownerOf(session) || this.keptFor(session));
   }
 
   makeLasting() {

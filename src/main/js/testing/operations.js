@@ -62,7 +62,8 @@ export const OPERATIONS = {
     const known = channel.locks.get(lockName);
     const lock = known ?? new Lock(channel, lockName, request);
     if (!known) channel.add([lock]);
-    lock.makeLasting();
+    if (!request.temporary) lock.makeLasting();
+    if (!known) lock.removeWhenUnused();
     if (known && ifExists === "error") throw new Refusal(-14004, `the lock '${lockName}' is already set`);
     const isUpdate = known && ifExists === "update";
     if (isUpdate) lock.update(request);
@@ -80,14 +81,15 @@ export const OPERATIONS = {
     if (!create) for (const name of namesIn(request)) channel.lock(name);
     const isOwner = locks.some((lock) => lock.ownerOf(session));
     if (!isOwner) checkMayOwn(waiter);
-  if (!isOwner && request.mode === "shared") checkMayShare(waiter);
-    if (!create && !request.lockNames) locks[0].makeLasting();
+    if (!isOwner && request.mode === "shared") checkMayShare(waiter);
+    const lasting = create ? [] : locks.filter((lock) => !lock.isHeldByCaller(waiter));
+    if (!request.lockNames) lasting[0]?.makeLasting();
     if (isOwner) return waiter.grantAgain();
     const busy = waiter.firstUnavailable();
     const takesOverAtOnce = takeOver && !takeOver.noticeSeconds;
     if (busy) waiter.checkMove(takeOver);
     if (busy && !takesOverAtOnce) checkMayWait(waiter, busy);
-    if (!create) for (const lock of locks) lock.makeLasting();
+    for (const lock of lasting) lock.makeLasting();
     const added = locks.filter((lock) => !lock.exists);
     channel.add(added);
     for (const lock of added) lock.publish("SET", { publisher: session.userId });

@@ -260,6 +260,7 @@ const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("maxHoldSeconds", integer(0, 31536000)),
     optional("maxHolders", integer(0, 1000000)),
     optional("renewable", flag),
+    optional("temporary", flag, false),
   ],
   acquireLock: [
     optional("channelType", channelType, "MESSAGE"),

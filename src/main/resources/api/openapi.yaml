@@ -36,7 +36,7 @@ paths:
       tags: [leases]
       summary: Takes one lock or several, all or none, until a deadline.
       description: >-
-        Needs the right `acquire`; with `create` also `set`, with `takeOver` also `revoke` unless it is `own`, and with `for` also
+        Needs the right `acquire`; with `create` also `create` or `set`, with `takeOver` also `revoke` unless it is `own`, and with `for` also
         `delegate`.
       parameters:
         - $ref: "#/components/parameters/idempotencyKey"
@@ -599,6 +599,8 @@ components:
           description: "How many sessions may share the lock. 0 means no limit, which is the default for a new lock."}
         renewable: {type: boolean,
           description: "If false, the maximum hold time is a deadline that no owner can restart. A new lock is renewable by default."}
+        temporary: {type: boolean,
+          description: "If true, a new lock is temporary, and an existing one does not become permanent. The default is false."}
         ifExists: {type: string, enum: [error, keep, update],
           description: "What to do if the lock exists: `\"error\"` fails with -14004, `\"keep\"` leaves the lock as it is, and
           `\"update\"` changes the settings that the request contains. The default is update."}

@@ -7,6 +7,5 @@ import io.rtmlocks.lock.model.Caller;
  * Names one attempt of a request, see {@link io.rtmlocks.lock.model.Call}.
  *
  * @param hasKey whether the backend can repeat the request
- * @param format15RequestId takes the place of the caller's request id while the shard has that format
  */
-public record CallId(Caller caller, boolean hasKey, long format15RequestId) {}
+public record CallId(Caller caller, boolean hasKey) {}

@@ -33,7 +33,7 @@ final class Callers {
     CallId withoutKey() {
         byte[] id = new byte[SESSION_ID_BYTES];
         random.nextBytes(id);
-        return new CallId(new Caller(encode(id), ++lastAttempt, 1), false, 1);
+        return new CallId(new Caller(encode(id), ++lastAttempt, 1), false);
     }
 
     /** @param scopedKey the key, with its user and the resource */
@@ -42,7 +42,7 @@ final class Callers {
         long requestId = Call.requestIdOf(
                 format15Id, ByteBuffer.wrap(hash(fields.content())).getInt());
         String sessionId = encode(Arrays.copyOf(hash(scopedKey), SESSION_ID_BYTES));
-        return new CallId(new Caller(sessionId, ++lastAttempt, requestId), true, format15Id);
+        return new CallId(new Caller(sessionId, ++lastAttempt, requestId), true);
     }
 
     private byte[] hash(String text) {

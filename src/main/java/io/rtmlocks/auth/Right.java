@@ -30,9 +30,13 @@ enum Right {
 
     /** Read who has held the locks of a channel. */
     @Since(15)
-    JOURNAL("journal", Scope.CHANNEL);
+    JOURNAL("journal", Scope.CHANNEL),
 
-    /** The rights that {@code *} stands for. The others exist only in the HTTP API, and shards never hear of them. */
+    /** Create a lock by acquiring it. Unlike {@link #SET}, which includes it, this right cannot change a lock that exists. */
+    @Since(17)
+    CREATE("create", Scope.LOCK);
+
+    /** The rights that {@code *} stands for. */
     static final List<Right> OF_SESSIONS = List.copyOf(EnumSet.range(SUBSCRIBE, STORAGE_WRITE));
 
     /** Whether the right concerns a whole channel or single locks. */

@@ -4,6 +4,7 @@ package io.rtmlocks.auth;
 import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.version.Since;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>PATTERN is {@code channel} or {@code channel/lock}. {@code *} matches any characters, and {@code channel} means
  *       {@code channel/*}.
- *   <li>OPS is {@code *} or a comma-separated list of subscribe, get, set, acquire, release, revoke, remove, storage.read and
+ *   <li>OPS is {@code *} or a comma-separated list of subscribe, get, create, set, acquire, release, revoke, remove, storage.read and
  *       storage.write. The rights for a whole channel (subscribe, get and storage) need a rule for all its locks.
  *   <li>The HTTP API also knows delegate, journal and signOut, which {@code *} does not include.
  * </ul>
@@ -68,8 +69,8 @@ public record Rights(
     }
 
     /**
-     * Whether the client may send this request. Acquiring with {@code create} also needs the right to set the lock, taking it from another
-     * user the right to revoke it, and a subscription to the storage also needs the right to read it.
+     * Whether the client may send this request. Acquiring with {@code create} also needs the right to create the lock, taking it from
+     * another user the right to revoke it, and a subscription to the storage also needs the right to read it.
      */
     public boolean allowsRequest(Request request) {
         if (isUnrestricted) {
@@ -82,35 +83,34 @@ public record Rights(
     /** Whether the client may send this request for one lock. */
     public boolean allowsRequest(Request request, String lockName) {
         String channel = request.channel().name();
-        return operationsOf(request).stream().allMatch(operation -> allows(operation, channel, lockName));
+        return neededFor(request).stream().allMatch(right -> has(right, channel, lockName));
     }
 
-    private static List<Operation> operationsOf(Request request) {
-        List<Operation> operations = new ArrayList<>();
-        operations.add(request.operation());
+    private static List<Right> neededFor(Request request) {
+        List<Right> needed = new ArrayList<>();
+        Right.requiredFor(request.operation()).ifPresent(needed::add);
         if (request instanceof Request.AcquireLock acquire && acquire.newLock().create()) {
-            operations.add(Operation.SET_LOCK);
+            needed.add(Right.CREATE);
         }
         Commit commit = request.commit();
         if (commit != null && commit.removes()) {
-            operations.add(Operation.REMOVE_LOCK);
+            needed.add(Right.REMOVE);
         }
         if (commit != null && !commit.items().isEmpty()) {
-            operations.add(Operation.SET_METADATA);
+            needed.add(Right.STORAGE_WRITE);
         }
         if (request.revokes()) {
-            operations.add(Operation.REVOKE_LOCK);
+            needed.add(Right.REVOKE);
         }
         if (request instanceof Request.Subscribe subscribe && subscribe.withStorage()) {
-            operations.add(Operation.GET_METADATA);
+            needed.add(Right.STORAGE_READ);
         }
-        return operations;
+        return needed;
     }
 
     /** The reason of a refusal, with the rights that the request needs. It does not reveal whether the channel or lock exists. */
     public static String refusalOf(Request request) {
-        return operationsOf(request).stream()
-                .flatMap(operation -> Right.requiredFor(operation).stream())
+        return neededFor(request).stream()
                 .map(Right::tokenName)
                 .collect(Collectors.joining(
                         ", ", "your token does not grant the required rights for this channel or lock: ", ""));
@@ -122,12 +122,13 @@ public record Rights(
      * @param lockName ignored for an operation on a whole channel
      */
     public boolean allows(Operation operation, String channel, String lockName) {
-        if (isUnrestricted) {
-            return true;
-        }
         return Right.requiredFor(operation)
-                .map(right -> rules.stream().anyMatch(rule -> rule.allows(right, channel, lockName)))
+                .map(right -> has(right, channel, lockName))
                 .orElse(true);
+    }
+
+    private boolean has(Right right, String channel, String lockName) {
+        return isUnrestricted || rules.stream().anyMatch(rule -> rule.allows(right, channel, lockName));
     }
 
     /** Whether the client may act for other users on these locks. {@code *} includes that only in a rule for everything. */
@@ -156,13 +157,16 @@ public record Rights(
                 isUnrestricted, rules.stream().map(RightsRule::onAllLocks).toList(), locksMax);
     }
 
-    /** Without the rights of the HTTP API, which no shard checks. */
-    public Rights forShards() {
-        return rules.stream().allMatch(rule -> Right.OF_SESSIONS.containsAll(rule.rights()))
+    /**
+     * These rights for a leader of the given format. One that does not know {@code create} gets {@code set} instead, so that it accepts the
+     * acquires. The gateway checks every request first, and still refuses {@code setLock}.
+     */
+    public Rights forShard(int version) {
+        return version >= FormatVersion.CREATE_RIGHT
                 ? this
                 : new Rights(
                         isUnrestricted,
-                        rules.stream().map(RightsRule::forShards).toList(),
+                        rules.stream().map(RightsRule::withSetForCreate).toList(),
                         locksMax);
     }
 

@@ -29,7 +29,7 @@ record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
     }
 
     boolean allows(Right right, String channelName, String lockName) {
-        return rights.contains(right)
+        return (rights.contains(right) || (right == Right.CREATE && rights.contains(Right.SET)))
                 && channelPattern.matches(channelName)
                 && (right.isChannelWide() ? lockPattern.matchesAll() : lockPattern.matches(lockName));
     }
@@ -39,11 +39,13 @@ record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
         return channelPattern.matchesAll() && lockPattern.matchesAll() && rights.containsAll(Right.OF_SESSIONS);
     }
 
-    RightsRule forShards() {
+    RightsRule withSetForCreate() {
         return new RightsRule(
                 channelPattern,
                 lockPattern,
-                rights.stream().filter(Right.OF_SESSIONS::contains).toList());
+                rights.stream()
+                        .map(right -> right == Right.CREATE ? Right.SET : right)
+                        .toList());
     }
 
     RightsRule onAllLocks() {

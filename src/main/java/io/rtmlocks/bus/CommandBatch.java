@@ -44,15 +44,7 @@ public record CommandBatch(
 
     /** Whether nodes of this {@link FormatVersion} know the command with all that it says. */
     public static boolean isKnown(Command command, int version) {
-        return version >= FormatVersion.CURRENT
-                || (COMMAND.isComplete(command, version)
-                        && (version >= FormatVersion.HANDOVER || !takesListOver(command)));
-    }
-
-    private static boolean takesListOver(Command command) {
-        return command instanceof Command.ClientRequest client
-                && client.request().hasList()
-                && client.request().takeOver() != null;
+        return version >= FormatVersion.CURRENT || COMMAND.isComplete(command, version);
     }
 
     /** The rights of a session in this epoch. The gateway sends them when it announces the session, and when they change. */

@@ -7,6 +7,7 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -125,14 +126,18 @@ final class Acquisition {
     }
 
     /**
-     * Adds the new locks to the channel; a request without {@code create} makes its locks lasting. A request for one lock does so even if
-     * the lock is busy, a request for a list only when it is granted or queued.
+     * Adds the new locks to the channel; a request without {@code create} makes its locks lasting, except those that the caller holds
+     * already. A request for one lock does so even if the lock is busy, a request for a list only when it is granted or queued.
      *
      * @return false when the request was rejected
      */
     private boolean setLocks() {
         if (!request.newLock().create()) {
-            locks.forEach(lock -> lock.makeLasting(context));
+            for (Lock lock : locks) {
+                if (!(context.knows(FormatVersion.TEMPORARY_RENEWAL) && isHeldByCaller(lock))) {
+                    lock.makeLasting(context);
+                }
+            }
         }
         if (newLocks.isEmpty()) {
             return true;
@@ -144,6 +149,15 @@ final class Acquisition {
         }
         newLocks.forEach(lock -> lock.publishSet(session, context));
         return true;
+    }
+
+    /** Whether the request renews a grant, reclaims a kept lock, or moves a lock from another session or lease of its user. */
+    private boolean isHeldByCaller(Lock lock) {
+        Owner owner = lock.owner();
+        boolean isMove = request.takeOver() != null && !request.revokes();
+        return lock.grantOf(session) != null
+                || lock.owners.keptFor(session, false) != null
+                || (isMove && owner != null && owner.session.userId.equals(session.userId));
     }
 
     /** The session owns one of the locks already. */

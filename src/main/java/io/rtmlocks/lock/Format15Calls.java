@@ -14,7 +14,7 @@ import io.rtmlocks.lock.model.StampedReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of {@link Calls} in a table of format 15, for its stored logs and during an upgrade. Each call is a session there, which
+ * Takes the place of {@link Calls} in a table of format 15, for its stored logs. Each call is a session there, which
  * caches its reply and stays for the retention time, and a new attempt displaces the one that waits.
  */
 final class Format15Calls {

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * ----------+------------------------------+------------------------+---------------------------------------------
  * grant next: the online waiter that has waited longest, if any, becomes the owner: reply, ACQUIRED, queue changed. Those behind it follow
  * as long as there is room: the lock is free, or shared by fewer owners than it may have. A wait that ends may make room as well.
- * A lock that an acquire created is temporary until a setLock names it, or an acquire that does not create.
+ * A temporary lock becomes permanent when a setLock without "temporary" names it, or an acquire that neither creates nor renews it.
  * EXPIRING behaves like OWNED in all rows that do not name it. It lasts for the ttl, or longer as {@link Sessions} says.
  * An acquire by the owner starts the time to hold anew, if it is renewable and nobody waits online.
  * A longer ttl holds at once, a shorter one from the next grant on.

@@ -81,7 +81,9 @@ final class RequestExecution {
             createLock(request);
             return;
         }
-        lock.makeLasting(context);
+        if (!request.isTemporary()) {
+            lock.makeLasting(context);
+        }
         if (request.updateExisting()) {
             lock.set(session, request, context);
         } else if (request.keepExisting()) {
@@ -95,10 +97,11 @@ final class RequestExecution {
     private void createLock(Request.SetLock request) {
         Channel channel = channels.getOrNew(request.channel());
         int ttlSeconds = context.limits.effectiveTtlSeconds(request.ttlSeconds());
-        Lock lock = new Lock(channel, request.lockName(), ttlSeconds, false);
+        Lock lock = new Lock(channel, request.lockName(), ttlSeconds, request.isTemporary());
         Rejection noRoom = channels.addLocks(channel, List.of(lock), session, request, context);
         if (noRoom == null) {
             lock.set(session, request, context);
+            lock.removeWhenUnused(context);
         } else {
             context.reject(session, noRoom);
         }

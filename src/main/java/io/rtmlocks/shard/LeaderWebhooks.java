@@ -4,7 +4,6 @@ package io.rtmlocks.shard;
 import io.rtmlocks.lock.journal.JournalEntry;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Described;
-import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.webhook.WebhookDelivery;
 import io.rtmlocks.webhook.WebhookMessage;
 import io.rtmlocks.webhook.Webhooks;
@@ -75,10 +74,7 @@ public final class LeaderWebhooks {
     /** Gives up an event that has not been delivered. Its receiver is told of a gap. */
     public Future<Result> skip(String webhook, String eventId) {
         return withEvent(webhook, eventId, (delivery, entry) -> {
-            if (shard.table().version() < FormatVersion.SHARED_JOURNAL) {
-                return refused(
-                        "some nodes run an older release, which cannot skip an event: try again after the upgrade");
-            } else if (!delivery.isPending(entry)) {
+            if (!delivery.isPending(entry)) {
                 return refused("the event does not wait for this webhook: it has been delivered or skipped");
             }
             Command command = new Command.WebhookSkipped(webhook, entry.seq());

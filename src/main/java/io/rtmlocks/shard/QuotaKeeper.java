@@ -7,7 +7,6 @@ import io.rtmlocks.lock.StateBytes;
 import io.rtmlocks.lock.StateLedger;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.StateQuota;
-import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,10 +140,8 @@ final class QuotaKeeper {
         Limit replies = new Limit(0, Math.max(SPARE_REPLY_BYTES_MIN, replyRoomBytes / budget.replicas()));
         List<String> usersAtShare = budget.usersAtShare();
         long shardShareBytes = budget.bytesMax() / budget.replicas();
-        boolean isShared = lockTable.version() >= FormatVersion.SHARED_JOURNAL;
-        long journalBytes =
-                isShared ? budget.journalBytesMax(shard, budget.bytesMax() / StateQuota.JOURNAL_DIVISOR) : 0;
-        long recordBytes = isShared ? callRecordBytesMax(bytesMax - usedBytes) : 0;
+        long journalBytes = budget.journalBytesMax(shard, budget.bytesMax() / StateQuota.JOURNAL_DIVISOR);
+        long recordBytes = callRecordBytesMax(bytesMax - usedBytes);
         StateQuota present = ledger.quota();
         boolean willDo = present != null
                 && table.isCloseTo(present.bytesMax())

@@ -120,6 +120,9 @@ public final class RequestFields {
     static final Field RENEWABLE = field("renewable", new Flag())
             .means("If false, the maximum hold time is a [deadline](protocol/lock-options.md#deadlines) that no owner"
                     + " can restart. A new lock is renewable by default.");
+    static final Field TEMPORARY = flag("temporary", false)
+            .means("If true, a new lock is [temporary](protocol.md#basic-calls), and an existing one does not become"
+                    + " permanent.");
 
     // Acquiring
 
@@ -325,7 +328,8 @@ public final class RequestFields {
             case HEARTBEAT -> List.of(VISIBLE, HEARTBEAT_NUMBER);
             case SUBSCRIBE -> inChannel(WITH_LOCK, WITH_STORAGE, WITH_QUEUE_EVENTS, COMPACT);
             case UNSUBSCRIBE, GET_METADATA -> inChannel();
-            case SET_LOCK -> inChannel(LOCK_NAME, TTL, IF_EXISTS, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE);
+            case SET_LOCK ->
+                inChannel(LOCK_NAME, TTL, IF_EXISTS, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE, TEMPORARY);
             case ACQUIRE_LOCK -> acquire();
             case CANCEL_ACQUIRE -> inChannel(LOCK_NAME, ACQUIRE_ID);
             case CHANGE_WAIT -> inChannel(LOCK_NAME, ACQUIRE_ID, PROMOTION);
@@ -437,7 +441,7 @@ public final class RequestFields {
         COMMIT_LEASE(List.of(), OF_COMMIT),
         LIST_LOCKS(List.of(NAMES_TO_READ, WITH_QUEUE), List.of()),
         GET_LOCK(List.of(WITH_QUEUE), List.of()),
-        SET_LOCK(List.of(), List.of(TTL, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE, PUT_IF_EXISTS)),
+        SET_LOCK(List.of(), List.of(TTL, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE, TEMPORARY, PUT_IF_EXISTS)),
         REMOVE_LOCK(List.of(ONLY_IF_FREE), List.of()),
         REVOKE_LOCK(List.of(), List.of(OWNER, REASON)),
         READ_JOURNAL(List.of(JOURNAL_LOCK, AFTER, LIMIT), List.of()),

@@ -40,6 +40,7 @@ import static io.rtmlocks.wire.RequestFields.RETRY;
 import static io.rtmlocks.wire.RequestFields.REVISION;
 import static io.rtmlocks.wire.RequestFields.STORAGE;
 import static io.rtmlocks.wire.RequestFields.TAKE_OVER;
+import static io.rtmlocks.wire.RequestFields.TEMPORARY;
 import static io.rtmlocks.wire.RequestFields.THEN;
 import static io.rtmlocks.wire.RequestFields.TICKET;
 import static io.rtmlocks.wire.RequestFields.TIMEOUT_MS;
@@ -246,7 +247,8 @@ public final class RequestFrame {
                 ifExists.equals("update"),
                 fields.limit(LOCK_MAX_HOLD_SECONDS),
                 fields.limit(MAX_HOLDERS),
-                -fields.choice(RENEWABLE));
+                -fields.choice(RENEWABLE),
+                fields.flag(TEMPORARY));
     }
 
     private Request acquire(ChannelKey channel) {

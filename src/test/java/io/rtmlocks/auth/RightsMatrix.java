@@ -22,7 +22,16 @@ public final class RightsMatrix {
     private static final String DOOR = "door";
 
     private static final List<String> RIGHT_NAMES = List.of(
-            "subscribe", "get", "set", "acquire", "release", "revoke", "remove", "storage.read", "storage.write");
+            "subscribe",
+            "get",
+            "create",
+            "set",
+            "acquire",
+            "release",
+            "revoke",
+            "remove",
+            "storage.read",
+            "storage.write");
 
     /** The right that each operation needs. */
     private static final Map<Operation, String> REQUIRED_RIGHTS = Map.ofEntries(
@@ -103,7 +112,7 @@ public final class RightsMatrix {
             case ASK_FOR_LOCK -> new Request.AskForLock(ROOM, DOOR, "");
             case CHANGE_WAIT -> new Request.ChangeWait(ROOM, DOOR, 0, null);
             case GET_TICKET -> new Request.GetLock(ROOM, false, DOOR, 0);
-            case SET_LOCK -> new Request.SetLock(ROOM, DOOR, 30, true, false, 0, 0, 0);
+            case SET_LOCK -> new Request.SetLock(ROOM, DOOR, 30, true, false, 0, 0, 0, false);
             case ACQUIRE_LOCK -> Requests.acquireExisting(ROOM, DOOR, null);
             case CANCEL_ACQUIRE -> new Request.CancelAcquire(ROOM, DOOR);
             case RELEASE_LOCK -> Requests.release(ROOM, DOOR);

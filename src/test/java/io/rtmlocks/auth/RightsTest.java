@@ -9,9 +9,13 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.CallFields;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -85,7 +89,7 @@ class RightsTest {
         Request.AcquireLock create = Requests.acquire(new ChannelKey(ChannelType.MESSAGE, "room"), "door", true, 0);
 
         assertThat(Rights.of(List.of("room=acquire")).allowsRequest(create)).isFalse();
-        assertThat(Rights.refusalOf(create)).endsWith("or lock: acquire, set");
+        assertThat(Rights.refusalOf(create)).endsWith("or lock: acquire, create");
     }
 
     /** It takes the lock from its owner. */
@@ -208,5 +212,20 @@ class RightsTest {
         return Arrays.stream(Operation.values())
                 .filter(operation -> rights.allows(operation, "room", "door"))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Operation.class)));
+    }
+
+    @Test
+    void create_allowsAnAcquireToCreateItsLock_butNoSetLock() throws BadFrameException {
+        Request acquire = CallFields.read("", List.of(), Map.of("channel", "room", "lockName", "door", "create", true))
+                .toRequest(Operation.ACQUIRE_LOCK);
+        Rights creator = Rights.of(List.of("room=create,acquire"));
+
+        assertThat(List.of("room=create,acquire", "room/d*=create,acquire", "room=set,acquire", "room=*"))
+                .allMatch(rule -> Rights.of(List.of(rule)).allowsRequest(acquire));
+        assertThat(List.of("room=create", "room=acquire", "room/gate=create,acquire"))
+                .noneMatch(rule -> Rights.of(List.of(rule)).allowsRequest(acquire));
+        assertThat(creator.forShard(FormatVersion.CURRENT).allows(Operation.SET_LOCK, "room", "door"))
+                .isFalse();
+        assertThat(creator.forShard(FormatVersion.CREATE_RIGHT - 1)).hasToString("[room=acquire,set]");
     }
 }

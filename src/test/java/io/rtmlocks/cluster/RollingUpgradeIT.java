@@ -102,11 +102,11 @@ class RollingUpgradeIT {
         return client;
     }
 
-    /** Only the current format can keep the locks of a lease. The shards use it within a second after the upgrade. */
+    /** Only the current format can set a temporary lock. The shards use it within a second after the upgrade. */
     private static void checkNewRequest(ApiClient backend, boolean allNodesHaveIt) {
         Awaitility.await().untilAsserted(() -> {
-            ApiClient.Answer answer = backend.send("DELETE", "channels/c/leases/a.1?keepSeconds=60", null);
-            assertThat(answer.body()).contains(allNodesHaveIt ? "the lease has ended" : "UPGRADING");
+            ApiClient.Answer answer = backend.send("PUT", "channels/c/locks/new", JsonObject.of("temporary", true));
+            assertThat(answer.body()).contains(allNodesHaveIt ? "\"ttl\"" : "UPGRADING");
         });
     }
 

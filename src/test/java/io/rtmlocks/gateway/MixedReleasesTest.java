@@ -17,8 +17,10 @@ class MixedReleasesTest {
 
     private static final int TIMEOUT_MS = 60_000;
 
-    /** Only the current format can keep the locks of a lease for its user. */
-    private static final String NEW_REQUEST = "channels/c/leases/a.1?keepSeconds=60";
+    private static final String LOCK = "channels/c/locks/l";
+
+    /** Only the current format can set a lock without making it permanent. */
+    private static final String NEW_REQUEST = "{\"temporary\":true}";
 
     private final GatewayWithFakeShards gateway = new GatewayWithFakeShards(TIMEOUT_MS, TIMEOUT_MS);
     private final ApiClient backend = new ApiClient(gateway.port(), null);
@@ -34,15 +36,16 @@ class MixedReleasesTest {
     }
 
     private void expectRefusal() {
-        JsonObject refused =
-                backend.send("DELETE", NEW_REQUEST, null).expect(503).json();
+        JsonObject refused = backend.send("PUT", LOCK, new JsonObject(NEW_REQUEST))
+                .expect(503)
+                .json();
 
         assertThat(refused.encode()).contains("UPGRADING", "some nodes run an older release");
         assertThat(gateway.received(Command.ClientRequest.class)).isEmpty();
     }
 
-    private void expectInShard(String path) {
-        var unused = backend.start("DELETE", path, "");
+    private void expectInShard(String body) {
+        var unused = backend.start("PUT", LOCK, body);
 
         Awaitility.await()
                 .until(() -> !gateway.received(Command.ClientRequest.class).isEmpty());
@@ -61,7 +64,7 @@ class MixedReleasesTest {
     void knownRequest_isSent() {
         gateway.announceLeader(2, FormatVersion.PREVIOUS);
 
-        expectInShard("channels/c/leases/a.1");
+        expectInShard("{}");
     }
 
     @Test

@@ -99,12 +99,15 @@ class EarlierReleaseTest {
         }
     }
 
-    /** Each session comes back, demotes or promotes each of its waits, and logs out. */
+    /** Each session comes back, demotes or promotes each of its waits, and logs out. A call of the HTTP API can only be given up. */
     private static void goOn(LockTable table) throws BadMessageException {
         Moment moment = new Moment(0, table.lastMonotonicMillis);
         long id = 1_000_000;
         List<Snapshot.SessionState> sessions = table.snapshot().sessions();
         for (Snapshot.SessionState session : sessions) {
+            if (session.callRetentionMillis() > 0) {
+                continue;
+            }
             long epoch = session.epoch() + 1;
             table.apply(
                     table.lastIndex() + 1,
@@ -125,8 +128,9 @@ class EarlierReleaseTest {
                         .toTable()
                         .snapshot())
                 .isEqualTo(upgraded);
-        sessions.forEach(session -> table.apply(
-                table.lastIndex() + 1, moment, new Command.SessionLogout(session.id(), session.epoch() + 1)));
+        upgraded.sessions()
+                .forEach(session -> table.apply(
+                        table.lastIndex() + 1, moment, new Command.SessionLogout(session.id(), session.epoch())));
         assertThat(table.counts().waiters()).isZero();
     }
 

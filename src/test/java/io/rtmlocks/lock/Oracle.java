@@ -1121,6 +1121,18 @@ final class Oracle implements Command.Visitor {
         removedTokens.merge(lock.channel, lock.lastToken, Math::max);
     }
 
+    /** An acquire without {@code create} expects the lock to stay, unless it only continues its user's hold. */
+    private void relyOn(ModelLock lock, ModelSession session, Request.AcquireLock command) {
+        ModelHolder first = owner(lock);
+        boolean isOfUser = first != null && first.session.userId.equals(session.userId);
+        boolean continuesHold = findHolder(lock, session) != null
+                || keptFor(lock, session, false) != null
+                || (isOfUser && command.takeOver() != null && command.takeOver().isOwn());
+        if (!command.newLock().create() && !continuesHold) {
+            makeLasting(lock);
+        }
+    }
+
     private void makeLasting(ModelLock lock) {
         lock.isTemporary = false;
         cancelTimer("unused", lock);
@@ -1740,7 +1752,7 @@ final class Oracle implements Command.Visitor {
     private void setLock(Request.SetLock command) {
         executeOnce(command, session -> {
             ModelLock lock = findLock(command.channel(), command.lockName());
-            if (lock != null) {
+            if (lock != null && !command.isTemporary()) {
                 makeLasting(lock);
             }
             if (lock != null && command.updateExisting() && command.ttlSeconds() != 0) {
@@ -1752,6 +1764,10 @@ final class Oracle implements Command.Visitor {
             }
             boolean isNew = lock == null;
             lock = isNew ? createLock(session, command, command.ttlSeconds()) : lock;
+            if (lock != null && isNew && command.isTemporary()) {
+                lock.isTemporary = true;
+                setTimer(limits.sessionRetentionMillis(), "unused", lock);
+            }
             if (lock != null && (isNew || command.updateExisting())) {
                 lock.isFixed = command.fixedHold() == 0 ? lock.isFixed : command.fixedHold() > 0;
                 if (!lock.isFixed || command.maxHoldSeconds() != 0) {
@@ -1821,9 +1837,7 @@ final class Oracle implements Command.Visitor {
                     acquire(session, created, command);
                 }
             } else {
-                if (!command.newLock().create()) {
-                    makeLasting(lock);
-                }
+                relyOn(lock, session, command);
                 acquire(session, lock, command);
             }
         });
@@ -2033,9 +2047,7 @@ final class Oracle implements Command.Visitor {
     }
 
     private boolean addMissing(ModelSession session, List<ModelLock> wanted, Request.AcquireLock command) {
-        if (!command.newLock().create()) {
-            wanted.forEach(this::makeLasting);
-        }
+        wanted.forEach(lock -> relyOn(lock, session, command));
         List<ModelLock> missing =
                 wanted.stream().filter(lock -> !locks.contains(lock)).toList();
         if (missing.isEmpty()) {

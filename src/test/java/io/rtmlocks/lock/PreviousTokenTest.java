@@ -29,7 +29,7 @@ class PreviousTokenTest {
     @ValueSource(strings = {"lasting", "removed"})
     void afterARestoreFromABackup_itIsUnknown(String lockName) {
         apply(new Command.VersionRaised(FormatVersion.CURRENT));
-        request(new Request.SetLock(CHANNEL, "lasting", 0, false, false, 0, 0, 0));
+        request(new Request.SetLock(CHANNEL, "lasting", 0, false, false, 0, 0, 0, false));
         acquireAndRelease("lasting");
         acquireAndRelease("removed");
         request(new Request.RemoveLock(CHANNEL, "removed", false));

@@ -380,7 +380,8 @@ final class RandomCommands {
             long hold = option("holdOfLock", 30) ? random.nextLong(-1, 90) : 0;
             long fixedHold = option("fixed", 50) ? pick(List.of(1, 1, 1, -1)) : 0;
             long seats = chance(50) ? 0 : random.nextLong(-1, 4);
-            return new Request.SetLock(channel, lock, ttl, keep, update, hold, seats, fixedHold);
+            return new Request.SetLock(
+                    channel, lock, ttl, keep, update, hold, seats, fixedHold, option("temporary", 40));
         }
         return dice < 75 ? lessFrequentRequest(dice, channel, lock) : write(dice, session, channel, lock);
     }

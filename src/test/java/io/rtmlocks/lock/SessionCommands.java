@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *                                     online knows=1 after the block with that stamp
  * evicted                             reason=spam by=Maria: an operator ends the session
  * blocked 1 | unblocked 2             for=1h reason=spam by=Maria: the user is signed out, with this stamp in seconds
- * setLock L                           ttl= keep update hold=60 seats=3 fixed=1 (-1 for no limit)
+ * setLock L                           ttl= keep update temporary hold=60 seats=3 fixed=1 (-1 for no limit)
  * acquireLock L                       retry timeout=5s withPosition create ttl= seats=3 hold=60 shared withWaiters
  *                                     keep=900 minHold=60 note=typo atMost=4 takeOver own notice=20 reason=lunch
  *                                     keepsTimes name=Alice
@@ -185,7 +185,8 @@ final class SessionCommands {
                         line.flag("update"),
                         line.number("hold", 0),
                         line.number("seats", 0),
-                        line.number("fixed", 0));
+                        line.number("fixed", 0),
+                        line.flag("temporary"));
             case "acquireLock" -> acquire(channel, line);
             case "askForLock" -> new Request.AskForLock(channel, line.word(), line.option("message", ""));
             case "cancelAcquire" -> new Request.CancelAcquire(channel, line.word(), line.number("acquire", 0));

@@ -102,7 +102,7 @@ class StateBytesTest {
                         (table, i) -> table.call(
                                 "user-" + i,
                                 session(i),
-                                new Request.SetLock(channel("c"), "l", 0, true, false, 0, 0, 0))));
+                                new Request.SetLock(channel("c"), "l", 0, true, false, 0, 0, 0, false))));
         all.put(
                 "keys of refusals",
                 new Workload(

@@ -153,6 +153,7 @@ final class RandomRequests {
                 .maybe(60, "ttl", () -> random.nextLong(TTL_SECONDS_MIN, 2 * TTL_SECONDS_MIN))
                 .maybe(85, "ifExists", () -> pick(List.of("error", "keep", "update", "update")))
                 .maybe(40, "maxHoldSeconds", () -> random.nextBoolean() ? 0 : random.nextLong(HOLD_SECONDS_MAX))
+                .maybe(30, "temporary", random::nextBoolean)
                 .maybe(40, "renewable", () -> random.nextInt(4) == 0)
                 .maybe(30, "maxHolders", () -> random.nextInt(4))
                 .frame;

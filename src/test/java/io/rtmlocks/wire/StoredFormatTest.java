@@ -40,6 +40,15 @@ class StoredFormatTest {
     }
 
     @Test
+    void rollingUpgrade_startsFromTheReleaseOfThePreviousFormat() {
+        assertThat(FormatVersion.PREVIOUS).isEqualTo(FormatVersion.CURRENT - 1);
+        assertThat(FROZEN.releases())
+                .filteredOn(release -> release.format() == FormatVersion.PREVIOUS)
+                .singleElement()
+                .satisfies(release -> assertThat(FormatVersion.UPGRADE_ROUTE).contains(release.version()));
+    }
+
+    @Test
     void releasedTypes_growOnlyInTheNextFormat() throws IOException {
         StoredTypes.ofService().assertCompatibleWith(FROZEN);
     }

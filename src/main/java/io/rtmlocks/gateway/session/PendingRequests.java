@@ -3,7 +3,6 @@ package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.FormatVersion;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -192,9 +191,8 @@ public final class PendingRequests {
             afterReply(admitted.onDone());
         }
 
-        /** @param version that of the shard */
-        public long outputBytesMax(int version) {
-            return version >= FormatVersion.OUTPUT_LIMIT ? outputBytesMax : 0;
+        public long outputBytesMax() {
+            return outputBytesMax;
         }
 
         public void afterReply(Runnable action) {

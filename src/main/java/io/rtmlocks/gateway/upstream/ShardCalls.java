@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * the caller disconnects                  |                            |   lease that nobody will ever know of
  * </pre>
  *
- * <p>Attempts with one key share their wait. A shard displaces one only if there are too many, or while it has format 15.
+ * <p>Attempts with one key share their wait. A shard displaces one only if there are too many.
  *
  * <p>A reply does not say which attempt it answers, and one for an earlier attempt may promise a lease that has ended since. While such a
  * reply can be under way, a retry is sent behind a barrier: a {@code SessionOffline} in its own epoch, which changes nothing and which the

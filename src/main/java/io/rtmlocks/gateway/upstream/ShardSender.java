@@ -2,6 +2,7 @@
 package io.rtmlocks.gateway.upstream;
 
 import io.rtmlocks.api.CallId;
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
@@ -18,7 +19,6 @@ import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
 import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,22 +108,14 @@ public final class ShardSender {
             announceOnline(session, shard);
         }
         Caller caller = session.caller(pending == null ? 0 : pending.id());
-        int version = stream(shard).version();
-        long outputBytesMax = pending == null ? 0 : pending.outputBytesMax(version);
+        long outputBytesMax = pending == null ? 0 : pending.outputBytesMax();
         add(shard, new Command.ClientRequest(caller, request, null, outputBytesMax), pending);
     }
 
     /** Sends or repeats a call. */
     void send(CallId id, Call call, PendingRequest pending) {
         int shard = shardOf(pending.request().channel());
-        int version = stream(shard).version();
-        Caller caller = version >= FormatVersion.CALL_RECORDS
-                ? id.caller()
-                : new Caller(id.caller().sessionId(), id.caller().epoch(), id.format15RequestId());
-        add(
-                shard,
-                new Command.ClientRequest(caller, pending.request(), call, pending.outputBytesMax(version)),
-                pending);
+        add(shard, new Command.ClientRequest(id.caller(), pending.request(), call, pending.outputBytesMax()), pending);
     }
 
     /** Sends a command that belongs to no session. It is lost with its stream. */
@@ -210,9 +202,8 @@ public final class ShardSender {
     }
 
     private void addRights(int shard, ClientSession session) {
-        stream(shard)
-                .addRights(new CommandBatch.GrantedRights(
-                        session.id(), session.epoch(), session.rights().forShards()));
+        Rights rights = session.rights().forShard(stream(shard).version());
+        stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), rights));
     }
 
     /** Tells the channel's shard that no session of this gateway is subscribed. A lost message is repeated at the next event. */

@@ -93,6 +93,7 @@ public sealed interface Request {
      * @param maxHoldSeconds how long an owner may keep the lock; -1 for no limit, 0 to leave that of an existing lock
      * @param maxHolders how many sessions may share the lock; -1 and 0 as above
      * @param fixedHold 1 if no owner can restart the maximum hold time; -1 and 0 as above
+     * @param isTemporary a new lock is temporary, and an existing one does not become permanent
      */
     record SetLock(
             ChannelKey channel,
@@ -102,7 +103,8 @@ public sealed interface Request {
             boolean updateExisting,
             long maxHoldSeconds,
             long maxHolders,
-            @Since(15) long fixedHold)
+            @Since(15) long fixedHold,
+            @Since(17) boolean isTemporary)
             implements Request {
         @Override
         public Operation operation() {
