@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The storage of a channel (protocol/storage.md): a write takes effect as a whole or not at all. */
-import { Refusal, utf8Length } from "./requests.js";
+import { Refusal, utf8Length } from "../base/request-rules.js";
 
 const KEYS_MAX = 500;
 const IS_KEY = /^[ -~]{1,32}$/;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The service as a test uses it: `index.d.ts` has its API. */
+import { OPERATOR } from "../base/request-rules.js";
 import { FakeTimers, settle } from "./fake-timers.js";
 import { createSocketClass } from "./memory-socket.js";
-import { GatewayRefusal, OPERATOR } from "./requests.js";
+import { GatewayRefusal } from "./requests.js";
 import { SETTINGS, Service, TAKEN_OVER } from "./service.js";
 
 /** Never connected to. Each client has a URL of its own, because the SDK finds a stored session by its URL. */

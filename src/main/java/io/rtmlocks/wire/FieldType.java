@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The values that a {@link Field} may have. An error says what was expected and what came. Each type that a frame can have also has a
- * function in {@code src/main/js/testing/requests.js}.
+ * function in {@code src/main/js/base/request-rules.js}.
  */
 sealed interface FieldType {
 

@@ -48,7 +48,7 @@ class GeneratedFieldsTest {
                     new Target(Path.of("src/docs/reference/asyncapi.yaml"), SchemaFields.ASYNC_API::lines),
                     new Target(Path.of("src/main/resources/api/openapi.yaml"), SchemaFields.OPEN_API::lines),
                     new Target(Path.of("src/main/js/rtm-locks.d.ts"), ScriptFields::types),
-                    new Target(Path.of("src/main/js/testing/requests.js"), what -> ScriptFields.checks()));
+                    new Target(Path.of("src/main/js/base/request-rules.js"), what -> ScriptFields.checks()));
             return Stream.concat(others, pages).toList();
         }
     }

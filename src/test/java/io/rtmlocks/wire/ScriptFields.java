@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Generates the option types of the SDK and the checks of its test service. */
+/** Generates the option types of the SDK and its checks of requests. */
 final class ScriptFields {
 
     /** Leaves room for the indentation of a generated part. */
@@ -130,7 +130,7 @@ final class ScriptFields {
         } else if (type instanceof FieldType.Items items) {
             return "items(" + items.mayBeEmpty() + ", " + calls(items.members()) + ")";
         }
-        throw new IllegalArgumentException("the test service has no check for " + type);
+        throw new IllegalArgumentException("the SDK has no check for " + type);
     }
 
     private static String calls(List<Field> fields) {
