@@ -44,7 +44,7 @@
     <analysis.tests>-XDcompilePolicy=simple</analysis.tests>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <excludedGroups>any()</excludedGroups>
-    <rtm.all>false</rtm.all>
+    <rtm.size>quick</rtm.size>
     <javadoc.phase>install</javadoc.phase>
     <archive.phase>none</archive.phase>
 
@@ -62,7 +62,7 @@
     <test.jvm.linux/>
     <!-- The same access for Netty and Hazelcast as in the manifest of the jar. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
-    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=UTF-8 -Drtm.all=${rtm.all}</test.jvm.arguments>
+    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=UTF-8 -Drtm.size=${rtm.size}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>
@@ -586,7 +586,6 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
           <environmentVariables>
-            <RTM_ALL>${rtm.all}</RTM_ALL>
             <PLAYWRIGHT_NODEJS_PATH>${node}</PLAYWRIGHT_NODEJS_PATH>
           </environmentVariables>
         </configuration>
@@ -604,7 +603,6 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
           <environmentVariables>
-            <RTM_ALL>${rtm.all}</RTM_ALL>
             <PLAYWRIGHT_NODEJS_PATH>${node}</PLAYWRIGHT_NODEJS_PATH>
           </environmentVariables>
         </configuration>
@@ -807,7 +805,7 @@
       <id>all</id>
       <properties>
         <excludedGroups/>
-        <rtm.all>true</rtm.all>
+        <rtm.size>full</rtm.size>
         <test.jvm.count>5</test.jvm.count>
         <!-- Page faults are expensive in virtual machines. -->
         <test.jvm.linux>-XX:+UseTransparentHugePages</test.jvm.linux>

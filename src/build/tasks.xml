@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- The steps of the build that move files and run programs. pom.xml calls these targets, and passes its properties and class paths. -->
-<project xmlns:unless="ant:unless" basedir="../..">
+<project xmlns:if="ant:if" basedir="../..">
 
   <!-- Unpacks Node.js and esbuild from the dependencies of maven-antrun-plugin. -->
   <target name="tools">
@@ -59,7 +59,8 @@
   <target name="before-jars">
     <!-- A running node keeps reading a jar that was deleted, but would break if the jar were overwritten. -->
     <delete><fileset dir="target" includes="*.jar"/></delete>
-    <echo unless:true="${rtm.all}" level="info"
+    <condition property="skipsTaggedTests"><equals arg1="${excludedGroups}" arg2="any()"/></condition>
+    <echo if:set="skipsTaggedTests" level="info"
           message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone, format, style, Javadoc."/>
   </target>
 

@@ -6,15 +6,12 @@ import { TabStorage } from "./page.js";
 import {
   dropping, inBrowser, inClient, inFrames, inHandles, inOptions, receiving, scaledTimeouts, sending, without,
 } from "./planted-defects.js";
+import { RETURN_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./seeds.js";
 import { ReturnSimulation } from "./simulated-returns.js";
 import { sdkOfPage } from "./simulated-tab.js";
 import { Simulation } from "./simulation.js";
-import { IS_FULL } from "./test-size.js";
 
-/** The simulations detect an SDK that breaks a promise. These tests belong to the full run. */
-
-/** Far more than any defect needs, so that no test depends on a lucky seed. */
-const SEEDS_MAX = 150;
+/** With the seeds of the full run, the simulations detect an SDK that breaks a promise. These tests belong to that run. */
 
 const TRUST = "everyTrustedGrantIsOurs";
 const OVERWRITE = "noStoredTextIsOverwritten";
@@ -98,8 +95,8 @@ const tasksTakeNoTurns = inClient((RTM) => class extends RTM {
 const endOfAWatchUnsubscribes = sending((frame) => (frame.withLock === false ? { ...frame, op: "unsubscribe" } : frame));
 
 /** For each simulation: a defect, the promise that it breaks, and for a rare one a seed to begin with, which only saves time. */
-const MUTATIONS = new Map([
-  [Simulation, {
+const MUTATIONS = [
+  [Simulation, SIMULATION_SEEDS, {
     theClocksRunSlow: [slowClocks, TRUST],
     aGrantHasNoLatestEnd: [receiving(without("endsInMs")), TRUST],
     aNoticeIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_ENDING")), TRUST, 55],
@@ -130,23 +127,23 @@ const MUTATIONS = new Map([
     theEndOfAWatchUnsubscribes: [endOfAWatchUnsubscribes, "watchingNeverAffectsHolding"],
     retriesDoNotWait: [scaledTimeouts(0.01), "nothingSpins"],
   }],
-  [ReturnSimulation, {
+  [ReturnSimulation, RETURN_SEEDS, {
     aPageDoesNotSayHowSlowItIs: [sending(without("reloadMs")), RETURN],
     aPageThatReturnsBeginsAnew: [sending(without("resumeToken")), RETURN],
     ownersRetryTooSeldom: [scaledTimeouts(60), "everybodyIsBack"],
     aRefusedTokenIsNotReplaced: [firstTokenOnly, "everybodyIsBack"],
   }],
-]);
+];
 
-if (IS_FULL)
-  for (const [World, mutations] of MUTATIONS)
-    for (const [name, [plant, promise, firstSeed = 1]] of Object.entries(mutations))
+if (SEEDS_REACH_RARE_CASES)
+  for (const [World, seeds, mutations] of MUTATIONS)
+    for (const [name, [plant, promise, firstSeed]] of Object.entries(mutations))
       test(`${name}_breaks_${promise}`, async (t) => {
         const Sdk = plant(sdkOfPage);
         const broken = new Set();
-        let seed = firstSeed - 1;
-        while (seed < SEEDS_MAX && !broken.has(promise))
-          await new World(++seed, Sdk).run().catch((error) => broken.add(error.promise ?? error.stack));
-        assert.ok(broken.has(promise), `only these were broken: ${[...broken]}`);
-        t.diagnostic(`found by seed ${seed}`);
+        for (const seed of fixedSeeds(seeds).sort((a, b) => (b === firstSeed) - (a === firstSeed))) {
+          await new World(seed, Sdk).run().catch((error) => broken.add(error.promise ?? error.stack));
+          if (broken.has(promise)) return t.diagnostic(`found by seed ${seed}`);
+        }
+        assert.fail(`only these were broken: ${[...broken]}`);
       });

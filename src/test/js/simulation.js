@@ -24,9 +24,6 @@ const TROUBLES = {
   cut: 4, hang: 3, stall: 3, tunnel: 2, goodbye: 2, freeze: 3, sleep: 2, refuse: 2, away: 1, drain: 1, split: 2, dismiss: 1,
 };
 
-/** Every second one is of pages over HTTP. */
-export const freshSeed = () => Math.floor((Math.random() - 0.5) * 2 ** 32);
-
 /** A promise that was broken, by its name. */
 export class Broken extends Error {
   constructor(promise, what, at) {

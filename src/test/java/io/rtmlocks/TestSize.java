@@ -1,18 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks;
 
-/**
- * How many seeds or rounds a randomized test runs. {@code mvn verify} runs a prefix of the fixed seeds. The full run, {@code mvn verify
- * -Pall} or {@code -Drtm.all=true}, runs them all. {@code test-size.js} does the same for the SDK's tests.
- */
-public final class TestSize {
+import java.util.Locale;
 
-    /** An assertion that rare cases were reached holds only in the full run. */
-    public static final boolean IS_FULL = Boolean.getBoolean("rtm.all");
+/** How much work the tests do, as {@code -Drtm.size} says. {@code test-size.js} does the same for the SDK's tests. */
+public enum TestSize {
+    /** {@code mvn verify}: the first few of the fixed {@link Seeds}. */
+    QUICK,
 
-    private TestSize() {}
+    /** {@code mvn verify -Pall} and {@code .ci/run}: all fixed seeds. */
+    FULL,
 
+    /** {@code .ci/deep}: the largest sizes, and fresh seeds. */
+    DEEP;
+
+    public static final TestSize CURRENT =
+            valueOf(System.getProperty("rtm.size", "quick").toUpperCase(Locale.ROOT));
+
+    /** For a number that is no larger in the deep run. */
     public static int of(int quick, int full) {
-        return IS_FULL ? full : quick;
+        return of(quick, full, full);
+    }
+
+    public static int of(int quick, int full, int deep) {
+        return switch (CURRENT) {
+            case QUICK -> quick;
+            case FULL -> full;
+            case DEEP -> deep;
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

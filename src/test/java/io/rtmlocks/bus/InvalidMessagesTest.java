@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 class InvalidMessagesTest {
 
-    private static final int ROUNDS = Math.min(20_000, Integer.getInteger("rtm.fuzz.rounds", 2_000));
+    private static final int ROUNDS = 2_000;
     private static final int LOG_LINES_MAX = 20;
     private static final String DROPPED_METRIC = "rtm_node_messages_dropped_total{kind=\"%s\"}";
 

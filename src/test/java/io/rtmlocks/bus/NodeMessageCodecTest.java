@@ -3,6 +3,7 @@ package io.rtmlocks.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Seeds;
 import io.rtmlocks.TestSize;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.lock.model.Caller;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Messages between nodes survive encoding and decoding; invalid bytes are rejected. */
 class NodeMessageCodecTest {
 
-    private static final int ROUNDS = Integer.getInteger("rtm.fuzz.rounds", TestSize.of(2_000, 8_000));
+    private static final int ROUNDS = TestSize.of(2_000, 8_000, 20_000);
     private static final int EFFECTS = 200;
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.STREAM, "c");
     private static final Caller CALLER = new Caller("s", 1L << 21, 7);
@@ -94,17 +95,20 @@ class NodeMessageCodecTest {
 
     @Test
     void randomDamage_isRejectedOrDecoded() {
-        SplittableRandom random = new SplittableRandom(1);
-        List<NodeMessage> messages = messages().toList();
-        int decodedCount = 0;
-        for (int i = 0; i < ROUNDS; i++) {
-            byte[] bytes = NodeMessageCodec.encode(List.of(messages.get(i % messages.size())), FormatVersion.CURRENT);
-            for (int changes = random.nextInt(1, 5); changes > 0; changes--) {
-                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+        Seeds.ONE.forEach(seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            List<NodeMessage> messages = messages().toList();
+            int decodedCount = 0;
+            for (int i = 0; i < ROUNDS; i++) {
+                byte[] bytes =
+                        NodeMessageCodec.encode(List.of(messages.get(i % messages.size())), FormatVersion.CURRENT);
+                for (int changes = random.nextInt(1, 5); changes > 0; changes--) {
+                    bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+                }
+                decodedCount += isDecodable(bytes) ? 1 : 0;
             }
-            decodedCount += isDecodable(bytes) ? 1 : 0;
-        }
-        assertThat(decodedCount).isLessThan(ROUNDS / 2);
+            assertThat(decodedCount).isLessThan(ROUNDS / 2);
+        });
     }
 
     private static boolean isDecodable(byte[] bytes) {

@@ -3,8 +3,8 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FirstSeed;
 import io.rtmlocks.RealTime;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterIT {
 
     private static final int LOCKS = 12;
-    private static final String DEATHS = "rtm.deaths.rounds";
     /** Longer than every timeout with which the other nodes detect a failure. */
     private static final int STOPPED_MILLIS = 12_000;
 
@@ -147,16 +146,28 @@ class ClusterIT {
         cluster.awaitReady(0);
     }
 
-    /** {@code -Drtm.deaths.rounds=20} gives a longer run. */
     @Test
     @Order(5)
+    void nodesKilledInTurn_lockIsKept() throws Exception {
+        TestClient alice = cluster.login(2, "alice");
+        acquire(alice, "inTurn");
+        for (int node = 0; node < 2; node++) {
+            cluster.kill(node);
+            assertThat(owner(alice, "inTurn")).isEqualTo("alice");
+            cluster.restart(node);
+            cluster.awaitReady(node);
+        }
+        assertThat(owner(cluster.login(0, "bob"), "inTurn")).isEqualTo("alice");
+    }
+
+    @Test
+    @Order(6)
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void nodeDiesWithinASecondOfJoining_returnsAndLockIsKept() throws Exception {
-        Random random = new Random(FirstSeed.of(DEATHS));
+    void nodeDiesWithinASecondOfJoining_returnsAndLockIsKept() {
         TestClient alice = cluster.login(0, "alice");
         long token = acquire(alice, "o").getLong("fencingToken");
 
-        for (int round = Integer.getInteger(DEATHS, 1); round > 0; round--) {
+        new Seeds(1, 1, 2).forEach(seed -> {
             cluster.kill(2);
             assertThat(owner(alice, "o")).isEqualTo("alice");
 
@@ -166,14 +177,14 @@ class ClusterIT {
                     .pollInterval(Duration.ofMillis(20))
                     .untilAsserted(() ->
                             assertThat(joinsOfLastNode()).as(cluster.logText(0)).isGreaterThan(joins));
-            RealTime.sleepMillis(random.nextInt(1_000));
+            RealTime.sleepMillis(new SplittableRandom(seed).nextInt(1_000));
             cluster.kill(2);
             cluster.restart(2);
             cluster.awaitReady(2);
 
             assertThat(owner(cluster.login(2, "bob"), "o")).isEqualTo("alice");
             assertThat(acquire(alice, "o").getLong("fencingToken")).isEqualTo(token);
-        }
+        });
     }
 
     /** As the first node reports them in its log. */
@@ -185,7 +196,7 @@ class ClusterIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void quorumLost_requestIsRefused() throws Exception {
         TestClient alice = cluster.login(0, "alice");
         acquire(alice, "m");
@@ -212,7 +223,7 @@ class ClusterIT {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void nodeStoppedForLong_rejoins() throws Exception {
         TestClient alice = cluster.login(0, "alice");
         acquire(alice, "w");
@@ -228,7 +239,7 @@ class ClusterIT {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void nodeFailed_isLoggedOnce() {
         for (int node = 0; node < cluster.size(); node++) {
             assertThat(cluster.logText(node))

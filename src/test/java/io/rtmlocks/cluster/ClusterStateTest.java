@@ -3,7 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.log.ReplicaGroup;
@@ -492,7 +492,7 @@ class ClusterStateTest {
 
     @Test
     void reportsLostAndNodesRestarted_convergesToOneBootstrap() {
-        for (long seed = 0; seed < TestSize.of(6, 20); seed++) {
+        new Seeds(6, 20, 60).forEach(seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             nodes.clear();
             NAMES.forEach(this::start);
@@ -507,8 +507,8 @@ class ClusterStateTest {
             }
             settle();
             for (int shard = 0; shard < SHARDS; shard++) {
-                assertThat(bootstrapIds(shard)).as("seed " + seed).hasSize(1).doesNotContain("none");
+                assertThat(bootstrapIds(shard)).hasSize(1).doesNotContain("none");
             }
-        }
+        });
     }
 }

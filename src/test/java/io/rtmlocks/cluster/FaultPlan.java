@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.FirstSeed;
+import io.rtmlocks.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,7 +40,7 @@ record FaultPlan(int kills, int killsOfAll, int pauses, int partitions, int roll
                 Integer.getInteger("rtm.faults.pauses", rounds == 0 ? 1 : Math.min(rounds, 20)),
                 Integer.getInteger("rtm.faults.partitions", rounds == 0 ? 1 : Math.min(rounds, 20)),
                 Integer.getInteger("rtm.faults.restarts", Math.min(rounds, 1)),
-                Long.getLong("rtm.seed", FirstSeed.of("rtm.faults.rounds")));
+                Seeds.ONE.chooseFirst());
     }
 
     static FaultPlan parse(String text) {

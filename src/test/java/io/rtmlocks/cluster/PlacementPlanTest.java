@@ -3,7 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.cluster.ClusterMap.ClusterNode;
 import io.rtmlocks.log.ReplicaGroup;
 import java.util.ArrayList;
@@ -205,7 +205,7 @@ class PlacementPlanTest {
 
     @Test
     void randomChanges_planComesToRestWithAllReplicas() {
-        for (long seed = 0; seed < TestSize.of(8, 16); seed++) {
+        new Seeds(8, 16, 40).forEach(seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             begin(3 + random.nextInt(3));
             for (int i = 0; i < 40; i++) {
@@ -218,14 +218,14 @@ class PlacementPlanTest {
             settle(random);
             long staying =
                     nodes.values().stream().filter(ClusterNode::isStaying).count();
-            assertThat(groups.values()).as("seed " + seed).allSatisfy(group -> {
+            assertThat(groups.values()).allSatisfy(group -> {
                 assertThat(group.nodes()).hasSize((int) Math.min(3, staying));
                 assertThat(group.nodes())
                         .allSatisfy(
                                 name -> assertThat(candidate(name).isStaying()).isTrue());
             });
             assertBalanced();
-        }
+        });
     }
 
     /** At most one node is down, and two stay. */

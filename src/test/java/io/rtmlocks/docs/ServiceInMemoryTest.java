@@ -3,7 +3,7 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import io.vertx.core.json.JsonArray;
@@ -74,19 +74,19 @@ class ServiceInMemoryTest {
         assertThat(outcome.exitCode()).isZero();
     }
 
-    /** A longer search: {@code -Drtm.comparison.seed=100 -Drtm.comparison.rounds=100}. */
     @Test
     void randomRequests_haveEveryField_andTheSameFramesAsOnANode(@TempDir Path directory) throws Exception {
         List<String> settings = new ArrayList<>(List.of("cluster.shards", "1", "limits.badFramesPerMinute", "100000"));
         SETTINGS_OF_BOTH.forEach((key, value) -> settings.addAll(List.of(key, value.toString())));
         try (RunningNode node = RunningNode.withoutRateLimits(settings.toArray(String[]::new))) {
+            Seeds seeds = new Seeds(4, 21, 21);
             JsonObject comparison = new JsonObject()
                     .put("url", "ws://127.0.0.1:" + node.port() + "/rtm")
                     .put("settings", SETTINGS_OF_BOTH)
-                    .put("seed", Integer.getInteger("rtm.comparison.seed", 1))
-                    .put("rounds", Integer.getInteger("rtm.comparison.rounds", TestSize.of(4, 20)))
+                    .put("seed", seeds.chooseFirst())
+                    .put("rounds", seeds.count())
                     .put("fields", requestFields(AsyncApi.read()))
-                    .put("checksCoverage", TestSize.IS_FULL);
+                    .put("checksCoverage", Seeds.REACH_RARE_CASES);
             Path file = Files.writeString(directory.resolve("comparison.json"), comparison.encode());
 
             NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("src/test/js/comparison.mjs", file.toString()));

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.rtmlocks.FirstSeed;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.TestSize;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
@@ -31,13 +31,12 @@ import org.slf4j.LoggerFactory;
  * The decoder and a running node handle thousands of malformed frames: no exception, no blocked event loop, no memory
  * leak. A client on the same node is served and keeps its lock.
  *
- * <p>{@code -Drtm.fuzz.frames=1000000} sends that many new frames. It needs an otherwise idle machine, because no event
- * loop may block for more than a second. {@code -Drtm.fuzz.seed=N} repeats a run.
+ * <p>{@code -Drtm.fuzz.frames=1000000} sends that many frames. It needs an otherwise idle machine, because no event
+ * loop may block for more than a second.
  */
 class FuzzTest {
 
     private static final int FRAMES = Integer.getInteger("rtm.fuzz.frames", TestSize.of(8_000, 40_000));
-    private static final long SEED = Long.getLong("rtm.fuzz.seed", FirstSeed.of("rtm.fuzz.frames"));
     private static final int SOCKET_FRAMES_ONE_IN = 5;
     private static final int RAW_CONNECTIONS_ONE_IN = 40;
     private static final int FRAMES_PER_CONNECTION = 500;
@@ -77,7 +76,7 @@ class FuzzTest {
 
     @Test
     void malformedFrames_areRejectedOrDecoded() {
-        MalformedFrames frames = new MalformedFrames(SEED);
+        MalformedFrames frames = new MalformedFrames(Seeds.ONE.chooseFirst());
         int rejected = 0;
         for (int i = 0; i < FRAMES; i++) {
             String text = frames.text();
@@ -89,7 +88,7 @@ class FuzzTest {
             } catch (BadFrameException expected) {
                 rejected++;
             } catch (RuntimeException | Error e) {
-                throw new AssertionError("seed " + SEED + ", frame " + i + ": " + text, e);
+                throw new AssertionError("frame " + i + ": " + text, e);
             }
         }
         assertThat(rejected).isGreaterThan(FRAMES / 2);
@@ -101,7 +100,7 @@ class FuzzTest {
         observer.callSuccessfully("acquireLock", "channel", "untouched-channel", "lockName", "mine", "create", true);
         JsonObject lockBefore = getLock(observer);
         long usedBytesBefore = usedBytes();
-        MalformedFrames frames = new MalformedFrames(SEED);
+        MalformedFrames frames = new MalformedFrames(Seeds.ONE.chooseFirst());
         int count = FRAMES / SOCKET_FRAMES_ONE_IN;
         for (int sent = 0; sent < count; sent += FRAMES_PER_CONNECTION) {
             sendTexts(frames);
@@ -129,8 +128,8 @@ class FuzzTest {
                 .until(() -> usedBytes() - usedBytesBefore < RETAINED_BYTES_MAX);
         long retainedBytes = usedBytes() - usedBytesBefore;
         System.out.printf(
-                "seed %d: %,d frames over sockets, %,d connections of raw bytes, memory %+,d KiB after collection (from %,d)%n",
-                SEED, count, count / RAW_CONNECTIONS_ONE_IN, retainedBytes >> 10, usedBytesBefore >> 10);
+                "%,d frames over sockets, %,d connections of raw bytes, memory %+,d KiB after collection (from %,d)%n",
+                count, count / RAW_CONNECTIONS_ONE_IN, retainedBytes >> 10, usedBytesBefore >> 10);
         assertThat(retainedBytes).isLessThan(RETAINED_BYTES_MAX);
         assertThat(warnings(false)).as("what the log says of it").isEmpty();
         if (System.getProperty("rtm.fuzz.frames") != null) {

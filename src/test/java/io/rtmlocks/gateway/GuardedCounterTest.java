@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Seeds;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ class GuardedCounterTest {
 
     @Test
     void connectionsBreak_everyStepIsCountedOnce() throws Exception {
-        long seed = Long.getLong("rtm.seed", 1);
+        long seed = Seeds.ONE.chooseFirst();
         TestClient watcher = node.login("watcher");
         watcher.call("subscribe", "channel", "c");
         watcher.call("setLock", "channel", "c", "lockName", "l", "ttl", 60);
@@ -47,7 +48,6 @@ class GuardedCounterTest {
             counter.get();
         }
         assertThat(storedNumber(watcher.call("getChannelMetadata", "channel", "c")))
-                .as("-Drtm.seed=" + seed)
                 .isEqualTo(CLIENTS * STEPS);
         watcher.awaitReplies();
         assertNoGap(watcher, CLIENTS * STEPS);

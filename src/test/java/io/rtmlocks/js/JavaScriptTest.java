@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,13 +39,34 @@ class JavaScriptTest {
             """;
 
     static List<Path> sdkTests() throws IOException {
-        return filesUnder(SDK_TESTS, ".test.js");
+        List<Path> files = new ArrayList<>(filesUnder(SDK_TESTS, ".test.js"));
+        files.removeAll(randomizedSdkTests());
+        return files;
+    }
+
+    static List<Path> randomizedSdkTests() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path file : filesUnder(SDK_TESTS, ".test.js")) {
+            if (Files.readString(file).contains("/seeds.js")) {
+                files.add(file);
+            }
+        }
+        return files;
+    }
+
+    /** Separate from the others, so that {@code .ci/deep} can select them. */
+    @ParameterizedTest
+    @MethodSource("randomizedSdkTests")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void randomizedSdkTest_passes(Path file) throws Exception {
+        sdkTest_passes(file);
     }
 
     @ParameterizedTest
     @MethodSource("sdkTests")
     void sdkTest_passes(Path file) throws Exception {
         NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("--test-reporter=spec", file.toString()));
+        System.out.print(outcome.output());
 
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
     }

@@ -3,6 +3,7 @@ package io.rtmlocks.js;
 
 import com.microsoft.playwright.impl.driver.Driver;
 import io.rtmlocks.Programs;
+import io.rtmlocks.TestSize;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * environment variable {@code PLAYWRIGHT_NODEJS_PATH}.
  */
 public final class NodeRuntime {
-    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(15);
 
     private NodeRuntime() {}
 
@@ -40,14 +41,15 @@ public final class NodeRuntime {
         Programs.run(new ProcessBuilder(command).directory(app.toFile()));
     }
 
-    /** Runs Node in the project's directory. Throws if it takes more than four minutes. */
+    /** Runs Node in the project's directory. Throws if it takes more than 15 minutes. */
     public static Outcome run(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(executable().toString()));
         command.addAll(arguments);
         Path output = Files.createTempFile("node", ".out");
         try {
-            Process node = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
+            ProcessBuilder builder = new ProcessBuilder(command);
+            builder.environment().put("RTM_SIZE", TestSize.CURRENT.toString());
+            Process node = builder.redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
             boolean hasExited = node.waitFor(RUN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -3,7 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -30,33 +31,29 @@ import org.junit.jupiter.api.Test;
 class CrossedLocksPropertyTest {
 
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
-    private static final int RUNS = TestSize.of(500, 3_000);
+    private static final Seeds SEEDS = new Seeds(500, 3_000, 3_000);
     private static final int SESSIONS = 6;
     private static final int LOCKS = 6;
 
     @Test
     void locksInTheOrderOfTheirNames_alwaysComeToAnEnd() {
-        for (int seed = 0; seed < RUNS; seed++) {
-            assertThat(run(new Random(seed), true))
-                    .as("seed %d", seed)
-                    .noneMatch(worker -> worker.isWaiting || worker.wasTold);
-        }
+        SEEDS.forEach(seed -> {
+            assertThat(run(new Random(seed), true)).noneMatch(worker -> worker.isWaiting || worker.wasTold);
+        });
     }
 
     @Test
     void locksInAnyOrder_comeToAnEndUnlessADeadlockIsReported() {
-        int deadlocks = 0;
-        for (int seed = 0; seed < RUNS; seed++) {
+        AtomicInteger deadlocks = new AtomicInteger();
+        SEEDS.forEach(seed -> {
             List<Worker> workers = run(new Random(seed), false);
             boolean isStuck = workers.stream().anyMatch(worker -> worker.isWaiting);
-            deadlocks += isStuck ? 1 : 0;
+            deadlocks.addAndGet(isStuck ? 1 : 0);
 
-            assertThat(workers.stream().anyMatch(worker -> worker.wasTold))
-                    .as("seed %d", seed)
-                    .isEqualTo(isStuck);
-            assertThat(workers).as("seed %d", seed).noneMatch(worker -> worker.wasTold && !worker.isWaiting);
-        }
-        assertThat(deadlocks).isBetween(RUNS / 10, RUNS - RUNS / 10);
+            assertThat(workers.stream().anyMatch(worker -> worker.wasTold)).isEqualTo(isStuck);
+            assertThat(workers).noneMatch(worker -> worker.wasTold && !worker.isWaiting);
+        });
+        assertThat(deadlocks).hasValueBetween(SEEDS.count() / 10, SEEDS.count() - SEEDS.count() / 10);
     }
 
     private static List<Worker> run(Random random, boolean isInOrder) {

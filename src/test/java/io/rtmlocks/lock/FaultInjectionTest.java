@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -239,7 +238,7 @@ class FaultInjectionTest {
                                 && ended.hold().start().id() != ended.hold().fencingToken()))
                         .toList());
 
-        assertThat(LongStream.range(0, LockTablePropertyTest.FULL_RUNS)
+        assertThat(LongStream.of(LockTablePropertyTest.SEEDS.fixed())
                         .mapToObj(seed -> RandomRun.run(
                                 RunConfig.of(seed),
                                 LockTablePropertyTest.COMMANDS_PER_RUN,
@@ -260,9 +259,8 @@ class FaultInjectionTest {
     /** A fault may break others before this invariant. */
     private static void findFailure(Fault fault, Set<Check> checks, String invariant) {
         List<String> found = new ArrayList<>();
-        SplittableRandom seeds = new SplittableRandom(fault.ordinal());
-        for (int i = 0; i < LockTablePropertyTest.FULL_RUNS; i++) {
-            RunConfig config = RunConfig.of(seeds.nextLong());
+        for (long seed : LockTablePropertyTest.SEEDS.fixed()) {
+            RunConfig config = RunConfig.of(seed);
             Failure failure = RandomRun.run(config, LockTablePropertyTest.COMMANDS_PER_RUN, fault.subject, checks);
             if (failure != null && failure.invariant().equals(invariant)) {
                 return;

@@ -3,7 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.journal.JournalEntry;
 import io.rtmlocks.lock.journal.WebhookBacklog;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -37,20 +37,22 @@ import org.junit.jupiter.api.Test;
 /** Under random commands and settings, whoever reads a journal or gets its webhooks has every hold, or is told what may be missing. */
 class JournalPropertyTest {
 
-    private static final int RUNS = TestSize.of(20, 80);
+    private static final Seeds SEEDS = new Seeds(20, 80, 300);
 
     private final Set<Object> seen = new HashSet<>();
 
     @Test
-    void randomCommands_nothingIsLostSilently() throws BadMessageException {
-        for (long seed = 0; seed < RUNS; seed++) {
+    void randomCommands_nothingIsLostSilently() {
+        SEEDS.forEach(seed -> {
             Run run = new Run(seed);
             for (int i = 0; i < LockTablePropertyTest.COMMANDS_PER_RUN; i++) {
                 run.step();
             }
-        }
+        });
 
-        assertThat(seen).contains((Object[]) JournalPage.Outcome.values()).contains("gap", "events", "holds");
+        if (Seeds.ARE_FIXED) {
+            assertThat(seen).contains((Object[]) JournalPage.Outcome.values()).contains("gap", "events", "holds");
+        }
     }
 
     /** A start or an end. */
@@ -109,7 +111,7 @@ class JournalPropertyTest {
             if (random.nextInt(50) == 0) {
                 Snapshot snapshot = table.snapshot();
                 table.reset(SnapshotCodec.decode(SnapshotCodec.encode(snapshot, 500)));
-                assertThat(table.snapshot()).as("seed %d", config.seed()).isEqualTo(snapshot);
+                assertThat(table.snapshot()).isEqualTo(snapshot);
             }
             List<Hold> changes = changesIn(effects);
             JournalSettings settings = table.limits().journal();
@@ -204,9 +206,9 @@ class JournalPropertyTest {
             }
             for (Hold hold : page.holds()) {
                 seen.add("events");
-                assertThat(Change.of(hold)).as("seed %d", config.seed()).isEqualTo(follower.unread.poll());
+                assertThat(Change.of(hold)).isEqualTo(follower.unread.poll());
             }
-            assertThat(page.hasMore()).as("seed %d", config.seed()).isEqualTo(!follower.unread.isEmpty());
+            assertThat(page.hasMore()).isEqualTo(!follower.unread.isEmpty());
         }
 
         private void checkPeriod(Follower follower) {
@@ -225,7 +227,7 @@ class JournalPropertyTest {
             if (page.cursor() != null && fromMillis >= page.completeSinceUtcMillis()) {
                 Stream.concat(recordedEnds.stream(), lasting()).filter(isWanted).forEach(hold -> {
                     seen.add("holds");
-                    assertThat(found).as("seed %d", config.seed()).contains(hold);
+                    assertThat(found).contains(hold);
                 });
             }
         }

@@ -3,7 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class LeaderLimitsTest {
 
-    private static final int RUNS = TestSize.of(25, 50);
+    private static final Seeds SEEDS = new Seeds(25, 50, 100);
     private static final int COMMANDS = 500;
     private static final Moment NOW = new Moment(1_800_000_000_000L, 1_000);
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
@@ -31,7 +31,7 @@ class LeaderLimitsTest {
 
     @Test
     void differentLocalLimits_replicasStayEqualUnderOneLeader() {
-        for (long seed = 0; seed < RUNS; seed++) {
+        SEEDS.forEach(seed -> {
             RunConfig config = RunConfig.of(seed);
             RandomCommands commands = new RandomCommands(config);
             LockTable leader = new LockTable(config.limits());
@@ -47,8 +47,8 @@ class LeaderLimitsTest {
                 commands.learnFrom(effects);
                 step = commands.next();
             }
-            assertThat(follower.snapshot()).as("seed %d", seed).isEqualTo(leader.snapshot());
-        }
+            assertThat(follower.snapshot()).isEqualTo(leader.snapshot());
+        });
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Seeds;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -45,7 +46,7 @@ class LockListSyncTest {
 
     @Test
     void randomCommands_leaveEveryCopyEqualToTheTable() {
-        for (long seed = 0; seed < 30; seed++) {
+        new Seeds(30, 30, 30).forEach(seed -> {
             RunConfig config = RunConfig.of(seed);
             RandomCommands commands = new RandomCommands(config);
             SplittableRandom random = new SplittableRandom(seed);
@@ -65,7 +66,7 @@ class LockListSyncTest {
                             step.moment());
                 }
             }
-        }
+        });
     }
 
     @Test

@@ -4,15 +4,13 @@ package io.rtmlocks.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.rtmlocks.FirstSeed;
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -21,16 +19,12 @@ import org.junit.jupiter.api.Timeout;
 /**
  * For any sequence of commands, the lock table keeps all invariants, agrees with the {@link Oracle}, and continues
  * equally from a snapshot and from a replay of its commands.
- *
- * <p>{@code -Drtm.seed=N} runs one seed, {@code -Drtm.runs=N} runs N new ones. {@code -Drtm.commands=N} applies so many new commands
- * without the checks, which is much faster, to search for one that throws.
  */
 class LockTablePropertyTest {
 
     static final int COMMANDS_PER_RUN = 500;
-    static final int FULL_RUNS = 100;
-    private static final int RUNS = TestSize.of(20, FULL_RUNS);
-    private static final int UNCHECKED_COMMANDS = TestSize.of(30_000, 100_000);
+    static final Seeds SEEDS = new Seeds(20, 200, 400);
+    private static final Seeds UNCHECKED_SEEDS = new Seeds(60, 200, 600);
 
     private static final int REQUEST_COVERAGE_RUNS = 20;
     private static final int EFFECT_COVERAGE_RUNS = 100;
@@ -39,30 +33,14 @@ class LockTablePropertyTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void randomCommands_violateNoInvariant() {
-        Long seed = Long.getLong("rtm.seed");
-        if (seed != null) {
-            run(seed);
-            return;
-        }
-        SplittableRandom seeds = new SplittableRandom(FirstSeed.of("rtm.runs"));
-        int runs = Integer.getInteger("rtm.runs", RUNS);
-        for (int i = 0; i < runs; i++) {
-            run(seeds.nextLong());
-        }
+        SEEDS.forEach(seed -> run(seed, ALL_CHECKS));
     }
 
+    /** Without the checks a run is much faster. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void manyRandomCommands_throwNothing() {
-        SplittableRandom seeds = new SplittableRandom(FirstSeed.of("rtm.commands"));
-        for (int left = Integer.getInteger("rtm.commands", UNCHECKED_COMMANDS); left > 0; left -= COMMANDS_PER_RUN) {
-            RunConfig config = RunConfig.of(seeds.nextLong());
-            RandomRun.Failure failure =
-                    RandomRun.run(config, COMMANDS_PER_RUN, RandomRun.TestSubject.CORRECT, Set.of());
-            if (failure != null) {
-                fail(failureReport(config, failure));
-            }
-        }
+        UNCHECKED_SEEDS.forEach(seed -> run(seed, Set.of()));
     }
 
     /** A new kind of request, or a new field of one, fails this test until the generator draws it. */
@@ -98,9 +76,9 @@ class LockTablePropertyTest {
         assertThat(coverage.unused()).allMatch(CommandCoverage::isCommand);
     }
 
-    private static void run(long seed) {
+    private static void run(long seed, Set<RandomRun.Check> checks) {
         RunConfig config = RunConfig.of(seed);
-        RandomRun.Failure failure = RandomRun.run(config, COMMANDS_PER_RUN, RandomRun.TestSubject.CORRECT, ALL_CHECKS);
+        RandomRun.Failure failure = RandomRun.run(config, COMMANDS_PER_RUN, RandomRun.TestSubject.CORRECT, checks);
         if (failure != null) {
             fail(failureReport(config, failure));
         }
@@ -111,12 +89,11 @@ class LockTablePropertyTest {
                 new Shrinker(steps -> RandomRun.replay(config, steps, RandomRun.TestSubject.CORRECT, ALL_CHECKS));
         RandomRun.Failure shrunk = shrinker.shrink(failure);
         List<Step> steps = shrunk.steps();
-        return "%s is broken: %s%n%nby %d commands:%n%s%n%nmvn -q test -Dtest=LockTablePropertyTest -Drtm.seed=%d"
+        return "%s is broken: %s%n%nby %d commands:%n%s"
                 .formatted(
                         shrunk.invariant(),
                         shrunk.message(),
                         steps.size(),
-                        steps.stream().map(Step::toString).collect(Collectors.joining(System.lineSeparator())),
-                        config.seed());
+                        steps.stream().map(Step::toString).collect(Collectors.joining(System.lineSeparator())));
     }
 }

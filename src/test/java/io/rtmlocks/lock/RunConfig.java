@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
  * The names and limits of a random run: few names, so that sessions compete, and often low limits.
  *
  * @param extraAcquirePercent above 0 in a crowded run: more acquires and less time between them, so that waits cross
+ * @param hasBudget whether the leader gives the table quotas, which are small enough to be used up
  */
 record RunConfig(
         long seed,
@@ -19,7 +20,8 @@ record RunConfig(
         List<ChannelKey> channels,
         List<String> locks,
         List<String> sessions,
-        int extraAcquirePercent) {
+        int extraAcquirePercent,
+        boolean hasBudget) {
 
     private static final int LARGE_ONE_IN = 8;
     private static final int CROWDED_ONE_IN = 3;
@@ -34,19 +36,22 @@ record RunConfig(
         SplittableRandom random = new SplittableRandom(seed);
         boolean isLarge = random.nextInt(LARGE_ONE_IN) == 0;
         TableLimits limits = random.nextBoolean() ? TableLimits.STANDARD : NARROW;
-        if (random.nextInt(CROWDED_ONE_IN) == 0) {
-            boolean isSmall = random.nextBoolean();
+        boolean isCrowded = random.nextInt(CROWDED_ONE_IN) == 0;
+        boolean isSmall = random.nextBoolean();
+        boolean hasBudget = random.nextInt(BUDGET_ONE_IN) == 0;
+        if (isCrowded) {
             return new RunConfig(
                     seed,
                     TableLimits.STANDARD,
                     channels(1),
                     names("lock", isSmall ? 2 : 7),
                     names("s", isSmall ? 4 : 8),
-                    50);
+                    50,
+                    hasBudget);
         }
         return isLarge
-                ? new RunConfig(seed, limits, channels(5), names("lock", 8), names("s", 24), 0)
-                : new RunConfig(seed, limits, channels(2), names("lock", 3), names("s", 6), 0);
+                ? new RunConfig(seed, limits, channels(5), names("lock", 8), names("s", 24), 0, hasBudget)
+                : new RunConfig(seed, limits, channels(2), names("lock", 3), names("s", 6), 0, hasBudget);
     }
 
     private static List<ChannelKey> channels(int count) {
@@ -65,11 +70,6 @@ record RunConfig(
         boolean isOdd = (monotonicMillis & 1) == 1;
         TableLimits wide = (monotonicMillis & 2) == 0 ? TableLimits.STANDARD : FEW_PLACES;
         return isOdd == limits.equals(NARROW) ? wide : NARROW;
-    }
-
-    /** Whether the leader gives the table quotas, which are small enough to be used up. */
-    boolean hasBudget() {
-        return Math.floorMod(seed, BUDGET_ONE_IN) == 1;
     }
 
     /** Each user has two sessions, or four in a crowded run. */

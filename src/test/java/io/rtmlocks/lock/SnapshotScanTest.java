@@ -3,7 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.lock.journal.JournalEntry;
 import io.rtmlocks.lock.model.CallRecord;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever commands a table applies while it is scanned, the scan has the state of its beginning, and the table's counts stay right. */
 class SnapshotScanTest {
 
-    private static final int RUNS = TestSize.of(20, 60);
+    private static final Seeds SEEDS = new Seeds(20, 60, 400);
 
     /** A scan that is being read, and what it must give. */
     private static final class Reading {
@@ -34,7 +34,7 @@ class SnapshotScanTest {
         }
 
         /** @return whether the scan is complete, and has been checked */
-        boolean read(int count, long seed) {
+        boolean read(int count) {
             for (int i = 0; i < count; i++) {
                 if (scan.channels().hasNext()) {
                     channels.add(scan.channels().next());
@@ -47,7 +47,6 @@ class SnapshotScanTest {
                 } else {
                     scan.close();
                     assertThat(new Snapshot(scan.header(), channels, sessions, journal, callRecords))
-                            .as("seed %d", seed)
                             .isEqualTo(expected);
                     return true;
                 }
@@ -59,20 +58,19 @@ class SnapshotScanTest {
     /** Each command meets a scan that has read nothing, so that it must announce everything that it changes. */
     @Test
     void anyCommand_leavesANewScanUnchanged() {
-        for (long seed = 0; seed < RUNS; seed++) {
+        SEEDS.forEach(seed -> {
             RandomTable random = new RandomTable(seed);
             for (int i = 0; i < LockTablePropertyTest.COMMANDS_PER_RUN; i++) {
                 Reading reading = new Reading(random.table);
                 random.applyNext();
-                reading.read(Integer.MAX_VALUE, seed);
+                reading.read(Integer.MAX_VALUE);
             }
-        }
+        });
     }
 
     @Test
     void overlappingScans_haveTheStateOfTheirBeginning() {
-        for (long seed = 0; seed < RUNS; seed++) {
-            long thisSeed = seed;
+        SEEDS.forEach(seed -> {
             RandomTable random = new RandomTable(seed);
             SplittableRandom draws = new SplittableRandom(seed);
             List<Reading> readings = new ArrayList<>();
@@ -84,14 +82,14 @@ class SnapshotScanTest {
                 if (draws.nextInt(100) == 0) {
                     random.table.reset(random.table.snapshot());
                 }
-                readings.removeIf(reading -> reading.read(draws.nextInt(2), thisSeed));
+                readings.removeIf(reading -> reading.read(draws.nextInt(2)));
             }
-        }
+        });
     }
 
     @Test
     void countsAndOnlineGateways_matchTheSnapshot() {
-        for (long seed = 0; seed < RUNS; seed++) {
+        SEEDS.forEach(seed -> {
             RandomTable random = new RandomTable(seed);
             for (int i = 1; i <= LockTablePropertyTest.COMMANDS_PER_RUN; i++) {
                 random.applyNext();
@@ -100,7 +98,7 @@ class SnapshotScanTest {
                     checkCounts(random.table.snapshot().toTable());
                 }
             }
-        }
+        });
     }
 
     private static void checkCounts(LockTable table) {
@@ -131,7 +129,8 @@ class SnapshotScanTest {
             RunConfig config = RunConfig.of(seed);
             commands = new RandomCommands(config);
             table = new LockTable(config.limits());
-            table.raiseVersion(seed % 4 == 3 ? FormatVersion.EXPLICIT_GRANTS - 1 : FormatVersion.CURRENT);
+            boolean isOld = new SplittableRandom(seed).split().nextInt(4) == 0;
+            table.raiseVersion(isOld ? FormatVersion.EXPLICIT_GRANTS - 1 : FormatVersion.CURRENT);
         }
 
         /** No gateway sends a table what its version does not know. */

@@ -4,7 +4,7 @@ package io.rtmlocks.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.microraft.model.message.RaftMessage;
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.DecoderFuzzer;
@@ -16,23 +16,21 @@ import org.junit.jupiter.api.Test;
 /** Every Raft message survives encoding and decoding; invalid bytes are rejected. */
 class RaftMessageCodecTest {
 
-    private static final int ROUNDS = TestSize.of(400, 2_000);
+    private static final Seeds SEEDS = new Seeds(400, 2_000, 2_000);
     private static final int MESSAGES_PER_CHECKSUM = 200;
     private static final int KINDS = 10;
 
     @Test
     void anyMessage_isDecodedAsEncoded() throws BadMessageException {
         assertThat(RandomRaftMessages.kindCount()).isEqualTo(KINDS);
-        for (long seed = 0; seed < ROUNDS; seed++) {
+        SEEDS.forEach(seed -> {
             RaftMessage message = message(seed);
             byte[] bytes = RaftMessageCodec.encode(message, FormatVersion.CURRENT);
             RaftMessage decoded = RaftMessageCodec.decode(bytes);
 
-            assertThat(decoded).as("seed %d", seed).isInstanceOf(message.getClass());
-            assertThat(RaftMessageCodec.encode(decoded, FormatVersion.CURRENT))
-                    .as("seed %d", seed)
-                    .isEqualTo(bytes);
-        }
+            assertThat(decoded).isInstanceOf(message.getClass());
+            assertThat(RaftMessageCodec.encode(decoded, FormatVersion.CURRENT)).isEqualTo(bytes);
+        });
     }
 
     /** Nodes of the last release write and read these bytes. */

@@ -169,7 +169,7 @@ final class Client implements SimulatedConnection.ClientHandler {
     }
 
     private SimulatedConnection open(SimulatedNode node) {
-        if (simulation.hasClientsOverHttp() && random.nextBoolean()) {
+        if (simulation.has(Mode.CLIENTS_OVER_HTTP) && random.nextBoolean()) {
             return new SimulatedHttpConnection(simulation, scheduler, node, random.split(), this);
         }
         return openWebSocket(node, this);

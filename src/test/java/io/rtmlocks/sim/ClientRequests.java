@@ -382,7 +382,7 @@ final class ClientRequests {
     /** A shard that is not upgraded does not note which releases it has refused (protocol/lock-rules.md, rule 6). */
     private boolean mayBeDecidedAgain(PendingRequest request) {
         return request.op().equals("releaseLock")
-                && simulation.hasLittleMemory()
+                && simulation.has(Mode.LITTLE_MEMORY)
                 && !simulation.wasUpgradedAt(request.createdMillis);
     }
 

@@ -114,7 +114,7 @@ final class ClientWorkload {
         } else if (percent == PERCENT - 1) {
             client.ping();
         } else if (client.requests().pendingCount() < PENDING_MAX) {
-            int burst = simulation.isOverloaded() && percent % 4 == 0 ? PENDING_MAX : 1;
+            int burst = simulation.has(Mode.OVERLOAD) && percent % 4 == 0 ? PENDING_MAX : 1;
             for (int i = 0; i < burst; i++) {
                 client.requests().request(randomRequests.next());
             }

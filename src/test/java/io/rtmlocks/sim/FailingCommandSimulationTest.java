@@ -3,10 +3,8 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FirstSeed;
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
@@ -15,13 +13,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Commands throw on all replicas or on one, while nodes lose their power, join, leave and take snapshots; see {@link PlantedFailures}.
- *
- * <p>Every build runs the same seeds. {@code -Drtm.sim.failures=N} runs N new seeds of each kind, and {@code -Drtm.seed=N} one seed again.
  */
 class FailingCommandSimulationTest {
 
-    private static final String SEARCH = "rtm.sim.failures";
-    private static final int SEEDS = Integer.getInteger(SEARCH, TestSize.of(1, 2));
+    private static final Seeds SEEDS = new Seeds(1, 2, 4);
 
     private enum Subject {
         POWER_CUTS,
@@ -47,16 +42,10 @@ class FailingCommandSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void commandsThrow_replicasAgreeAndEffectsStayTrue(Subject subject) {
         Map<String, Long> counts = new TreeMap<>();
-        SeedSearch search = new SeedSearch(
-                seed -> subject.simulate(seed).forEach((what, count) -> counts.merge(what, count, Long::sum)));
-        Long chosenSeed = Long.getLong("rtm.seed");
-        if (chosenSeed == null) {
-            new SplittableRandom(FirstSeed.of(SEARCH)).longs(SEEDS).forEach(search::run);
-        } else {
-            search.run(chosenSeed);
+        SEEDS.forEach(seed -> subject.simulate(seed).forEach((what, count) -> counts.merge(what, count, Long::sum)));
+        System.out.println(subject + ": " + counts);
+        if (Seeds.ARE_FIXED) {
+            assertThat(counts.get("confirmed skips")).isPositive();
         }
-        System.out.println(subject + ": " + search + System.lineSeparator() + counts);
-        search.check("mvn -q test -Dtest=FailingCommandSimulationTest -Drtm.seed=");
-        assertThat(counts.get("confirmed skips")).isPositive();
     }
 }

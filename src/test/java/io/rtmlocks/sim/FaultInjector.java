@@ -91,7 +91,7 @@ final class FaultInjector {
                 .filter(each -> !simulation.node(each).process().isDead())
                 .toList();
         boolean isEverywhere = random.nextInt(4) == 0;
-        if (isEverywhere && simulation.hasLoadFaults()) {
+        if (isEverywhere && simulation.has(Mode.LOAD_FAULTS)) {
             simulation.setLoadFault(random.nextBoolean() ? LoadFault.RESTORE : LoadFault.READ);
             scheduler.after(random.nextInt(LOAD_FAULT_MILLIS_MAX), () -> simulation.setLoadFault(LoadFault.NONE));
         }

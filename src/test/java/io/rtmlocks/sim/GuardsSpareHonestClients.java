@@ -38,7 +38,7 @@ final class GuardsSpareHonestClients implements Invariant {
 
     @Override
     public void onRateLimited(Client client, JsonObject request, JsonObject reply) {
-        if (!simulation.hasScarceAllowance()) {
+        if (!simulation.has(Mode.SCARCE_ALLOWANCE)) {
             fail("%s asked %s with the default limits, and heard %s", client.name(), request, reply);
         }
         Grant grant = releasedGrants.get(List.of(client.sessionId(), request.getLong("id")));

@@ -14,7 +14,7 @@ class MembershipMutationTest {
 
     @Test
     void replicasAreNeverRemoved_isDetected() {
-        assertDetected(1, () -> new Defect() {
+        assertDetected(() -> new Defect() {
             private final Set<String> everPlanned = new TreeSet<>();
 
             @Override
@@ -27,7 +27,7 @@ class MembershipMutationTest {
 
     @Test
     void newNodesGetNoReplica_isDetected() {
-        assertDetected(1, () -> new Defect() {
+        assertDetected(() -> new Defect() {
             @Override
             public Set<String> plan(Set<String> nodes) {
                 Set<String> founders = new TreeSet<>(nodes);
@@ -39,7 +39,7 @@ class MembershipMutationTest {
 
     @Test
     void nodeWithoutItsStateKeepsItsVote_isDetected() {
-        assertDetected(3, () -> new Defect() {
+        assertDetected(() -> new Defect() {
             @Override
             public int startNumber(int number) {
                 return 1;
@@ -49,7 +49,7 @@ class MembershipMutationTest {
 
     @Test
     void replicaDiscardsWhatItCannotLoad_isDetected() {
-        DefectSearch.assertViolates("ShardsKeepTheirState", 2, seed -> {
+        DefectSearch.assertViolates("ShardsKeepTheirState", MembershipSimulationTest.REPLICA_SEEDS, seed -> {
             GroupSimulation simulation = GroupSimulation.withCommonFaults(seed);
             simulation.plant(new Defect() {
                 @Override
@@ -61,8 +61,8 @@ class MembershipMutationTest {
         });
     }
 
-    private static void assertDetected(long firstSeed, Supplier<Defect> defect) {
-        DefectSearch.assertViolates("ReplicasAgree", firstSeed, seed -> {
+    private static void assertDetected(Supplier<Defect> defect) {
+        DefectSearch.assertViolates("ReplicasAgree", MembershipSimulationTest.REPLICA_SEEDS, seed -> {
             GroupSimulation simulation = new GroupSimulation(seed, false);
             simulation.plant(defect.get());
             simulation.run();

@@ -3,10 +3,8 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FirstSeed;
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
@@ -15,15 +13,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Nodes join, leave, die and return beside all other faults of {@link SimulationTest}, in memory and with disks.
- *
- * <p>Every build runs the same seeds. {@code -Drtm.sim.elastic=N} runs N new seeds of whole nodes and five times as many of replicas, of
- * each kind, and counts all that fail. {@code -Drtm.seed=N} runs one seed again.
  */
 class MembershipSimulationTest {
 
-    private static final String SEARCH = "rtm.sim.elastic";
-    private static final int SEEDS = Integer.getInteger(SEARCH, TestSize.of(1, 2));
-    private static final int REPLICA_SEEDS = Integer.getInteger(SEARCH) == null ? TestSize.of(1, 5) : 5 * SEEDS;
+    static final Seeds REPLICA_SEEDS = new Seeds(1, 20, 20);
+    private static final Seeds NODE_SEEDS = new Seeds(1, 2, 4);
 
     private enum Subject {
         REPLICAS_IN_MEMORY,
@@ -58,19 +52,10 @@ class MembershipSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void nodesComeAndGo_allInvariantsHold(Subject subject) {
         Map<String, Long> counts = new TreeMap<>();
-        SeedSearch search = new SeedSearch(
-                seed -> subject.simulate(seed).forEach((what, count) -> counts.merge(what, count, Long::sum)));
-        Long chosenSeed = Long.getLong("rtm.seed");
-        if (chosenSeed == null) {
-            new SplittableRandom(FirstSeed.of(SEARCH))
-                    .longs(subject.isReplicas() ? REPLICA_SEEDS : SEEDS)
-                    .forEach(search::run);
-        } else {
-            search.run(chosenSeed);
-        }
-        System.out.println(subject + ": " + search + System.lineSeparator() + counts);
-        search.check("mvn -q test -Dtest=MembershipSimulationTest -Drtm.seed=");
-        if (chosenSeed == null && TestSize.IS_FULL) {
+        Seeds seeds = subject.isReplicas() ? REPLICA_SEEDS : NODE_SEEDS;
+        seeds.forEach(seed -> subject.simulate(seed).forEach((what, count) -> counts.merge(what, count, Long::sum)));
+        System.out.println(subject + ": " + counts);
+        if (Seeds.REACH_RARE_CASES) {
             assertThat(counts).containsKeys("joins", "nodes removed", "deaths");
         }
     }

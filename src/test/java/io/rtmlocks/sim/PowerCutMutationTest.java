@@ -48,7 +48,7 @@ class PowerCutMutationTest {
     }
 
     private static void assertViolates(String invariant, int nodes, Defect defect) {
-        DefectSearch.assertViolates(invariant, seed -> {
+        DefectSearch.assertViolates(invariant, PowerCutSimulationTest.SHARD_SEEDS, seed -> {
             ReplicaSimulation simulation = new ReplicaSimulation(seed);
             if (simulation.nodeNames().size() == nodes) {
                 simulation.plant(defect);

@@ -70,8 +70,8 @@ final class ReplicaSimulation {
 
     ReplicaSimulation(long seed, PlantedFailures failures) {
         this.failures = failures;
-        nodeNames = Math.floorMod(seed, 3) == 1 ? List.of("n0") : List.of("n0", "n1", "n2");
         random = new SplittableRandom(seed);
+        nodeNames = random.nextInt(3) == 0 ? List.of("n0") : List.of("n0", "n1", "n2");
         shard = new SimulatedShard(random, (node, command) -> acknowledged(node));
         powerCuts = new PowerCuts(this, shard.scheduler(), shard.network(), random.split());
     }

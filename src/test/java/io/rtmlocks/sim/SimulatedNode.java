@@ -184,7 +184,7 @@ final class SimulatedNode {
     private static RaftSettings raftSettings(Simulation simulation) {
         return new RaftSettings(
                 4,
-                simulation.isOverloaded() ? 10 : 500,
+                simulation.has(Mode.OVERLOAD) ? 10 : 500,
                 20,
                 4_096,
                 16,
@@ -321,15 +321,15 @@ final class SimulatedNode {
     /** On every second node, a few clients make a crowd. */
     private GatewaySettings settings(String node) {
         Config.UserLimit work = simulation.workPerSecond();
-        int bufferBytes = simulation.isOverloaded() ? SCARCE_BUFFER_BYTES : 0;
+        int bufferBytes = simulation.has(Mode.OVERLOAD) ? SCARCE_BUFFER_BYTES : 0;
         return new GatewaySettings(
                 CONFIGS.computeIfAbsent(node + work + bufferBytes, key -> config(node, work, bufferBytes)),
                 UNLIMITED,
                 List.of("secret"),
                 Times.DELIVERY_MILLIS,
                 Times.REPLY_MILLIS,
-                simulation.isOverloaded() ? 1 : UNLIMITED,
-                simulation.isOverloaded() || simulation.hasScarceAllowance() ? SCARCE_BACKLOG : UNLIMITED,
+                simulation.has(Mode.OVERLOAD) ? 1 : UNLIMITED,
+                simulation.has(Mode.OVERLOAD) || simulation.has(Mode.SCARCE_ALLOWANCE) ? SCARCE_BACKLOG : UNLIMITED,
                 node.hashCode() % 2 == 0 ? FanOutLimits.STANDARD : new FanOutLimits(2, 2));
     }
 

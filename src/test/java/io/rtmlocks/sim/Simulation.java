@@ -87,33 +87,7 @@ final class Simulation {
     private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000_000_000;
     private static final long START_UTC_MILLIS = 1_800_000_000_000L;
 
-    /** One seed in eight runs twice as long and uses small logs with many snapshots. */
-    private final boolean isLongRun;
-
-    /** The format that each node has until it starts again. One seed in four is a rolling upgrade. */
-    private final int firstVersion;
-
-    /** In one seed of three, each node has several gateways. */
-    private final boolean hasSeveralGateways;
-
-    /** In one seed of four, half of the connections are over HTTP. */
-    private final boolean hasClientsOverHttp;
-
-    /** In one seed of five, clients send bursts to nodes that can take little work at a time. */
-    private final boolean isOverloaded;
-
-    /** In two seeds of seven, a few busy clients spend the allowance. In one of them it is strict. */
-    private final UserLimit workPerSecond;
-
-    /** In two seeds of seven, the clients use up the budget for state. */
-    private final boolean hasLittleMemory;
-
-    /** In one seed of five, an operator signs users out. */
-    private final boolean hasSignOuts;
-
-    /** In three seeds of eleven with disks, the nodes cannot load their data for a while after a power cut of all. */
-    private final boolean hasLoadFaults;
-
+    private final Set<Mode> modes;
     private final boolean hasDisks;
     private final boolean isElastic;
     private final Map<String, SimulatedDisk> disksByNode = new HashMap<>();
@@ -156,30 +130,20 @@ final class Simulation {
     Simulation(long seed, boolean hasDisks, boolean isElastic) {
         this.hasDisks = hasDisks;
         this.isElastic = isElastic;
-        this.isLongRun = Math.floorMod(seed, 8) == 1;
-        this.firstVersion = Math.floorMod(seed, 4) == 2 ? FormatVersion.PREVIOUS : FormatVersion.CURRENT;
-        this.hasSeveralGateways = Math.floorMod(seed, 3) == 0;
-        this.hasClientsOverHttp = Math.floorMod(seed, 4) == 3;
-        this.isOverloaded = Math.floorMod(seed, 5) == 4;
-        this.workPerSecond = new UserLimit(
-                Math.floorMod(seed, 7) >= 5 ? SCARCE_WORK_PER_SECOND : DEFAULT_WORK_PER_SECOND,
-                Math.floorMod(seed, 7) == 5);
-        this.hasLittleMemory = Math.floorMod(seed, 7) >= 5;
-        this.hasLoadFaults = hasDisks && Math.floorMod(seed, 11) < 3;
-        this.hasSignOuts = Math.floorMod(seed, 5) == 3;
+        this.modes = Mode.of(seed);
         this.signOuts = new SignOuts(this, scheduler, new SplittableRandom(~seed));
         this.receiver = new WebhookReceiver(this, scheduler, seed);
         this.invariants = Invariants.all(this);
         this.random = new SplittableRandom(seed);
         this.network = new Network(scheduler, random.split());
         for (int i = 0; i < SHARDS; i++) {
-            histories.add(new CommittedHistory(firstVersion));
+            histories.add(new CommittedHistory(firstVersion()));
         }
     }
 
     /** Each start of a node has another heap. */
     long stateBytesMax(String nodeId) {
-        return (hasLittleMemory ? 1 : 100) * (110_000L + Math.floorMod(nodeId.hashCode(), 60_000));
+        return (has(Mode.LITTLE_MEMORY) ? 1 : 100) * (110_000L + Math.floorMod(nodeId.hashCode(), 60_000));
     }
 
     /** Plants a defect, before {@link #run}. */
@@ -194,6 +158,7 @@ final class Simulation {
     /** @throws InvariantViolation if the run breaks an invariant */
     void run() {
         ConsensusFailures.reset();
+        trace(() -> "modes: " + modes);
         NODES.forEach(this::start);
         for (int i = 0; i < CLIENTS; i++) {
             ClientLogins logins = new ClientLogins(USERS.get(i % USERS.size()), random.split());
@@ -211,10 +176,10 @@ final class Simulation {
         if (isElastic) {
             membershipChanges.start();
         }
-        if (hasSignOuts) {
+        if (has(Mode.SIGN_OUTS)) {
             signOuts.scheduleNext();
         }
-        scheduler.runUntil(isLongRun ? 2 * FAULTS_MILLIS : FAULTS_MILLIS);
+        scheduler.runUntil(has(Mode.LONG_RUN) ? 2 * FAULTS_MILLIS : FAULTS_MILLIS);
         faultInjector.stopAndHeal();
         membershipChanges.stop();
         finishRestarts();
@@ -269,24 +234,19 @@ final class Simulation {
         return node != null && (versionOf(name) < FormatVersion.CURRENT || node.isDraining());
     }
 
-    boolean hasLittleMemory() {
-        return hasLittleMemory;
-    }
-
-    boolean isOverloaded() {
-        return isOverloaded;
+    boolean has(Mode mode) {
+        return modes.contains(mode);
     }
 
     UserLimit workPerSecond() {
-        return workPerSecond;
+        return new UserLimit(
+                has(Mode.SCARCE_ALLOWANCE) ? SCARCE_WORK_PER_SECOND : DEFAULT_WORK_PER_SECOND,
+                has(Mode.STRICT_ALLOWANCE));
     }
 
-    boolean hasScarceAllowance() {
-        return workPerSecond.value() < DEFAULT_WORK_PER_SECOND;
-    }
-
-    boolean hasClientsOverHttp() {
-        return hasClientsOverHttp;
+    /** The format that each node has until it starts again. */
+    private int firstVersion() {
+        return has(Mode.ROLLING_UPGRADE) ? FormatVersion.PREVIOUS : FormatVersion.CURRENT;
     }
 
     /** Whether all shards used the present release at that time. A new shard begins with the oldest one. */
@@ -296,15 +256,15 @@ final class Simulation {
 
     /** The {@link FormatVersion} that the node knows. */
     int versionOf(String node) {
-        return NODES.contains(node) && startCounts.getOrDefault(node, 1) == 1 ? firstVersion : FormatVersion.CURRENT;
+        return NODES.contains(node) && startCounts.getOrDefault(node, 1) == 1 ? firstVersion() : FormatVersion.CURRENT;
     }
 
     int gatewaysPerNode() {
-        return hasSeveralGateways ? GATEWAYS_MAX : 1;
+        return has(Mode.SEVERAL_GATEWAYS) ? GATEWAYS_MAX : 1;
     }
 
     int snapshotEveryEntries() {
-        return isLongRun ? SNAPSHOT_EVERY_ENTRIES / 5 : SNAPSHOT_EVERY_ENTRIES;
+        return has(Mode.FREQUENT_SNAPSHOTS) ? SNAPSHOT_EVERY_ENTRIES / 5 : SNAPSHOT_EVERY_ENTRIES;
     }
 
     /** Whether clients send no new requests and release their locks. */
@@ -382,10 +342,6 @@ final class Simulation {
 
     boolean hasDisks() {
         return hasDisks;
-    }
-
-    boolean hasLoadFaults() {
-        return hasLoadFaults;
     }
 
     /** The nodes that start from now on have this fault. Those that run with another one are restarted. */

@@ -38,9 +38,9 @@ class SimulationMutationTest {
 
     static Stream<Arguments> mutations() {
         return Stream.of(
-                mutation("a proxy can end a session", "OnlyOwnersTrust", 1, run -> ignoring("announcesLeave")),
-                mutation("acquireId is ignored", "LaterAcquiresAreSpared", 1, run -> ignoring("acquireId")),
-                mutation("attempt is ignored", "LateLoginsDisplaceNobody", 1, run -> ignoring("attempt")),
+                mutation("a proxy can end a session", "OnlyOwnersTrust", run -> ignoring("announcesLeave")),
+                mutation("acquireId is ignored", "LaterAcquiresAreSpared", run -> ignoring("acquireId")),
+                mutation("attempt is ignored", "LateLoginsDisplaceNobody", run -> ignoring("attempt")),
                 mutation("the resume token is ignored", "SessionsAreResumed", run -> ignoring("resumeToken")),
                 mutation("only owners are resumed", "SessionsAreResumed", SimulationMutationTest::unresumedWaiters),
                 mutation("a login reply omits the waits", "SessionsAreResumed", run -> omittedWaits()),
@@ -61,12 +61,10 @@ class SimulationMutationTest {
                 mutation(
                         "storage is never published",
                         "StorageConverges",
-                        3,
                         run -> dropping(frame -> "storage".equals(frame.getString("event")))),
                 mutation(
                         "LOCK_LOST is not sent during faults",
                         "LockLossesAreReported",
-                        5,
                         run -> dropping(frame -> isLoss(frame) && !run.hasRecovered())),
                 mutation(
                         "the next grant does not wait for LOCK_LOST",
@@ -74,27 +72,22 @@ class SimulationMutationTest {
                         run -> dropping(frame -> isLoss(frame) && run.hasRecovered())),
                 mutation("a notice is shorter than stated", "NoticesAreKept", run -> overstatedNotices()),
                 mutation("a fencing token is used twice", "FencingTokensIncrease", run -> repeatedTokens()),
-                mutation("a repeated write is applied again", "RequestsAreIdempotent", 1, run -> repeatedWrites()),
-                mutation("the rights of a token are ignored", "WaitsNeedTheirRights", 4, run -> unenforcedRights()),
-                mutation("the version is raised too early", "NodesKnowWhatTheyApply", 2, run -> earlyUpgrade()),
+                mutation("a repeated write is applied again", "RequestsAreIdempotent", run -> repeatedWrites()),
+                mutation("the rights of a token are ignored", "WaitsNeedTheirRights", run -> unenforcedRights()),
+                mutation("the version is raised too early", "NodesKnowWhatTheyApply", run -> earlyUpgrade()),
                 mutation("the position of a webhook runs ahead", "EndedHoldsArrive", run -> overstatedDeliveries()),
                 mutation("the clock of a shard runs fast", "NoLockExpiresBeforeTtl", run -> fastClock()),
                 mutation("one replica applies other commands", "ReplicasAgree", run -> divergingReplica()));
     }
 
     private static Arguments mutation(String name, String invariant, Function<Simulation, Defect> defect) {
-        return mutation(name, invariant, 0, defect);
-    }
-
-    private static Arguments mutation(
-            String name, String invariant, long firstSeed, Function<Simulation, Defect> defect) {
-        return argumentSet(name, invariant, firstSeed, defect);
+        return argumentSet(name, invariant, defect);
     }
 
     @ParameterizedTest
     @MethodSource("mutations")
-    void defect_violatesItsInvariant(String invariant, long firstSeed, Function<Simulation, Defect> defect) {
-        DefectSearch.assertViolates(invariant, firstSeed, seed -> {
+    void defect_violatesItsInvariant(String invariant, Function<Simulation, Defect> defect) {
+        DefectSearch.assertViolates(invariant, SimulationTest.SEEDS, seed -> {
             Simulation simulation = new Simulation(seed);
             simulation.plant(defect.apply(simulation));
             simulation.run();

@@ -2,55 +2,41 @@
 package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rtmlocks.Programs;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
-import io.rtmlocks.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
  * Whatever the network, the machines and the clocks do: the shard keeps every promise, and when all is well again, everybody is answered.
- *
- * <p>Every build runs the same seeds. {@code -Drtm.sim.seconds=N} searches among new ones for as long, {@code -Drtm.seed=N} runs one seed
- * again, and {@code -Drtm.trace=true} tells all that happens in it.
  */
 class SimulationTest {
 
     /** In this run a client returns to several channels, so the order of its requests matters. */
     private static final long SEED_OF_MANY_SUBSCRIPTIONS = 12;
 
-    /** A seed chooses the modes of a {@link Simulation} by its remainders. Together, these have every mode. */
-    private static final List<Long> SEEDS = List.of(18L, 19L, 6L, 1L).subList(0, TestSize.of(2, 4));
-
-    private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("rtm.sim.seconds", 0));
+    /** {@link SimulationMutationTest} shows that the fixed ones detect every planted defect. */
+    static final Seeds SEEDS = new Seeds(2, 16, 16);
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void randomFaults_allInvariantsHold() throws IOException {
-        Long seed = Long.getLong("rtm.seed");
-        if (seed != null) {
-            run(seed);
-            return;
-        }
         Map<String, Long> counts = new TreeMap<>();
         Set<String> unsentFields = ProtocolFields.ofProtocol();
-        SplittableRandom random = new SplittableRandom();
-        long start = System.nanoTime();
-        int runs = 0;
-        long millis = 0;
-        do {
-            Simulation simulation = run(SEARCH_NANOS == 0 ? SEEDS.get(runs) : random.nextLong());
+        SEEDS.forEach(seed -> {
+            Simulation simulation = run(seed);
             simulation.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
             counts.merge(
                     "commands",
@@ -59,14 +45,9 @@ class SimulationTest {
                             .sum(),
                     Long::sum);
             unsentFields.removeAll(simulation.fields().sent());
-            millis += simulation.nowMillis();
-            runs++;
-        } while (SEARCH_NANOS == 0 ? runs < SEEDS.size() : System.nanoTime() - start < SEARCH_NANOS);
-        double seconds = (System.nanoTime() - start) / 1e9;
-        System.out.printf(
-                "simulation: %d seeds in %.1f s (%.1f a second), %.2f simulated hours, %s%n",
-                runs, seconds, runs / seconds, millis / 3.6e6, counts);
-        if (TestSize.IS_FULL || SEARCH_NANOS > 0) {
+        });
+        System.out.println("simulation: " + counts);
+        if (Seeds.REACH_RARE_CASES) {
             assertThat(unsentFields)
                     .as("fields of asyncapi.yaml that no client has sent")
                     .isEmpty();
@@ -84,13 +65,27 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void fixedSeeds_haveEveryMode() {
+        assertThat(LongStream.of(SEEDS.fixed()).mapToObj(Mode::of).flatMap(Set::stream))
+                .contains(Mode.values());
+    }
+
+    @Test
+    void anyTwoModes_occurTogetherAndApart() {
+        List<Set<Mode>> runs = LongStream.range(0, 1_000).mapToObj(Mode::of).toList();
+        for (Mode one : Mode.values()) {
+            for (Mode other : EnumSet.complementOf(EnumSet.of(one))) {
+                assertThat(runs.stream().filter(modes -> modes.contains(one)).map(modes -> modes.contains(other)))
+                        .as("%s with %s", one, other)
+                        .contains(true, false);
+            }
+        }
+    }
+
     private static Simulation run(long seed) {
         Simulation simulation = new Simulation(seed);
-        try {
-            simulation.run();
-        } catch (InvariantViolation | RuntimeException e) {
-            fail(e + System.lineSeparator() + "mvn -q test -Dtest=SimulationTest -Drtm.seed=" + seed, e);
-        }
+        simulation.run();
         return simulation;
     }
 

@@ -154,7 +154,7 @@ final class WebhookReceiver {
         /** A journal has two limits: its own, and its part of the budget for state (journal-and-webhooks.md). */
         private boolean isInGap(End end) {
             long utcMillis = end.hold.changedUtcMillis();
-            return (isJournalSmall || simulation.hasLittleMemory())
+            return (isJournalSmall || simulation.has(Mode.LITTLE_MEMORY))
                     && gaps.stream()
                             .anyMatch(gap -> gap.getInteger("shard") == end.shard
                                     && gap.getLong("from", 0L) <= utcMillis

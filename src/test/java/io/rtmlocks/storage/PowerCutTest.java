@@ -3,7 +3,7 @@ package io.rtmlocks.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import java.util.List;
 import java.util.Random;
@@ -14,14 +14,12 @@ import org.junit.jupiter.api.Test;
  * was removed comes back.
  */
 class PowerCutTest {
-    private static final int SEEDS = Integer.getInteger("rtm.storage.seeds", TestSize.of(20, 100));
+    private static final Seeds SEEDS = new Seeds(20, 100, 100);
     private static final int CUTS = 4;
 
     @Test
-    void powerCutAnywhere_keepsWhatWasDurable() throws Exception {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            run(seed);
-        }
+    void powerCutAnywhere_keepsWhatWasDurable() {
+        SEEDS.forEach(seed -> run(seed));
     }
 
     private static void run(long seed) throws Exception {

@@ -3,22 +3,21 @@ package io.rtmlocks.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FirstSeed;
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Feeds a decoder with damaged messages: flipped bits, truncated ends, replaced or random bytes.
  *
- * <p>The decoder must return a value or throw {@link BadMessageException}, in limited time. {@code -Drtm.fuzz.rounds=N}
- * runs N new messages.
+ * <p>The decoder must return a value or throw {@link BadMessageException}, in limited time.
  */
 public final class DecoderFuzzer {
 
-    private static final int ROUNDS = Integer.getInteger("rtm.fuzz.rounds", TestSize.of(1_000, 8_000));
+    private static final Seeds SEEDS = new Seeds(100, 800, 2_000);
 
     /** Creating a message takes much longer than decoding it. */
     private static final int ROUNDS_PER_MESSAGE = 10;
@@ -46,31 +45,32 @@ public final class DecoderFuzzer {
 
     /** Runs the decoder with damaged messages. */
     public static void run(MessageSource source, Decoder decoder) {
-        long firstSeed = FirstSeed.of("rtm.fuzz.rounds");
-        int rejected = 0;
-        for (long seed = firstSeed; seed < firstSeed + ROUNDS; seed += ROUNDS_PER_MESSAGE) {
+        AtomicInteger rejected = new AtomicInteger();
+        SEEDS.forEach(seed -> {
             DecoderFuzzer fuzzer = new DecoderFuzzer(seed);
             byte[] valid = source.message(seed);
             for (int round = 0; round < ROUNDS_PER_MESSAGE; round++) {
-                fuzzer.feed(seed, fuzzer.corrupt(valid), decoder);
+                fuzzer.feed(fuzzer.corrupt(valid), decoder);
             }
-            rejected += fuzzer.rejected;
+            rejected.addAndGet(fuzzer.rejected);
+        });
+        if (Seeds.ARE_FIXED) {
+            assertThat(rejected).as("messages refused").hasValueGreaterThan(SEEDS.count() * ROUNDS_PER_MESSAGE / 4);
         }
-        assertThat(rejected).as("messages refused").isGreaterThan(ROUNDS / 4);
     }
 
-    private void feed(long seed, byte[] message, Decoder decoder) {
+    private void feed(byte[] message, Decoder decoder) {
         long startNanos = cpuNanos();
         try {
             decoder.decode(message);
         } catch (BadMessageException expected) {
             rejected++;
         } catch (RuntimeException | Error e) {
-            throw new AssertionError("seed " + seed + ", message " + Arrays.toString(message), e);
+            throw new AssertionError("message " + Arrays.toString(message), e);
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(cpuNanos() - startNanos);
         if (millis > MILLIS_MAX) {
-            throw new AssertionError("seed " + seed + " took " + millis + " ms");
+            throw new AssertionError("decoding took " + millis + " ms");
         }
     }
 

@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A message is decoded as it was encoded; another version, another kind and damaged bytes are rejected. */
 class MessageHeaderTest {
 
-    private static final int ROUNDS = TestSize.of(500, 3_000);
+    private static final Seeds SEEDS = new Seeds(500, 3_000, 3_000);
     private static final int KIND = 1;
     private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
 
@@ -41,12 +41,12 @@ class MessageHeaderTest {
     }
 
     @Test
-    void randomCommands_surviveRoundTrip() throws BadMessageException {
-        for (long seed = 0; seed < ROUNDS; seed++) {
+    void randomCommands_surviveRoundTrip() {
+        SEEDS.forEach(seed -> {
             List<Command> commands = commands(seed);
 
-            assertThat(decode(encode(commands))).as("seed %d", seed).isEqualTo(commands);
-        }
+            assertThat(decode(encode(commands))).isEqualTo(commands);
+        });
     }
 
     @Test

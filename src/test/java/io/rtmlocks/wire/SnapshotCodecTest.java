@@ -3,7 +3,7 @@ package io.rtmlocks.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
@@ -18,21 +18,21 @@ import org.junit.jupiter.api.Test;
 /** A snapshot is read as it was written, in parts of limited size; damaged parts are refused. */
 class SnapshotCodecTest {
 
-    private static final int ROUNDS = TestSize.of(200, 1_000);
+    private static final Seeds SEEDS = new Seeds(200, 1_000, 3_000);
     private static final int PART_BYTES = 150;
     private static final Snapshot.Header HEADER = new Snapshot.Header(
             1, 2, 3, 4, 5, TableLimits.STANDARD, FormatVersion.CURRENT, null, List.of(), null, null, true);
 
     @Test
-    void randomSnapshot_survivesRoundTripInParts() throws BadMessageException {
-        for (long seed = 0; seed < ROUNDS; seed++) {
+    void randomSnapshot_survivesRoundTripInParts() {
+        SEEDS.forEach(seed -> {
             Snapshot snapshot = randomSnapshot(seed);
             List<SnapshotPart> parts = SnapshotCodec.encode(snapshot, PART_BYTES);
 
-            assertThat(SnapshotCodec.decode(parts)).as("seed %d", seed).isEqualTo(snapshot);
+            assertThat(SnapshotCodec.decode(parts)).isEqualTo(snapshot);
             assertThat(SnapshotCodec.encode(withoutCachedReplies(snapshot), PART_BYTES))
                     .allMatch(part -> part.bytes().length <= PART_BYTES);
-        }
+        });
     }
 
     /** In the version of this release: an earlier one leaves out what is new. */
