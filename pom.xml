@@ -573,6 +573,36 @@
         </executions>
       </plugin>
 
+      <!-- Refuses calls that use the machine's locale, time zone or character set. -->
+      <plugin>
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <version>3.11</version>
+        <configuration>
+          <bundledSignatures>jdk-unsafe</bundledSignatures>
+          <signatures>
+            @defaultMessage Depends on the settings of the machine
+            java.lang.Process#inputReader()
+            java.lang.Process#errorReader()
+            java.lang.Process#outputWriter()
+            java.nio.charset.Charset#defaultCharset()
+            java.time.Clock#systemDefaultZone()
+            java.time.ZoneId#systemDefault()
+            java.util.Locale#getDefault(**)
+            java.util.TimeZone#getDefault()
+          </signatures>
+          <suppressAnnotations>**.LogLines$InLocalTime</suppressAnnotations>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+
       <!-- Surefire runs *Test. Failsafe then runs *IT, which need the jar or a real cluster. Properties given to mvn reach both. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -951,6 +981,7 @@
       </activation>
       <properties>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
         <maven.test.skip>true</maven.test.skip>
         <analysis.main>-proc:none</analysis.main>
       </properties>

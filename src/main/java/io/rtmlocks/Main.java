@@ -7,6 +7,7 @@ import io.rtmlocks.cli.UnsafeWarning;
 import io.rtmlocks.config.LogSettings;
 import java.io.FileDescriptor;
 import java.io.InputStream;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -23,6 +24,8 @@ public final class Main {
      * @param args the command and its options
      */
     public static void main(String[] args) {
+        // For the libraries, some of which format numbers and change case in the default locale.
+        Locale.setDefault(Locale.ROOT);
         LogSettings.initialize(System.getenv());
         UnsafeWarning.suppress();
         ensureCommonPoolThreads();

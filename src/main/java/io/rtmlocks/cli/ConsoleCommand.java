@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -132,7 +133,8 @@ abstract class ConsoleCommand {
         String format = Arrays.stream(widths)
                 .mapToObj(width -> "%-" + (width + COLUMN_GAP) + "s")
                 .collect(Collectors.joining());
-        rows.forEach(row -> out().println(format.formatted(row.toArray()).stripTrailing()));
+        rows.forEach(row ->
+                out().println(String.format(Locale.ROOT, format, row.toArray()).stripTrailing()));
     }
 
     /** Prints a table with a row for each entry. */

@@ -10,6 +10,7 @@ import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.StorageException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -121,8 +122,11 @@ final class DataCommand extends ConsoleCommand implements Runnable {
             out.println("shards    unknown: the node's metadata is damaged");
         }
         node.shards()
-                .forEach((number, shard) -> out.println("shard %-4d%s"
-                        .formatted(number, shard.damage() == null ? positions(shard) : "damaged: " + shard.damage())));
+                .forEach((number, shard) -> out.println(String.format(
+                        Locale.ROOT,
+                        "shard %-4d%s",
+                        number,
+                        shard.damage() == null ? positions(shard) : "damaged: " + shard.damage())));
         for (FileReport file : node.folder().files()) {
             switch (file.finding()) {
                 case GOOD -> {}
@@ -135,7 +139,7 @@ final class DataCommand extends ConsoleCommand implements Runnable {
 
     private static String positions(ShardContents shard) {
         String snapshot = shard.snapshot() == null ? "no snapshot" : "snapshot up to " + shard.snapshotIndex();
-        return "entries up to %d, %s".formatted(shard.lastIndex(), snapshot);
+        return "entries up to " + shard.lastIndex() + ", " + snapshot;
     }
 
     private static String remedy(StoredNode node) {

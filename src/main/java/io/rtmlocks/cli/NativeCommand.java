@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -92,7 +93,7 @@ final class NativeCommand {
         StringBuilder piece = new StringBuilder();
         for (byte each : bytes) {
             if (each < 0 || each == '\\') {
-                piece.append("\\0%03o".formatted(each & 0xFF));
+                piece.append(String.format(Locale.ROOT, "\\0%03o", each & 0xFF));
             } else {
                 piece.append((char) each);
             }

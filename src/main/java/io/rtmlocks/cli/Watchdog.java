@@ -85,7 +85,7 @@ final class Watchdog {
         CompletableFuture<Void> timeout = CompletableFuture.runAsync(
                 starting.toHandle()::destroyForcibly,
                 CompletableFuture.delayedExecutor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS, Runnable::run));
-        try (BufferedReader output = starting.inputReader()) {
+        try (BufferedReader output = starting.inputReader(StandardCharsets.UTF_8)) {
             StringJoiner printed = new StringJoiner(" ", ": ", "").setEmptyValue("");
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 if (line.equals(WatchdogProcess.READY)) {

@@ -3,6 +3,7 @@ package io.rtmlocks.client;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,7 @@ public record Frame(Map<String, Object> fields) {
                 out.append('\\').append(c);
             } else if (c < ' ' || Character.isSurrogate(c)) {
                 // Half of a pair has no UTF-8.
-                out.append("\\u%04x".formatted((int) c));
+                out.append("\\u").append(HexFormat.of().toHexDigits(c));
             } else {
                 out.append(c);
             }

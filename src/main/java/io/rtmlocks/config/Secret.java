@@ -5,6 +5,7 @@ import io.rtmlocks.text.TextFile;
 import io.rtmlocks.text.UnreadableFileException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -78,7 +79,8 @@ public record Secret(String value, String verbatim, boolean isText) {
         }
         return value.codePoints()
                 .filter(Secret::isInvisible)
-                .mapToObj("contains the invisible character U+%04X, which is part of the secret"::formatted)
+                .mapToObj(each -> String.format(
+                        Locale.ROOT, "contains the invisible character U+%04X, which is part of the secret", each))
                 .findFirst();
     }
 

@@ -31,6 +31,7 @@ import io.vertx.core.VerticleBase;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -137,14 +138,22 @@ final class DataFolder extends VerticleBase {
     private void checkState(Disk disk, ClusterSettings cluster) throws StorageException {
         if (state.shardCount() != cluster.shards()) {
             throw new StorageException(
-                    "%s was written with %d shards, but cluster.shards is %d: change it back, or choose another data.dir"
-                            .formatted(disk, state.shardCount(), cluster.shards()),
+                    String.format(
+                            Locale.ROOT,
+                            "%s was written with %d shards, but cluster.shards is %d: change it back, or choose another data.dir",
+                            disk,
+                            state.shardCount(),
+                            cluster.shards()),
                     null);
         }
         if (state.isClusterMember() == cluster.isSingleNode()) {
             throw new StorageException(
-                    "%s was written by %s, but this is %s: choose another data.dir"
-                            .formatted(disk, role(state.isClusterMember()), role(!state.isClusterMember())),
+                    String.format(
+                            Locale.ROOT,
+                            "%s was written by %s, but this is %s: choose another data.dir",
+                            disk,
+                            role(state.isClusterMember()),
+                            role(!state.isClusterMember())),
                     null);
         }
     }

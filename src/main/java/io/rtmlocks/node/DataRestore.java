@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -61,7 +62,9 @@ public final class DataRestore {
         for (int i = 1; i < nodes.size(); i++) {
             if (!isSameCluster(first, nodes.get(i))) {
                 throw new StorageException(
-                        "%s and %s are not from the same cluster".formatted(backups.get(0), backups.get(i)), null);
+                        String.format(
+                                Locale.ROOT, "%s and %s are not from the same cluster", backups.get(0), backups.get(i)),
+                        null);
             }
         }
         owner = first.folder().owner();
@@ -109,8 +112,7 @@ public final class DataRestore {
         }
         if ((latest == null && !copies.isEmpty()) || nodes.get(0).isClusterMember()) {
             throw new StorageException(
-                    "shard %d is missing or damaged in the backups: add a backup from another node".formatted(shard),
-                    null);
+                    "shard " + shard + " is missing or damaged in the backups: add a backup from another node", null);
         }
         return new ReplayedTable(new LockTable(TableLimits.STANDARD).snapshot(), Long.MAX_VALUE);
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -70,12 +71,13 @@ public final class DevNodes {
     public List<String> hints() {
         List<String> hints = new ArrayList<>();
         if (size > 1) {
-            hints.add("The nodes reach each other at the ports %d to %d and %d to %d."
-                    .formatted(
-                            clusterPort(0),
-                            clusterPort(size - 1),
-                            configs.get(0).cluster().busPort(),
-                            configs.get(size - 1).cluster().busPort()));
+            hints.add(String.format(
+                    Locale.ROOT,
+                    "The nodes reach each other at the ports %d to %d and %d to %d.",
+                    clusterPort(0),
+                    clusterPort(size - 1),
+                    configs.get(0).cluster().busPort(),
+                    configs.get(size - 1).cluster().busPort()));
         }
         AuthSettings auth = configs.get(0).auth();
         if (auth.mode() == AuthSettings.Mode.JWT && auth.keysUrl().isEmpty()) {

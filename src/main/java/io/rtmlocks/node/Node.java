@@ -34,6 +34,7 @@ import io.vertx.core.internal.VertxInternal;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -202,7 +203,8 @@ public final class Node {
             return EarlierGrants.NONE;
         }
         String user = System.getProperty("user.name", "").replaceAll("\\W", "_");
-        String name = "rtm-locks-%s-%s-%d".formatted(user, config.node().name(), port);
+        String name = String.format(
+                Locale.ROOT, "rtm-locks-%s-%s-%d", user, config.node().name(), port);
         EarlierGrants grants = EarlierGrants.read(
                 folder.resolve(name),
                 config.lockTable().ttlMaxSeconds(),

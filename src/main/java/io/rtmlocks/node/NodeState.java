@@ -66,8 +66,8 @@ record NodeState(
     /** The checksums of the folder were right, so data that cannot be decoded comes from a later release. */
     static StorageException ofLaterRelease(BadMessageException e) {
         return new StorageException(
-                "the folder was written by a newer release: run that release, or restore a backup from before the upgrade (%s)"
-                        .formatted(e.getMessage()),
+                "the folder was written by a newer release: run that release, or restore a backup from before the upgrade ("
+                        + e.getMessage() + ")",
                 null);
     }
 

@@ -159,7 +159,7 @@ final class ReplicaRecovery {
         try {
             while (!written.await(1, TimeUnit.SECONDS)) {
                 if (log.status() == StorageStatus.FAILED || log.status() == StorageStatus.CLOSED) {
-                    throw new StorageException("the disk under %s failed: check it".formatted(folder), null);
+                    throw new StorageException("the disk under " + folder + " failed: check it", null);
                 }
             }
         } catch (InterruptedException e) {

@@ -18,6 +18,7 @@ import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,7 @@ public final class ReplicaStorage {
             readIdentity(identity.restore().state().get(IDENTITY_KEY));
         } catch (BadMessageException e) {
             throw new StorageException(
-                    "the folder was written by a newer release: run that release (%s)".formatted(e.getMessage()), null);
+                    "the folder was written by a newer release: run that release (" + e.getMessage() + ")", null);
         }
         try {
             contents = log.restore();
@@ -274,7 +275,7 @@ public final class ReplicaStorage {
             }
             if (!log.isEmpty() && (stored == null || !self.isLaterThan(stored))) {
                 throw new IllegalStateException(
-                        "shard %d holds the log of %s, not of %s".formatted(shard, stored, self));
+                        String.format(Locale.ROOT, "shard %d holds the log of %s, not of %s", shard, stored, self));
             }
             // The last process ended in the middle of a discard, or before its endpoint was complete.
             clear();

@@ -40,6 +40,19 @@ public interface Disk {
     /** Opens a file that exists. */
     File open(String name) throws IOException;
 
+    /** Copies a file to another folder, and syncs the copy. */
+    default void copyTo(Disk target, String name) throws IOException {
+        ByteBuffer slice = ByteBuffer.allocate(1024 * 1024);
+        try (File from = open(name);
+                File to = target.create(name)) {
+            for (long position = 0; position < from.size(); position += slice.limit()) {
+                from.read(slice.clear(), position);
+                to.write(slice.flip(), position);
+            }
+            to.sync();
+        }
+    }
+
     /** Renames a file in one step; one of the new name is replaced. */
     void rename(String from, String to) throws IOException;
 

@@ -6,6 +6,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Finds out whether this process may write to a data folder, and names the command that helps. Changes nothing. */
@@ -34,7 +35,7 @@ public final class FolderAccess {
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
-            throw new StorageException("%s cannot be read: check the disk (%s)".formatted(path, e), e);
+            throw new StorageException(path + " cannot be read: check the disk (" + e + ")", e);
         }
     }
 
@@ -62,7 +63,7 @@ public final class FolderAccess {
 
     private static StorageException denied(Path folder, Path denied) throws IOException {
         if (Files.getFileStore(denied).isReadOnly()) {
-            String message = "%s is on a read-only file system: mount it read-write".formatted(folder);
+            String message = folder + " is on a read-only file system: mount it read-write";
             return new StorageException(message, new FileSystemException(denied.toString()));
         }
         String user = ownUser();
@@ -71,9 +72,14 @@ public final class FolderAccess {
                 ? "install -d -m 700 -o " + user
                 : owner.equals(user) ? "chmod -R u+rwX" : "chown -R " + user;
         return new StorageException(
-                "This process runs as user %s and may not write to %s, which belongs to user %s. Run as root: %s '%s'"
-                        .formatted(
-                                user, denied, owner, command, folder.toString().replace("'", "'\\''")),
+                String.format(
+                        Locale.ROOT,
+                        "This process runs as user %s and may not write to %s, which belongs to user %s. Run as root: %s '%s'",
+                        user,
+                        denied,
+                        owner,
+                        command,
+                        folder.toString().replace("'", "'\\''")),
                 null);
     }
 

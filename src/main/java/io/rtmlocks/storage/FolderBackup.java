@@ -2,11 +2,9 @@
 package io.rtmlocks.storage;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -60,7 +58,7 @@ public final class FolderBackup {
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
-            throw new StorageException("the backup of %s failed: %s".formatted(folder, e), e);
+            throw new StorageException("the backup of " + folder + " failed: " + e, e);
         }
     }
 
@@ -76,8 +74,8 @@ public final class FolderBackup {
             if (attempt == ATTEMPTS_MAX) {
                 deleteUnfinished();
                 throw new StorageException(
-                        "%s is damaged, or is changing faster than it can be copied: stop the node, and use `data check`"
-                                .formatted(folder),
+                        folder
+                                + " is damaged, or is changing faster than it can be copied: stop the node, and use `data check`",
                         null);
             }
         }
@@ -85,29 +83,27 @@ public final class FolderBackup {
 
     /** Returns false if the node deleted a file before it was copied. A snapshot may be new when the segments are copied. */
     private boolean copyAll() throws IOException {
-        FolderDisk.create(unfinished);
+        Disk target = FolderDisk.create(unfinished);
         Files.createFile(unfinished.resolve(MARK));
         try {
-            copy(LogFile::snapshotNumber);
-            copy(LogFile::segmentNumber);
-            copy(LogFile::snapshotNumber);
+            Disk log = LocalDigitsFolder.viewOf(source);
+            copy(log, target, LogFile::snapshotNumber);
+            copy(log, target, LogFile::segmentNumber);
+            copy(log, target, LogFile::snapshotNumber);
             return true;
         } catch (NoSuchFileException e) {
             return false;
         }
     }
 
-    private void copy(ToLongFunction<String> number) throws IOException {
-        List<String> newestFirst = source.list().stream()
+    private void copy(Disk log, Disk target, ToLongFunction<String> number) throws IOException {
+        List<String> newestFirst = log.list().stream()
                 .filter(name -> number.applyAsLong(name) > 0)
                 .sorted(Comparator.comparingLong(number).reversed())
                 .toList();
         for (String name : newestFirst) {
             if (Files.notExists(unfinished.resolve(name))) {
-                Files.copy(folder.resolve(name), unfinished.resolve(name));
-                try (FileChannel copy = FileChannel.open(unfinished.resolve(name), StandardOpenOption.WRITE)) {
-                    copy.force(true);
-                }
+                log.copyTo(target, name);
             }
         }
     }

@@ -74,8 +74,10 @@ public record FolderCheck(
             if (disk.list().contains(FolderDisk.LOCK)) {
                 disk.lock();
             }
-            LogOwner owner = owner(disk);
-            LogReader found = new LogReader(disk, owner);
+            Disk log = LocalDigitsFolder.viewOf(disk);
+            LogOwner owner = LogFile.ownerOf(
+                    log, log.list().stream().filter(LogFile::isNumbered).toList());
+            LogReader found = new LogReader(log, owner);
             if (!found.failedReads.isEmpty()) {
                 throw found.failedReads.get(0);
             }
@@ -85,15 +87,5 @@ public record FolderCheck(
         } finally {
             disk.close();
         }
-    }
-
-    private static LogOwner owner(Disk disk) throws IOException {
-        for (String name : disk.list()) {
-            LogFile header = LogFile.isNumbered(name) ? LogFile.read(disk, name, LogReader.content(disk, name)) : null;
-            if (header != null) {
-                return header.owner();
-            }
-        }
-        throw new StorageException(disk + " is not a data folder: pass the folder that data.dir is set to", null);
     }
 }

@@ -10,15 +10,18 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.rtmlocks.storage.StorageException.FolderInUseException;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +65,7 @@ final class FolderDisk implements Disk {
             createFolder(folder.toAbsolutePath(), isPosix(folder) ? OWNER_ALONE : new FileAttribute<?>[0]);
             return new FolderDisk(folder, false);
         } catch (IOException e) {
-            throw new StorageException("%s cannot be created or written: check the disk (%s)".formatted(folder, e), e);
+            throw new StorageException(folder + " cannot be created or written: check the disk (" + e + ")", e);
         }
     }
 
@@ -135,30 +138,41 @@ final class FolderDisk implements Disk {
     @Override
     public List<String> list() throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString()).toList();
+            return files.map(FolderDisk::nameOf).toList();
         }
+    }
+
+    /** Names pass through URIs, which hold their bytes, so they are UTF-8 whatever the character set of the machine is. */
+    private static String nameOf(Path file) {
+        String[] parts = file.toUri().getPath().split("/");
+        return parts[parts.length - 1];
+    }
+
+    private Path pathOf(String name) {
+        String escaped = HexFormat.of().withPrefix("%").formatHex(name.getBytes(StandardCharsets.UTF_8));
+        return folder.resolve(Path.of(URI.create("file:///" + escaped)).getFileName());
     }
 
     @Override
     public File create(String name) throws IOException {
-        Path path = folder.resolve(name);
+        Path path = pathOf(name);
         return withSpace(0, () -> new OpenFile(FileChannel.open(path, CREATE, TRUNCATE_EXISTING, READ, WRITE)));
     }
 
     @Override
     public File open(String name) throws IOException {
-        Path path = folder.resolve(name);
+        Path path = pathOf(name);
         return new OpenFile(isReadOnly ? FileChannel.open(path, READ) : FileChannel.open(path, READ, WRITE));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(folder.resolve(from), folder.resolve(to), ATOMIC_MOVE, REPLACE_EXISTING);
+        Files.move(pathOf(from), pathOf(to), ATOMIC_MOVE, REPLACE_EXISTING);
     }
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(folder.resolve(name));
+        Files.deleteIfExists(pathOf(name));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.rtmlocks.storage.StorageListener.StorageStatus;
 import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -76,8 +77,12 @@ final class LogContext {
     /** Counts bytes that wait for the disk. */
     void queue(int bytes) {
         if (ended != null || queuedBytes.get() + bytes > settings.queuedBytesMax()) {
-            throw new LogUnavailableException("the log in %s is not accepting records: %s, %d bytes are queued"
-                    .formatted(disk, status(), queuedBytes()));
+            throw new LogUnavailableException(String.format(
+                    Locale.ROOT,
+                    "the log in %s is not accepting records: %s, %d bytes are queued",
+                    disk,
+                    status(),
+                    queuedBytes()));
         }
         queuedBytes.addAndGet(bytes);
     }
@@ -91,7 +96,8 @@ final class LogContext {
             full = nowFull;
             String message =
                     nowFull ? "no space left in %s: free some space; no restart is needed" : "%s has space again";
-            listener.statusChanged(nowFull ? StorageStatus.FULL : StorageStatus.OPEN, message.formatted(disk));
+            listener.statusChanged(
+                    nowFull ? StorageStatus.FULL : StorageStatus.OPEN, String.format(Locale.ROOT, message, disk));
         }
     }
 
@@ -101,7 +107,7 @@ final class LogContext {
             String message = nowStalled
                     ? "the disk under %s is not responding: check it; the node resumes automatically when the disk recovers"
                     : "the disk under %s is responding again";
-            listener.statusChanged(status(), message.formatted(disk));
+            listener.statusChanged(status(), String.format(Locale.ROOT, message, disk));
         }
     }
 
@@ -119,12 +125,12 @@ final class LogContext {
         try {
             task.run();
         } catch (IOException | UncheckedIOException e) {
-            fail("the disk under %s failed, stop the node and check it: %s".formatted(disk, e));
+            fail("the disk under " + disk + " failed, stop the node and check it: " + e);
         } catch (RuntimeException e) {
-            fail("the log in %s failed: %s".formatted(disk, e));
+            fail("the log in " + disk + " failed: " + e);
         } catch (Error e) {
             // The task may have stopped half-way: nothing may be written on top of it.
-            fail("the log in %s failed: %s".formatted(disk, e));
+            fail("the log in " + disk + " failed: " + e);
             throw e;
         }
     }

@@ -5,6 +5,8 @@ import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +36,11 @@ record LogFile(long number, long bytes, LogOwner owner) {
     private static final String SNAPSHOT = "snapshot-";
 
     static String segmentName(long number) {
-        return "%s%010d".formatted(SEGMENT, number);
+        return String.format(Locale.ROOT, "%s%010d", SEGMENT, number);
     }
 
     static String snapshotName(long number) {
-        return "%s%010d".formatted(SNAPSHOT, number);
+        return String.format(Locale.ROOT, "%s%010d", SNAPSHOT, number);
     }
 
     /** The number in the name of a segment, 0 for other files. */
@@ -74,20 +76,59 @@ record LogFile(long number, long bytes, LogOwner owner) {
      * @throws StorageException if a later release wrote the file
      */
     static @Nullable LogFile read(Disk disk, String name, ByteBuffer file) throws IOException {
-        if (file.limit() < HEADER_BYTES
-                || file.getLong(0) != MAGIC
-                || crcOf(file) != file.getInt(HEADER_BYTES - Integer.BYTES)) {
+        if (!hasMagic(file) || crcOf(file) != file.getInt(HEADER_BYTES - Integer.BYTES)) {
             return null;
         }
         ByteBuffer in = file.duplicate().position(Long.BYTES);
         int version = in.getInt();
         if (version != FORMAT_VERSION) {
             throw new StorageException(
-                    "%s/%s has format %d; this release reads format %d: start the release that wrote the folder, or a later one"
-                            .formatted(disk, name, version, FORMAT_VERSION),
+                    String.format(
+                            Locale.ROOT,
+                            "%s/%s has format %d; this release reads format %d: start the release that wrote the folder, or a later one",
+                            disk,
+                            name,
+                            version,
+                            FORMAT_VERSION),
                     null);
         }
         return new LogFile(in.getLong(), in.getLong(), new LogOwner(string(in), string(in)));
+    }
+
+    /** The owner that the first intact header of these files names. */
+    static LogOwner ownerOf(Disk disk, Collection<String> names) throws IOException {
+        for (String name : names) {
+            LogFile header = read(disk, name, firstBytes(disk, name));
+            if (header != null) {
+                return header.owner();
+            }
+        }
+        throw new StorageException(disk + " is not a data folder: pass the folder that data.dir is set to", null);
+    }
+
+    /** Whether a file looks like a segment or a snapshot, by its name or by its first bytes, but does not have the name of one. */
+    static boolean isMisnamed(Disk disk, String name) {
+        // Closing a second channel to the lock file would release the lock.
+        if (isNumbered(name) || name.endsWith(UNFINISHED) || name.equals(RESERVE) || name.equals(FolderDisk.LOCK)) {
+            return false;
+        }
+        try {
+            return name.startsWith(SEGMENT) || name.startsWith(SNAPSHOT) || hasMagic(firstBytes(disk, name));
+        } catch (IOException e) {
+            return false; // A subfolder, or a file of another user.
+        }
+    }
+
+    private static boolean hasMagic(ByteBuffer file) {
+        return file.limit() >= HEADER_BYTES && file.getLong(0) == MAGIC;
+    }
+
+    private static ByteBuffer firstBytes(Disk disk, String name) throws IOException {
+        try (Disk.File file = disk.open(name)) {
+            ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES);
+            file.read(bytes, 0);
+            return bytes.flip();
+        }
     }
 
     private static void put(ByteBuffer out, String name) {

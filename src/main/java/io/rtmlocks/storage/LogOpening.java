@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a folder ready for writing: removes unfinished writes and files, and makes durable what an earlier process may have left
- * unsynced. Needs no free space.
+ * unsynced. Needs no free space, except to convert a {@link LocalDigitsFolder}.
  *
  * <p>After a failed sync the system keeps the bytes in memory, where the next process reads them, and never writes them to the disk.
  * Another sync succeeds and changes nothing. So everything behind the last sync that a record confirms is written again before it is
@@ -32,12 +32,36 @@ final class LogOpening {
         if (disk.list().contains(FolderBackup.MARK)) {
             throw new StorageException(disk + " is a backup: create a data folder from it with `data restore`", null);
         }
+        if (LocalDigitsFolder.viewOf(disk) instanceof LocalDigitsFolder local) {
+            listener.warned(disk + ": converting the files whose names have local digits");
+            local.convert();
+        }
         this.found = new LogReader(disk, owner);
+        checkMisnamedFiles(listener);
         found.reports.stream()
                 .filter(report -> report.finding() != Finding.GOOD)
                 .forEach(report -> listener.warned(disk + "/" + report));
         found.failedReads.forEach(e -> listener.warned(disk + ": reading a snapshot failed and will be retried: " + e));
         deleteUnneeded();
+    }
+
+    /** A folder whose data has other names must not pass for a new one. */
+    private void checkMisnamedFiles(StorageListener listener) throws IOException {
+        List<String> misnamed = disk.list().stream()
+                .filter(name -> LogFile.isMisnamed(disk, name))
+                .sorted()
+                .toList();
+        if (misnamed.isEmpty()) {
+            return;
+        }
+        String problem = disk + " has data files with unknown names: " + String.join(", ", misnamed);
+        if (found.segments.isEmpty()) {
+            throw new StorageException(
+                    problem
+                            + ". Give them their original names, or move them out of the folder to start without their data",
+                    null);
+        }
+        listener.warned(problem + ". They are ignored");
     }
 
     /** The last segment with records, null if it takes no more. */

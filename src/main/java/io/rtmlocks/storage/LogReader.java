@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -137,7 +138,7 @@ final class LogReader {
             nextExists = header != null;
         }
         if (reports.size() == reportsBefore) {
-            report(name, Finding.GOOD, "%d records".formatted(scan.records.size()));
+            report(name, Finding.GOOD, scan.records.size() + " records");
         }
     }
 
@@ -147,7 +148,7 @@ final class LogReader {
         boolean bytesMissing =
                 header == null ? scan.fileBytes < LogFile.HEADER_BYTES : header.bytes() != scan.fileBytes;
         if (bytesMissing) {
-            damaged(name, "at byte %d: the rest of the file is missing".formatted(scan.fileBytes));
+            damaged(name, "at byte " + scan.fileBytes + ": the rest of the file is missing");
             return true;
         }
         if (header == null) {
@@ -156,7 +157,7 @@ final class LogReader {
         if (scan.usedBytes <= end) {
             return false;
         }
-        String place = "at byte %d: ".formatted(end);
+        String place = "at byte " + end + ": ";
         if (mayBeUnfinished && (header != null || !scan.records.isEmpty())) {
             report(name, Finding.UNFINISHED, place + "unfinished write");
             return false;
@@ -169,8 +170,12 @@ final class LogReader {
         LogFile header = LogFile.read(disk, name, file);
         if (header != null && !header.owner().equals(owner)) {
             throw new StorageException(
-                    "%s belongs to %s, but this is %s: give each node a folder of its own"
-                            .formatted(disk, header.owner(), owner),
+                    String.format(
+                            Locale.ROOT,
+                            "%s belongs to %s, but this is %s: give each node a folder of its own",
+                            disk,
+                            header.owner(),
+                            owner),
                     null);
         }
         return header;
@@ -184,7 +189,7 @@ final class LogReader {
                 break;
             }
             if (found.position() > end) {
-                damaged(segment.name, "at byte %d: damaged".formatted(end));
+                damaged(segment.name, "at byte " + end + ": damaged");
             }
             apply(found, segment);
             end = found.end();
@@ -196,7 +201,7 @@ final class LogReader {
         ShardReplay.Place place = new ShardReplay.Place(disk, segment, found.position());
         LogRecord record = found.record();
         if (!found.intact()) {
-            report(segment.name, Finding.DAMAGED, "at byte %d: damaged".formatted(found.position()));
+            report(segment.name, Finding.DAMAGED, "at byte " + found.position() + ": damaged");
             if (record.kind() != Kind.CHECKPOINT) {
                 shard(record.shard()).suspect(place + ": damaged");
             }
@@ -216,7 +221,7 @@ final class LogReader {
     /** Notes damage that any shard may have had records in. */
     private void damaged(String name, String detail) {
         report(name, Finding.DAMAGED, detail);
-        String damage = "%s/%s: %s".formatted(disk, name, detail);
+        String damage = String.format(Locale.ROOT, "%s/%s: %s", disk, name, detail);
         hidden = damage;
         shards.values().forEach(shard -> shard.suspect(damage));
     }
@@ -266,7 +271,7 @@ final class LogReader {
         record Place(Disk disk, Segment segment, long position) {
             @Override
             public String toString() {
-                return "%s/%s at byte %d".formatted(disk, segment.name, position);
+                return String.format(Locale.ROOT, "%s/%s at byte %d", disk, segment.name, position);
             }
         }
 
@@ -326,7 +331,7 @@ final class LogReader {
                 return suspected != null ? suspected : missing;
             }
             long missingIndex = state.entries.firstMissing();
-            return missingIndex == 0 ? null : "%s (entry %d)".formatted(lastMissing, missingIndex);
+            return missingIndex == 0 ? null : lastMissing + " (entry " + missingIndex + ")";
         }
     }
 }

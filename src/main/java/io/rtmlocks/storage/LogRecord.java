@@ -122,9 +122,7 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
             if (kind == null || length < 0) {
                 return null;
             }
-            header.putLong(8, position);
-            in.get(offset + Integer.BYTES, bytes, SEED_BYTES, bytes.length - SEED_BYTES);
-            if (crcOf(bytes) != in.getInt(offset)) {
+            if (headerChecksum(in, offset, position) != in.getInt(offset)) {
                 return null;
             }
             byte[] payload = payload(in, offset + HEADER_BYTES, length);
@@ -159,6 +157,13 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
             ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + length);
             file.read(record, position);
             return read(record.rewind(), 0, position);
+        }
+
+        /** The checksum with which the header at this offset is valid at this position of the file. */
+        int headerChecksum(ByteBuffer in, int offset, long position) {
+            header.putLong(8, position);
+            in.get(offset + Integer.BYTES, bytes, SEED_BYTES, bytes.length - SEED_BYTES);
+            return crcOf(bytes);
         }
 
         private byte @Nullable [] payload(ByteBuffer in, int offset, int length) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -58,8 +59,7 @@ public record ShardContents(
         } catch (StorageException e) {
             return nothing(String.valueOf(e.getMessage()));
         } catch (NoSuchFileException e) {
-            return nothing("%s/%s: the file is missing"
-                    .formatted(disk, state.snapshot().fileName()));
+            return nothing(disk + "/" + state.snapshot().fileName() + ": the file is missing");
         } catch (IOException e) {
             onFailedRead.accept(e);
         }
@@ -141,7 +141,13 @@ public record ShardContents(
                     || found.sequence() != sequence
                     || !KINDS.contains(found.record().kind())) {
                 throw new StorageException(
-                        "%s/%s at byte %d: the snapshot is damaged".formatted(disk, mark.fileName(), position), null);
+                        String.format(
+                                Locale.ROOT,
+                                "%s/%s at byte %d: the snapshot is damaged",
+                                disk,
+                                mark.fileName(),
+                                position),
+                        null);
             }
             return found;
         }

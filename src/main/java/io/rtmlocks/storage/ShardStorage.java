@@ -4,6 +4,7 @@ package io.rtmlocks.storage;
 import io.rtmlocks.storage.LogRecord.Kind;
 import io.rtmlocks.storage.ShardContents.LogEntry;
 import io.rtmlocks.storage.StorageException.DamagedShardException;
+import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +80,8 @@ public final class ShardStorage {
      */
     public void append(LogEntry entry) {
         if (entry.index() != lastIndex + 1) {
-            throw new IllegalArgumentException(
-                    "entry %d does not follow %d in shard %d".formatted(entry.index(), lastIndex, shard));
+            throw new IllegalArgumentException(String.format(
+                    Locale.ROOT, "entry %d does not follow %d in shard %d", entry.index(), lastIndex, shard));
         }
         checkBytes(entry.payload(), log.settings.entryBytesMax());
         write(Kind.ENTRY, entry.term(), entry.index(), entry.payload());
@@ -94,8 +95,12 @@ public final class ShardStorage {
      */
     public void truncateFrom(long index) {
         if (index <= snapshotIndex) {
-            throw new IllegalArgumentException("entry %d is in the snapshot of shard %d, which reaches to %d"
-                    .formatted(index, shard, snapshotIndex));
+            throw new IllegalArgumentException(String.format(
+                    Locale.ROOT,
+                    "entry %d is in the snapshot of shard %d, which reaches to %d",
+                    index,
+                    shard,
+                    snapshotIndex));
         }
         if (index <= lastIndex) {
             write(Kind.TRUNCATE, 0, index, LogRecord.NO_PAYLOAD);
@@ -143,7 +148,7 @@ public final class ShardStorage {
     private void writeSnapshot(long term, long index, Iterable<byte[]> pieces, boolean installed) {
         if (index <= snapshotIndex) {
             throw new IllegalArgumentException(
-                    "shard %d has a snapshot up to %d already".formatted(shard, snapshotIndex));
+                    "shard " + shard + " has a snapshot up to " + snapshotIndex + " already");
         }
         checkWhole();
         log.queue(0);

@@ -70,8 +70,8 @@ final class SnapshotSaver {
                 throw e;
             }
             log.disk.delete(snapshot.unfinishedName());
-            log.listener.warned("shard %d keeps its previous snapshot because writing a new one failed: %s"
-                    .formatted(snapshot.shard(), e));
+            log.listener.warned("shard " + snapshot.shard()
+                    + " keeps its previous snapshot because writing a new one failed: " + e);
         }
     }
 

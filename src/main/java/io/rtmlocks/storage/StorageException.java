@@ -17,7 +17,7 @@ public class StorageException extends IOException {
     static StorageException of(Disk disk, IOException e) {
         return e instanceof StorageException known
                 ? known
-                : new StorageException("%s cannot be read or written: check the disk (%s)".formatted(disk, e), e);
+                : new StorageException(disk + " cannot be read or written: check the disk (" + e + ")", e);
     }
 
     /** Another process uses the folder: starting again helps when it has ended. */
@@ -37,8 +37,8 @@ public class StorageException extends IOException {
 
         DamagedShardException(int shard, String damage) {
             super(
-                    "shard %d: %s. A cluster rebuilds it from the other nodes; a single node must be restored from a backup"
-                            .formatted(shard, damage),
+                    "shard " + shard + ": " + damage
+                            + ". A cluster rebuilds it from the other nodes; a single node must be restored from a backup",
                     null);
             this.damage = damage;
         }

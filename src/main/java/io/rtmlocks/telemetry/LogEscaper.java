@@ -2,6 +2,7 @@
 package io.rtmlocks.telemetry;
 
 import io.rtmlocks.wire.UnicodeText;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -60,7 +61,7 @@ public final class LogEscaper {
                     out.appendCodePoint(codePoint);
                 } else {
                     for (char each : Character.toChars(codePoint)) {
-                        out.append("\\u%04x".formatted((int) each));
+                        out.append(String.format(Locale.ROOT, "\\u%04x", (int) each));
                     }
                 }
             }

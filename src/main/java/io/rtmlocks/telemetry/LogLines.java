@@ -68,9 +68,8 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
 
     static String toText(ILoggingEvent event) {
         String level = event.getLevel().toString();
-        LogEscaper out = new LogEscaper()
-                .raw(TIME_FORMAT.format(event.getInstant().atZone(ZoneId.systemDefault())))
-                .raw(level.length() < 5 ? " " + level + "  " : " " + level + " ");
+        LogEscaper out =
+                new LogEscaper().raw(localTime(event)).raw(level.length() < 5 ? " " + level + "  " : " " + level + " ");
         if (keyValues(event).isEmpty()) {
             out.raw(shortName(event.getLoggerName())).raw(": ");
         }
@@ -97,5 +96,14 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
 
     private static String shortName(String logger) {
         return logger.substring(logger.lastIndexOf('.') + 1);
+    }
+
+    /** Exempts a method from the build's check for uses of the machine's time zone. */
+    private @interface InLocalTime {}
+
+    /** Text is for the people at this machine. The JSON format, which programs read, has UTC. */
+    @InLocalTime
+    private static String localTime(ILoggingEvent event) {
+        return TIME_FORMAT.format(event.getInstant().atZone(ZoneId.systemDefault()));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +34,13 @@ public final class NameRules {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
             if (Character.isISOControl(c)) {
-                return "has a control character (U+%04X) at position %d".formatted((int) c, i + 1);
+                return String.format(Locale.ROOT, "has a control character (U+%04X) at position %d", (int) c, i + 1);
             }
             boolean isPair = Character.isHighSurrogate(c)
                     && i + 1 < name.length()
                     && Character.isLowSurrogate(name.charAt(i + 1));
             if (Character.isSurrogate(c) && !isPair) {
-                return "has an unpaired surrogate (U+%04X) at position %d".formatted((int) c, i + 1);
+                return String.format(Locale.ROOT, "has an unpaired surrogate (U+%04X) at position %d", (int) c, i + 1);
             }
             bytes += isPair ? 4 : c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
             i += isPair ? 1 : 0;

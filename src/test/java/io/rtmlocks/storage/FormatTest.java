@@ -33,13 +33,17 @@ public class FormatTest {
 
         try (DurableLog log =
                 DurableLog.open(Disk.ofFolder(temporary), TestLog.OWNER, TINY, new StorageListener() {})) {
-            ShardContents first = log.shard(0, Runnable::run).restore();
-            assertThat(first.snapshot().term()).isEqualTo(3);
-            assertThat(TestLog.pieces(first)).containsExactly("piece 1", "piece 2");
-            assertThat(texts(first)).containsExactly("3=c", "4=e");
-            assertThat(first.state().get(2)).isEqualTo(bytes("vote"));
-            assertThat(texts(log.shard(7, Runnable::run).restore())).containsExactly("1=" + "x".repeat(900), "2=y");
+            assertHasFrozenContents(log);
         }
+    }
+
+    static void assertHasFrozenContents(DurableLog log) throws StorageException {
+        ShardContents first = log.shard(0, Runnable::run).restore();
+        assertThat(first.snapshot().term()).isEqualTo(3);
+        assertThat(TestLog.pieces(first)).containsExactly("piece 1", "piece 2");
+        assertThat(texts(first)).containsExactly("3=c", "4=e");
+        assertThat(first.state().get(2)).isEqualTo(bytes("vote"));
+        assertThat(texts(log.shard(7, Runnable::run).restore())).containsExactly("1=" + "x".repeat(900), "2=y");
     }
 
     /** Writes the folder of the current file format, unless an earlier release has done so. */

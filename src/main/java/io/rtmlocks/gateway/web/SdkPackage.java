@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
@@ -32,7 +33,7 @@ record SdkPackage(String path, Buffer tarball) {
             gzip.write(resource("/sdk/rtm-locks.tar"));
         }
         String version = new JsonObject(Buffer.buffer(resource("/sdk/package.json"))).getString("version");
-        String path = "/sdk/rtm-locks-%s-%s.tgz".formatted(version, hash(tarball.toByteArray()));
+        String path = String.format(Locale.ROOT, "/sdk/rtm-locks-%s-%s.tgz", version, hash(tarball.toByteArray()));
         return new SdkPackage(path, Buffer.buffer(tarball.toByteArray()));
     }
 

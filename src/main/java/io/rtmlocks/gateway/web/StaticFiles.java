@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -218,8 +219,8 @@ public final class StaticFiles {
             this.gzip = gzip(content);
             CRC32 checksum = new CRC32();
             checksum.update(content.getBytes());
-            this.entityTag =
-                    "\"%s-%x\"".formatted(HexFormat.of().toHexDigits(checksum.getValue(), 8), content.length());
+            this.entityTag = String.format(
+                    Locale.ROOT, "\"%s-%x\"", HexFormat.of().toHexDigits(checksum.getValue(), 8), content.length());
         }
 
         private static Buffer gzip(Buffer content) {

@@ -2,6 +2,7 @@
 package io.rtmlocks.lock.model;
 
 import io.rtmlocks.version.Since;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public record JournalQuery(
         }
 
         public String text() {
-            return "%x-%x-%x".formatted(origin, seq, holdId);
+            return String.format(Locale.ROOT, "%x-%x-%x", origin, seq, holdId);
         }
     }
 }
