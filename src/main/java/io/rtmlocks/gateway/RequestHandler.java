@@ -79,7 +79,7 @@ final class RequestHandler {
         if (frameLength >= LARGE_FRAME_BYTES) {
             long bytes = (long) DECODED_FACTOR * frameLength;
             socket.addRequestBytes(bytes);
-            pending.afterReply(() -> socket.addRequestBytes(-bytes));
+            pending.onBuffered(() -> socket.addRequestBytes(-bytes));
         }
     }
 

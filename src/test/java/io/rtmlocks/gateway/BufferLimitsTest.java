@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.ops.Scrape;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,6 +95,25 @@ class BufferLimitsTest {
         alice.write(new byte[] {ping[ping.length - 1]});
         assertThat(alice.nextFrame().text()).contains("\"errorCode\":0");
         assertBudgetIsFreed();
+    }
+
+    @Test
+    void resentLargeRequest_countsOnce_andOnlyUntilItsReply() {
+        start(64 * BUDGET_BYTES);
+        TestClient alice = node.login("alice");
+        TestClient bob = node.login("bob");
+        alice.callLock("acquireLock", "l", "create", true);
+        JsonObject wait = bob.lockRequest("acquireLock", "l", "retry", true, "padding", "x".repeat(10_000));
+        for (int i = 0; i < 10; i++) {
+            bob.send(wait);
+        }
+        bob.awaitReplies();
+        Awaitility.await().untilAsserted(() -> assertThat(metric(BUFFER_BYTES)).isBetween(10_000.0, 100_000.0));
+
+        alice.callLock("releaseLock", "l");
+
+        assertBudgetIsFreed();
+        assertThat(bob.lockView("l").getString("owner")).isEqualTo("bob");
     }
 
     @Test

@@ -65,6 +65,9 @@ public final class PendingRequests {
                 || (earlier != null && !earlier.isSurelyNotApplied());
         PendingRequest pending = new PendingRequest(id, request, isPossiblyApplied, receivedNanos);
         byId.put(id, pending);
+        if (earlier != null) {
+            earlier.end();
+        }
         latestAcquire = request instanceof Request.AcquireLock ? request : latestAcquire;
         return pending;
     }
@@ -135,10 +138,11 @@ public final class PendingRequests {
         private final Request request;
         private final long receivedNanos;
         private @Nullable Request forShard;
-        private Runnable afterReply = () -> {};
+        private Runnable finishWork = () -> {};
+        private Runnable freeBuffer = () -> {};
         private long outputBytesMax;
         private boolean isQueued;
-        private boolean hasReply;
+        private boolean hasEnded;
         private boolean isPossiblyApplied;
         private long stream = NOT_SENT;
         private long messageNumber;
@@ -188,28 +192,32 @@ public final class PendingRequests {
 
         public void onAdmitted(Admitted admitted) {
             outputBytesMax = admitted.outputBytesMax();
-            afterReply(admitted.onDone());
+            finishWork = admitted.onDone();
         }
 
         public long outputBytesMax() {
             return outputBytesMax;
         }
 
-        public void afterReply(Runnable action) {
-            Runnable earlier = afterReply;
-            afterReply = () -> {
-                earlier.run();
-                action.run();
-            };
+        /** @param free gives the request's bytes back to the buffer budget */
+        public void onBuffered(Runnable free) {
+            freeBuffer = free;
         }
 
         public void onReply() {
-            hasReply = true;
-            afterReply.run();
+            finishWork.run();
+            end();
         }
 
-        public boolean hasReply() {
-            return hasReply;
+        /** A request that is replaced ends without a reply. Its work counts until it times out, so that resending is not free. */
+        private void end() {
+            hasEnded = true;
+            freeBuffer.run();
+        }
+
+        /** Whether the request has its reply, or a resent copy has replaced it. */
+        public boolean hasEnded() {
+            return hasEnded;
         }
 
         /** The gateway sent the request to its shard, in this message of this stream. */

@@ -59,7 +59,7 @@ public final class RequestTimeouts {
      * @param waitMillis for how long it may wait for a lock
      */
     public void track(PendingRequest pending, long receivedMillis, long waitMillis, Sender sender) {
-        while (!recent.isEmpty() && recent.element().pending.hasReply()) {
+        while (!recent.isEmpty() && recent.element().pending.hasEnded()) {
             recent.remove();
         }
         recent.add(new Tracked(pending, receivedMillis, waitMillis, sender));
@@ -77,11 +77,11 @@ public final class RequestTimeouts {
     public void sweep(long nowMillis) {
         failUndelivered(nowMillis);
         while (!recent.isEmpty()
-                && (recent.element().pending.hasReply() || isOverdue(nowMillis - recent.element().receivedMillis, 0))) {
+                && (recent.element().pending.hasEnded() || isOverdue(nowMillis - recent.element().receivedMillis, 0))) {
             failIfOverdue(recent.remove(), nowMillis);
         }
         waits.forEach(wait -> failIfOverdue(wait, nowMillis));
-        waits.removeIf(wait -> wait.pending.hasReply());
+        waits.removeIf(wait -> wait.pending.hasEnded());
     }
 
     private void failUndelivered(long nowMillis) {
@@ -94,7 +94,7 @@ public final class RequestTimeouts {
             }
             ShardStream stream = shardSender.streamOf(next.pending.request().channel());
             boolean shouldFail = isLate || stream.isLeaderLost(nowMillis);
-            if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasReply()) {
+            if (shouldFail && next.pending.isSurelyNotApplied() && !next.pending.hasEnded()) {
                 each.remove();
                 next.sender.onUndelivered(stream);
             } else if (isLate && next.waitMillis != 0) {
@@ -107,7 +107,7 @@ public final class RequestTimeouts {
     }
 
     private void failIfOverdue(Tracked tracked, long nowMillis) {
-        if (!tracked.pending.hasReply() && isOverdue(nowMillis - tracked.receivedMillis, tracked.waitMillis)) {
+        if (!tracked.pending.hasEnded() && isOverdue(nowMillis - tracked.receivedMillis, tracked.waitMillis)) {
             tracked.sender.onOverdue();
         }
     }
