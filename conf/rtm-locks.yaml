@@ -176,8 +176,8 @@ auth:
   requiredClaims: []
   # The longest accepted life of a token, from its `iat` (or from now, if it has none) to its `exp`. 0 means no limit.
   tokenLifeMaxSeconds: 0
-  # The rights of a token without an `allow` claim: rules as in that claim, such as ["documents=subscribe,get,set,acquire,release"], or
-  # ["*=*"] for all rights, or the word none. If it is empty, such a token has all rights, and the node warns at every start.
+  # The rights of a token without an `allow` claim: rules as in that claim, such as ["documents=subscribe,get,create,acquire,release"],
+  # or ["*=*"] for all rights, or the word none. If it is empty, such a token has all rights, and the node warns at every start.
   defaultAllow: []
   # The claim of a token that holds the user's display name, usually `name`. Everybody who can see an owner or a waiter then also sees
   # this name. If it is empty, no name is shown.

@@ -63,7 +63,7 @@ class FormLock:
     def token(self) -> HttpResponse | None:
         """The response that the view must return if the request asks for a login token."""
         model = self.record._meta.model
-        rights = "set,acquire,revoke" if self.take_over else "set,acquire"
+        rights = "create,acquire,revoke" if self.take_over else "create,acquire"
         return token_response(self.request, model, f"{channel_of(model)}/{lock_name_of(self.record.pk)}={rights}")
 
     @property

@@ -101,7 +101,7 @@ assert.equal((await save("7", "text")).status, 409);
 const { majorRevision } = await rtm.storage.getChannelMetadata({ channel: "documents" });
 await rtm.lock.withLock(lock, async ({ ticket }) => saveTitle(await ticket(), "Hamlet"));
 const storage = await rtm.storage.getChannelMetadata({ channel: "documents" });
-assert.deepEqual([storage.majorRevision > majorRevision, storage.metadata.title.authorUid], [true, "alice"]);
+assert.deepEqual([storage.majorRevision > majorRevision, storage.metadata["title-7"].authorUid], [true, "alice"]);
 
 const guarded = new RTM({ url: guardedUrl, userId: "bob", getToken: () => lockToken("bob", secret) });
 await guarded.login();

@@ -206,7 +206,7 @@ class RightsTest(ShopTest):
         return json.loads(base64.urlsafe_b64decode(payload + b"=="))["allow"]
 
     def test_take_over_needs_the_permission_to_delete(self):
-        watch, lock = ["*=release", "shop.product=subscribe,get"], f"shop.product/{self.lamp.pk}=set,acquire"
+        watch, lock = ["*=release", "shop.product=subscribe,get"], f"shop.product/{self.lamp.pk}=create,acquire"
         self.assertEqual(self.rights_from(self.url), [*watch, f"{lock},revoke"])
         self.sign_in_with("change_product")
         self.assertEqual(self.rights_from(self.url), [*watch, lock])

@@ -38,6 +38,11 @@ def checkout(request, order):
     return shop.checkout(request, order)
 
 
+def back(request, order):
+    request.user = SimpleNamespace(username=request.headers["user"])
+    return shop.back(request, order)
+
+
 def hold_ended(request):
     """Both guides have a view for the webhook."""
     response = hooks.locks_hook(request)
@@ -53,7 +58,7 @@ def page_file(request, name):
 
 urlpatterns = [
     path("checkout/<order>", checkout),
-    path("back/<order>", shop.back),
+    path("back/<order>", back),
     path("paid/<order>", shop.paid),
     path("page/<name>", page_file),
     path("sale", sale.run),

@@ -91,7 +91,7 @@ record AuthRules(Config config, ResolvedSettings settings) {
                 !auth.defaultAllow().isEmpty(),
                 ConfigKey.AUTH_DEFAULT_ALLOW,
                 "it must be set with auth.keysUrl, because the tokens of a provider usually have no allow claim: give rules"
-                        + " such as documents=subscribe,get,set,acquire,release, or " + AuthSettings.NO_RIGHTS);
+                        + " such as documents=subscribe,get,create,acquire,release, or " + AuthSettings.NO_RIGHTS);
     }
 
     /** @param reader throws an {@link IllegalArgumentException} with the problem of the setting */

@@ -55,7 +55,7 @@ class BackendGuideIT {
         shop = new GuideShop(folder, nodes);
         try (ProcessCluster cluster = new ProcessCluster(nodes, folder, shop.nodeSettings())) {
             shop.python(
-                    "from locks import call\nfor i in range(1, 7): assert call('PUT', f'channels/hall/locks/s{i}')[0] == 200");
+                    "from locks import call\nfor i in range(1, 9): assert call('PUT', f'channels/hall/locks/s{i}')[0] == 200");
             patiently().ignoreExceptions().until(() -> shop.orders().isEmpty());
             assertThat(shop.checkout("o1", "alice", "seat=s1&seat=s2")).isEqualTo(201);
             assertThat(shop.checkout("o2", "bob", "seat=s2&seat=s3")).isEqualTo(409);
@@ -63,6 +63,7 @@ class BackendGuideIT {
             assertThat(shop.checkout("o4", "mallory", "seat=s6")).isEqualTo(201);
             assertThat(awaitLock("hall", "s1", lock -> true).getLong("endsInMs"))
                     .isBetween(1L, 900_000L);
+            meddleAsABuyer();
             Process importer = shop.start(
                     GuideShop.PYTHON,
                     "-u",
@@ -95,6 +96,24 @@ class BackendGuideIT {
         }
     }
 
+    /** Eve tries to cancel Alice's order, and to make a seat pass for sold. */
+    private void meddleAsABuyer() {
+        ApiClient eve = new ApiClient(nodes.get(SURVIVOR).webPort(), ApiClient.token("eve", "hall=acquire,release"));
+        postUntilDone(eve, "s7", "channels/hall/leases", JsonObject.of("lockName", "s7", "seconds", 1, "ref", "o1"));
+        String lease = postUntilDone(eve, "s8", "channels/hall/leases", JsonObject.of("lockName", "s8", "seconds", 900))
+                .location();
+        postUntilDone(eve, "commit", lease + "/commit", JsonObject.of());
+
+        assertThat(shop.post("back/o1", "", "user", "eve").statusCode()).isEqualTo(404);
+        patiently()
+                .untilAsserted(
+                        () -> assertThat(shop.post("restocked", "").body()).contains("s7", "s8"));
+    }
+
+    private static ApiClient.Answer postUntilDone(ApiClient client, String key, String path, JsonObject body) {
+        return patiently().until(() -> client.withKey(key).post(path, body), answer -> answer.status() < 300);
+    }
+
     private void assertEditorSeesTheImport(ProcessCluster cluster) {
         TestClient editor = login(cluster, "erin");
         JsonObject reply = patiently()
@@ -106,11 +125,7 @@ class BackendGuideIT {
     }
 
     private void assertShopSellsOnlyWhatItHolds() throws Exception {
-        patiently()
-                .until(() -> observer.withKey("support")
-                                .post("channels/hall/locks/s4/revoke", null)
-                                .status()
-                        == 200);
+        postUntilDone(observer, "support", "channels/hall/locks/s4/revoke", JsonObject.of());
         for (String order : List.of("o1", "o1", "o3")) {
             assertThat(shop.post("paid/" + order, "").statusCode()).isEqualTo(200);
         }
@@ -146,7 +161,7 @@ class BackendGuideIT {
         ApiClient again = new ApiClient(nodes.get(2).webPort(), ApiClient.token("mallory", "*=*"));
         patiently().until(() -> again.get("channels/hall/locks").status() == 401);
         patiently().untilAsserted(() -> assertThat(shop.orders()).containsEntry("o4", "restocked"));
-        assertThat(shop.post("restocked", "").body()).isEqualTo("[\"s3\", \"s4\", \"s5\", \"s6\"]");
+        assertThat(shop.post("restocked", "").body()).isEqualTo("[\"s3\", \"s4\", \"s5\", \"s6\", \"s7\", \"s8\"]");
     }
 
     private static TestClient login(ProcessCluster cluster, String user) {

@@ -33,7 +33,7 @@ final class GuideShop implements AutoCloseable {
 
     private final int port = FreePorts.one();
     private final String token = ApiClient.token(
-            "backend", "hall=set,acquire,release,remove,delegate", "documents=*", "reports=*", "*=signOut");
+            "backend", "hall=get,set,acquire,release,remove,delegate", "documents=*", "reports=*", "*=signOut");
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<Process> programs = new ArrayList<>();

@@ -180,7 +180,7 @@ class OnSaleIT {
         assertThat(shop.checkout("ines-1", "ines", "seat=s0&seat=s1")).isEqualTo(201);
         assertThat(page.locator("#minutes")).hasText("none");
 
-        shop.post("back/ines-1", "");
+        shop.post("back/ines-1", "", "user", "ines");
         assertThat(page.locator("#minutes")).hasText("some");
         assertThat(shop.checkout("ines-2", "ines", "seat=s0&seat=s1")).isEqualTo(201);
         assertThat(shop.checkout("ines-3", "ines", "seat=s0&seat=s1")).isEqualTo(201);

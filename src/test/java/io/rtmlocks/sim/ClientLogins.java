@@ -113,7 +113,7 @@ final class ClientLogins {
     boolean nextToken(boolean mayLackRights) {
         String former = token;
         token = hasAllRights() && hasChangingRights && mayLackRights
-                ? Stream.of(",set", ",acquire", ",release", ",revoke", ",remove")
+                ? Stream.of(",create", ",set", ",acquire", ",release", ",revoke", ",remove")
                         .filter(each -> random.nextInt(3) > 0)
                         .collect(Collectors.joining("", RIGHTS_TO_READ_AND_WRITE, ""))
                 : ALL_RIGHTS;
