@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
-import type { Draft, HandleOptions, HandleState, LockHandle, LockPhase, LockStatus, Versioned } from "./rtm-locks.js";
+import type { Draft, HandleOptions, HandleState, LockHandle, LockPhase, LockStatus, Loose, Versioned } from "./rtm-locks.js";
 
 export type { Draft, HandleOptions, HandleState, LockHandle, LockPhase, LockStatus, Versioned };
 
@@ -14,4 +14,4 @@ export type { Draft, HandleOptions, HandleState, LockHandle, LockPhase, LockStat
  * lock.edit("three apples");
  * await lock.release();
  */
-export function lockHandle(rtm: RTM, options?: HandleOptions | null): LockHandle;
+export function lockHandle(rtm: RTM, options?: Loose<HandleOptions> | null): LockHandle;

@@ -6,11 +6,12 @@
 import { HANDLE_PORT, OFF } from "./api/handle-port.js";
 import { BUSY } from "./base/errors.js";
 import { createStore } from "./base/events.js";
+import { identityOf } from "./base/values.js";
 import { createDrafts } from "./handle/drafts.js";
 import { createEditing } from "./handle/editing.js";
-import { sharingKeyOf } from "./handle/shared-claims.js";
+import { readHandleOptions } from "./handle/options.js";
 /** @import { Editing } from "./handle/editing.js" */
-/** @import { HandleOptions } from "./rtm-locks.js" */
+/** @import { HandleOptions, Loose } from "./rtm-locks.js" */
 
 /** @type {typeof import("./handle.js").lockHandle} */
 export function lockHandle(rtm, initial) {
@@ -22,7 +23,11 @@ export function lockHandle(rtm, initial) {
   let current;
   /** What the handle has turned away from in this task: it may turn back, as React's StrictMode does. @type {Map<string, Editing>} */
   const closing = new Map();
-  const store = createStore(() => current?.editing.state() ?? OFF);
+  const store = createStore(() => {
+    // After a freeze, the app may read the state before any timer has ended the grant.
+    if (current) port.grants.check();
+    return current?.editing.state() ?? OFF;
+  });
 
   const closeAll = () => {
     const all = [...closing.values()];
@@ -30,19 +35,20 @@ export function lockHandle(rtm, initial) {
     for (const editing of all) editing.release("CLOSE");
   };
 
-  /** @param {HandleOptions | null} [options] */
+  /** @param {Loose<HandleOptions> | null} [options] */
   const update = (options) => {
-    const key = options ? sharingKeyOf(options) : "";
+    const settings = options && readHandleOptions(port, options);
+    const key = options ? identityOf(options) : "";
     if (current && current.key !== key) {
       closing.set(current.key, current.editing);
       queueMicrotask(closeAll);
     }
     const known = current?.key === key ? current.editing : closing.get(key);
     closing.delete(key);
-    const editing = options && (known ?? createEditing(port, createDrafts(rtm, "value", options), options, store.notify));
+    const editing = settings && (known ?? createEditing(port, createDrafts(rtm, "value", settings.lock), settings, store.notify));
     current = editing ? { key, editing } : undefined;
-    if (options && known) known.update(options);
-    else editing?.start();
+    if (settings && known) known.update(settings);
+    else current?.editing.start();
     store.notify();
   };
   update(initial);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 import type {
-  ChannelRef, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, OwnerState, Profile, RtmError, RTMOptions,
+  ChannelRef, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, OwnerState, Profile, RtmError, RTMOptions,
 } from "./rtm-locks.js";
 
 /** The options of `useLock`, which are those of a handle. You can pass a new object and new callbacks on each render. */
@@ -42,20 +42,20 @@ export interface OwnerView extends Omit<OwnerState, "status"> {
  * Components that pass the same user and URL share one client. The other hooks accept null as their client.
  * @example const rtm = useClient(user && { url: "wss://example.com/rtm", userId: user.id, getToken });
  */
-export function useClient(options: RTMOptions | null | undefined): RTM | null;
+export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | null;
 
 /**
  * Gives the component a handle for a lock. By default, it waits for the lock and holds it while the component is mounted. With `null`, it
  * wants nothing. Components that ask for the same lock share one grant.
  * @example const { value, editable, edit } = useLock(rtm, { channel: "documents", lockName: id, load, save });
  */
-export function useLock(rtm: RTM | null | undefined, options: HandleOptions | null | undefined): LockState;
+export function useLock(rtm: RTM | null | undefined, options: Loose<HandleOptions> | null | undefined): LockState;
 
 /**
  * Returns who has one lock, without asking for it. The component renders again only when this lock changes.
  * @example const { status, owner, profile } = useOwner(rtm, { channel: "documents", lockName: id });
  */
-export function useOwner(rtm: RTM | null | undefined, lock: OwnerOptions | null | undefined): OwnerView;
+export function useOwner(rtm: RTM | null | undefined, lock: Loose<OwnerOptions> | null | undefined): OwnerView;
 
 /**
  * Returns an object that maps the name of each lock in a channel to its owner, or to an empty string if the lock is free. The component
@@ -63,14 +63,14 @@ export function useOwner(rtm: RTM | null | undefined, lock: OwnerOptions | null 
  * so a missing name does not mean that the lock is free; `useOwner` tells the two apart.
  * @example const owners = useOwners(rtm, "documents");
  */
-export function useOwners(rtm: RTM | null | undefined, channel: string | ChannelRef | null | undefined): Record<string, string>;
+export function useOwners(rtm: RTM | null | undefined, channel: Name | Loose<ChannelRef> | null | undefined): Record<string, string>;
 
 /**
  * Returns the users who have mounted a component with the same lock, including this user, up to a maximum of 100. Each of them holds the
  * lock in shared mode, so do not use that lock for anything else.
  * @example const viewers = useViewers(rtm, { channel: "documents", lockName: "readers of 7" });
  */
-export function useViewers(rtm: RTM | null | undefined, lock: LockRef | null | undefined): string[];
+export function useViewers(rtm: RTM | null | undefined, lock: Loose<LockRef> | null | undefined): string[];
 
 /**
  * Returns whether the service is reachable.

@@ -8,6 +8,18 @@ export type ChannelType = number | "MESSAGE" | "STREAM";
 /** The type of a channel as it appears in replies and events. */
 export type ChannelTypeName = "MESSAGE" | "STREAM";
 
+/** A name as a call takes it. An integer stands for its digits, and an object for its JSON. Replies and events have the string. */
+export type Name = string | number | bigint | { toJSON(): string | number };
+
+/** Options as a call takes them: a name may be any `Name`, and an optional one may be `null`, which means its default. */
+export type Loose<Options> = {
+  [Key in keyof Options]:
+    | Options[Key]
+    | (Key extends "channel" | "lockName" | "userId" | "to" | "owner" | "key" ? Name : Key extends "lockNames" ? readonly Name[] : never)
+    | (Key extends "data" | "storage" ? (NonNullable<Options[Key]> extends (infer Item)[] ? Loose<Item>[] : never) : never)
+    | (Key extends "data" | "ticket" ? never : undefined extends Options[Key] ? null | undefined : never);
+};
+
 /** Identifies a channel by its name and type. */
 export interface ChannelRef {
   /** A name of your choice. It must be 1 to 256 bytes of UTF-8, contain no control characters, and not be the reserved `_admin`. */
@@ -152,7 +164,7 @@ export interface GrantSignal {
    * the reply arrives. Inside `withLock`, your function continues without the lock, and `withLock` does not treat that as a failure.
    * @example await grant.handOver("carol");
    */
-  handOver(userId: string): Promise<void>;
+  handOver(userId: Name): Promise<void>;
 }
 
 /** The fields of a grant that come from the service. */
@@ -912,13 +924,15 @@ export interface LockApi {
    * @example await rtm.lock.setLock({ channel: "shop", lockName: "cart", ttl: 30 });
    * @example await rtm.lock.setLock("shop", "MESSAGE", "cart", { ttl: 30 });
    */
-  setLock(lock: LockRef & SetLockOptions): Promise<LockReply & { ttl: number }>;
+  setLock(lock: Loose<LockRef & SetLockOptions>): Promise<LockReply & { ttl: number }>;
   /** Creates a lock. This overload takes positional arguments. */
-  setLock(channelName: string, channelType: ChannelType, lockName: string, options?: SetLockOptions): Promise<LockAnswer & { ttl: number }>;
+  setLock(
+    channelName: Name, channelType: ChannelType, lockName: Name, options?: Loose<SetLockOptions>,
+  ): Promise<LockAnswer & { ttl: number }>;
 
   /**
    * Acquires a lock, or joins its queue if `retry` is set. You are responsible for releasing the lock, even after `grant.signal` has
-   * aborted (see `GrantSignal`).
+   * aborted (see `GrantSignal`). If the grant has ended by the time it arrives, the call rejects with a retryable `LockLostError`.
    *
    * If this client already owns the lock, even through a running `withLock`, the call resolves immediately with the same grant.
    * Acquisitions are not counted, so the first release ends the grant.
@@ -927,23 +941,23 @@ export interface LockApi {
    * await fetch("/save", { method: "POST", headers: { "Fencing-Token": `${grant.fencingToken}` }, signal: grant.signal });
    * @example const grant = await rtm.lock.acquireLock("shop", "MESSAGE", "cart", { retry: true, create: true });
    */
-  acquireLock(lock: LockRef & AcquireOptions): Promise<Grant>;
+  acquireLock(lock: Loose<LockRef & AcquireOptions>): Promise<Grant>;
   /**
    * Acquires several locks atomically: either all of them or none. Pass the result to `releaseLock` to release them.
    * @example await rtm.lock.releaseLock(await rtm.lock.acquireLock({ channel: "shop", lockNames: ["cart", "stock"], create: true }));
    */
-  acquireLock(locks: LocksRef & AcquireOptions): Promise<LocksGrant>;
+  acquireLock(locks: Loose<LocksRef & AcquireOptions>): Promise<LocksGrant>;
   /** Acquires a lock, or joins its queue if `retry` is set. This overload takes positional arguments. */
-  acquireLock(channelName: string, channelType: ChannelType, lockName: string, options?: AcquireOptions): Promise<GrantAnswer>;
+  acquireLock(channelName: Name, channelType: ChannelType, lockName: Name, options?: Loose<AcquireOptions>): Promise<GrantAnswer>;
 
   /**
    * Stops waiting for a lock, as aborting the call's `signal` would. This also cancels every `withLock` of this client that is waiting for
    * the lock. The cancelled calls reject with -14007.
    * @example const { cancelled } = await rtm.lock.cancelAcquire({ channel: "shop", lockName: "cart" });
    */
-  cancelAcquire(lock: LockRef): Promise<LockReply & { cancelled: boolean }>;
+  cancelAcquire(lock: Loose<LockRef>): Promise<LockReply & { cancelled: boolean }>;
   /** Stops waiting for a lock. This overload takes positional arguments. */
-  cancelAcquire(channelName: string, channelType: ChannelType, lockName: string): Promise<LockAnswer & { cancelled: boolean }>;
+  cancelAcquire(channelName: Name, channelType: ChannelType, lockName: Name): Promise<LockAnswer & { cancelled: boolean }>;
 
   /**
    * Releases a lock. The client retries the release until the service has received it, across reconnects and even after this promise has
@@ -952,20 +966,21 @@ export interface LockApi {
    * @example await rtm.lock.releaseLock(grant);
    * @example await rtm.lock.releaseLock("shop", "MESSAGE", "cart");
    */
-  releaseLock(lock: (LockRef | LockAnswer) & ReleaseOptions): Promise<LockReply>;
+  releaseLock(lock: Loose<(LockRef | LockAnswer) & ReleaseOptions>): Promise<LockReply>;
   /** Releases several locks. */
-  releaseLock(locks: LocksRef): Promise<Reply>;
+  releaseLock(locks: Loose<LocksRef>): Promise<Reply>;
   /** Releases a lock. This overload takes positional arguments. */
-  releaseLock(channelName: string, channelType: ChannelType, lockName: string, options?: ReleaseOptions): Promise<LockAnswer>;
+  releaseLock(channelName: Name, channelType: ChannelType, lockName: Name, options?: Loose<ReleaseOptions>): Promise<LockAnswer>;
 
   /**
    * Writes to the channel's storage and releases or removes the lock in one step, provided that this client still owns it. The grant ends
-   * with this call: if the commit is refused, nothing is written and the lock is released. You can also call it inside `withLock`.
+   * with this call: if the service refuses the commit, nothing is written and the lock is released. A call with a bad argument changes
+   * nothing. You can also call it inside `withLock`.
    * @example
    * const grant = await rtm.lock.acquireLock({ channel: "shop", lockName: "cart", create: true });
    * await rtm.lock.commitLock({ ...grant, storage: [{ key: "cart", value: "paid" }], then: "remove" });
    */
-  commitLock(commit: (LockRef | LocksRef) & CommitOptions & { fencingToken?: number }): Promise<MetadataReply>;
+  commitLock(commit: Loose<(LockRef | LocksRef) & CommitOptions & { fencingToken?: number }>): Promise<MetadataReply>;
 
   /**
    * Sends a message of at most 200 characters to the owner of a lock that this client is waiting for. It replaces this client's previous
@@ -973,9 +988,9 @@ export interface LockApi {
    * @example await rtm.lock.askForLock({ channel: "shop", lockName: "cart", message: "May I?" });
    * @example await rtm.lock.askForLock("shop", "MESSAGE", "cart", "May I?");
    */
-  askForLock(lock: LockRef & { message: string }): Promise<void>;
+  askForLock(lock: Loose<LockRef & { message: string }>): Promise<void>;
   /** Sends a message to the owner of a lock that this client is waiting for. This overload takes positional arguments. */
-  askForLock(channelName: string, channelType: ChannelType, lockName: string, message: string): Promise<void>;
+  askForLock(channelName: Name, channelType: ChannelType, lockName: Name, message: string): Promise<void>;
 
   /**
    * Takes a lock away from its owner. If you pass `owner`, the lock is revoked only from that user. `reason` is a text of at most 200
@@ -983,14 +998,10 @@ export interface LockApi {
    * @example await rtm.lock.revokeLock({ channel: "shop", lockName: "cart", owner: "bob", reason: "the shop closes" });
    * @example await rtm.lock.revokeLock("shop", "MESSAGE", "cart", "bob");
    */
-  revokeLock(lock: LockRef & { owner?: string; reason?: string }): Promise<LockReply & { owner: string }>;
+  revokeLock(lock: Loose<LockRef & { owner?: Name; reason?: string }>): Promise<LockReply & { owner: string }>;
   /** Takes a lock away from its owner. This overload takes positional arguments. */
   revokeLock(
-    channelName: string,
-    channelType: ChannelType,
-    lockName: string,
-    owner?: string,
-    options?: { reason?: string },
+    channelName: Name, channelType: ChannelType, lockName: Name, owner?: Name, options?: Loose<{ reason?: string }>,
   ): Promise<LockAnswer & { owner: string }>;
   /**
    * An alias for `revokeLock`.
@@ -1003,9 +1014,9 @@ export interface LockApi {
    * @example const { totalLocks, locks } = await rtm.lock.getLock({ channel: "shop", withQueue: true });
    * @example const { totalLocks, lockDetails } = await rtm.lock.getLock("shop", "MESSAGE");
    */
-  getLock(channel: ChannelRef & { withQueue?: boolean }): Promise<LockListReply>;
+  getLock(channel: Loose<ChannelRef & { withQueue?: boolean }>): Promise<LockListReply>;
   /** Lists all locks in a channel. This overload takes positional arguments. */
-  getLock(channelName: string, channelType: ChannelType, options?: { withQueue?: boolean }): Promise<LockListAnswer>;
+  getLock(channelName: Name, channelType: ChannelType, options?: Loose<{ withQueue?: boolean }>): Promise<LockListAnswer>;
   /**
    * An alias for `getLock`.
    * @example const { lockDetails } = await rtm.lock.getLocks("shop", "MESSAGE");
@@ -1023,9 +1034,9 @@ export interface LockApi {
    * @example await rtm.lock.removeLock({ channel: "shop", lockName: "cart" });
    * @example await rtm.lock.removeLock("shop", "MESSAGE", "cart");
    */
-  removeLock(lock: LockRef & { onlyIfFree?: boolean }): Promise<LockReply>;
+  removeLock(lock: Loose<LockRef & { onlyIfFree?: boolean }>): Promise<LockReply>;
   /** Removes a lock. This overload takes positional arguments. */
-  removeLock(channelName: string, channelType: ChannelType, lockName: string, options?: { onlyIfFree?: boolean }): Promise<LockAnswer>;
+  removeLock(channelName: Name, channelType: ChannelType, lockName: Name, options?: Loose<{ onlyIfFree?: boolean }>): Promise<LockAnswer>;
   /**
    * An alias for `removeLock`.
    * @example await rtm.lock.removeLockLock("shop", "MESSAGE", "cart");
@@ -1059,9 +1070,9 @@ export interface LockApi {
    *   return (await fetch("/checkout", { method: "POST", signal: grant.signal })).json();
    * });
    */
-  withLock<T>(lock: LockRef & AcquireOptions, run: (grant: Grant) => T | Promise<T>): Promise<T>;
+  withLock<T>(lock: Loose<LockRef & AcquireOptions>, run: (grant: Grant) => T | Promise<T>): Promise<T>;
   /** Runs your function while holding a lock. This overload takes the options as a separate argument. */
-  withLock<T>(lock: LockRef & AcquireOptions, options: AcquireOptions, run: (grant: Grant) => T | Promise<T>): Promise<T>;
+  withLock<T>(lock: Loose<LockRef & AcquireOptions>, options: Loose<AcquireOptions>, run: (grant: Grant) => T | Promise<T>): Promise<T>;
   /**
    * Runs your function while holding several locks, which are acquired atomically. Two such calls never deadlock, in whatever order they
    * list their locks. Do not acquire any other lock inside the function.
@@ -1070,14 +1081,14 @@ export interface LockApi {
    *   await move(cart.fencingToken, stock.fencingToken);
    * });
    */
-  withLock<T>(locks: LocksRef & AcquireOptions, run: (grant: LocksGrant) => T | Promise<T>): Promise<T>;
+  withLock<T>(locks: Loose<LocksRef & AcquireOptions>, run: (grant: LocksGrant) => T | Promise<T>): Promise<T>;
 
   /**
    * Creates a store of who owns one lock. It logs in and watches the lock while it has subscribers. All stores of a channel share one
    * subscription. `withQueue` keeps `ownerOnline`, `waiters` and `note` up to date, at the cost of more events.
    * @example const end = rtm.lock.owner({ channel: "shop", lockName: "cart" }).subscribe(({ status, owner }) => badge(status, owner));
    */
-  owner(lock: LockRef & { withQueue?: boolean }): OwnerStore;
+  owner(lock: Loose<LockRef & { withQueue?: boolean }>): OwnerStore;
 
   /**
    * Holds a lock for as long as the page is open. It logs in, waits for the lock, and joins the queue again whenever the lock is lost. A
@@ -1098,7 +1109,7 @@ export interface LockApi {
    * });
    * end();
    */
-  keepLock(lock: LockRef & KeepOptions, onChange: (grant: Grant | null, reason?: LockLostError | RtmError) => unknown): KeptLock;
+  keepLock(lock: Loose<LockRef & KeepOptions>, onChange: (grant: Grant | null, reason?: LockLostError | RtmError) => unknown): KeptLock;
 
   /**
    * Watches who owns the locks in a channel. `show` is called with the current state and again after each change, until you call the
@@ -1109,7 +1120,7 @@ export interface LockApi {
    * @example const end = rtm.lock.watchOwners("shop", (owners) => render(owners.cart));
    */
   watchOwners(
-    channel: string | ChannelRef,
+    channel: Name | Loose<ChannelRef>,
     show: (owners: Record<string, string>, users: Record<string, string[]>) => void,
     onError?: (error: RtmError) => void,
   ): () => void;
@@ -1263,7 +1274,7 @@ export interface LockHandle {
    * former lock is saved with the former `save` and then released; one with `keepSeconds` stays reserved. That begins a microtask later,
    * so a component that is mounted twice, or replaces another, keeps the lock.
    */
-  update(options: HandleOptions | null): void;
+  update(options: Loose<HandleOptions> | null): void;
   /** Asks for the lock. Resolves to the grant when the status is `held`, or to null if it becomes `idle` first. */
   acquire(): Promise<Grant | null>;
   /**
@@ -1285,7 +1296,7 @@ export interface LockHandle {
   /** Sends the owner a message while this page is waiting. */
   ask(message: string): Promise<void>;
   /** Saves, and then hands the lock over to a user who is waiting. The handle joins the queue again, unless it is `manual`. */
-  give(userId: string): Promise<unknown>;
+  give(userId: Name): Promise<unknown>;
 }
 
 /** Who owns a lock. It is a new object after each change of this lock, and only then. */
@@ -1351,47 +1362,39 @@ export interface StorageApi {
    * await rtm.storage.setChannelMetadata("shop", "MESSAGE", [{ key: "title", value: "Open" }], guard);
    * @example await rtm.storage.setChannelMetadata({ channel: "shop", data: [{ key: "title", value: "Open" }] });
    */
-  setChannelMetadata(write: ChannelRef & MetadataGuard & { data: MetadataInput[] }): Promise<MetadataReply>;
+  setChannelMetadata(write: Loose<ChannelRef & MetadataGuard & { data: MetadataInput[] }>): Promise<MetadataReply>;
   /** Writes items atomically. This overload takes positional arguments. */
   setChannelMetadata(
-    channelName: string,
-    channelType: ChannelType,
-    data: MetadataInput[],
-    options?: MetadataGuard,
+    channelName: Name, channelType: ChannelType, data: Loose<MetadataInput>[], options?: Loose<MetadataGuard>,
   ): Promise<MetadataAnswer>;
 
   /**
    * Like `setChannelMetadata`, but every key must already exist.
    * @example await rtm.storage.updateChannelMetadata("shop", "MESSAGE", [{ key: "title", value: "Closed", revision: 3 }]);
    */
-  updateChannelMetadata(write: ChannelRef & MetadataGuard & { data: MetadataInput[] }): Promise<MetadataReply>;
+  updateChannelMetadata(write: Loose<ChannelRef & MetadataGuard & { data: MetadataInput[] }>): Promise<MetadataReply>;
   /** Writes items whose keys already exist. This overload takes positional arguments. */
   updateChannelMetadata(
-    channelName: string,
-    channelType: ChannelType,
-    data: MetadataInput[],
-    options?: MetadataGuard,
+    channelName: Name, channelType: ChannelType, data: Loose<MetadataInput>[], options?: Loose<MetadataGuard>,
   ): Promise<MetadataAnswer>;
 
   /**
    * Removes the items listed in `data`, or all items if `data` is omitted.
    * @example await rtm.storage.removeChannelMetadata("shop", "MESSAGE", { data: [{ key: "title" }] });
    */
-  removeChannelMetadata(write: ChannelRef & MetadataGuard & { data?: { key: string; revision?: number }[] }): Promise<MetadataReply>;
+  removeChannelMetadata(write: Loose<ChannelRef & MetadataGuard & { data?: { key: string; revision?: number }[] }>): Promise<MetadataReply>;
   /** Removes the items listed in `data`, or all items. This overload takes positional arguments. */
   removeChannelMetadata(
-    channelName: string,
-    channelType: ChannelType,
-    options?: MetadataGuard & { data?: { key: string; revision?: number }[] },
+    channelName: Name, channelType: ChannelType, options?: Loose<MetadataGuard & { data?: { key: string; revision?: number }[] }>,
   ): Promise<MetadataAnswer>;
 
   /**
    * Reads all items in a channel's storage.
    * @example const { metadata } = await rtm.storage.getChannelMetadata("shop", "MESSAGE");
    */
-  getChannelMetadata(channel: ChannelRef): Promise<MetadataReply & { metadata: Record<string, MetadataItem> }>;
+  getChannelMetadata(channel: Loose<ChannelRef>): Promise<MetadataReply & { metadata: Record<string, MetadataItem> }>;
   /** Reads all items in a channel's storage. This overload takes positional arguments. */
-  getChannelMetadata(channelName: string, channelType: ChannelType): Promise<MetadataAnswer & { metadata: Record<string, MetadataItem> }>;
+  getChannelMetadata(channelName: Name, channelType: ChannelType): Promise<MetadataAnswer & { metadata: Record<string, MetadataItem> }>;
 }
 
 /** The lock that is passed to the callback of `request`. */
@@ -1443,11 +1446,11 @@ export interface WebLocks {
    * @example await rtm.locks("shop").request("cart", async (lock) => { await save(lock.fencingToken); });
    * @example await rtm.locks("shop").request("cart", { ifAvailable: true }, async (lock) => lock ? save() : later());
    */
-  request<T>(name: string, callback: (lock: WebLock) => T | Promise<T>): Promise<T>;
+  request<T>(name: Name, callback: (lock: WebLock) => T | Promise<T>): Promise<T>;
   /** Acquires the lock only if it is free. Otherwise the callback receives `null`. */
-  request<T>(name: string, options: WebLockOptions & { ifAvailable: true }, callback: (lock: WebLock | null) => T | Promise<T>): Promise<T>;
+  request<T>(name: Name, options: WebLockOptions & { ifAvailable: true }, callback: (lock: WebLock | null) => T | Promise<T>): Promise<T>;
   /** Waits for the lock and holds it until the callback's promise settles. This overload takes options. */
-  request<T>(name: string, options: WebLockOptions | null | undefined, callback: (lock: WebLock) => T | Promise<T>): Promise<T>;
+  request<T>(name: Name, options: WebLockOptions | null | undefined, callback: (lock: WebLock) => T | Promise<T>): Promise<T>;
 
   /**
    * Lists the held locks and the pending requests, including those that are waiting within this page. `clientId` is a user ID.
@@ -1487,9 +1490,9 @@ export interface WebLockInfo {
  * old client out when its module is disposed of, as in `module.hot.dispose(() => rtm.logout())`.
  */
 export default class RTM {
-  constructor(options: RTMOptions);
+  constructor(options: Loose<RTMOptions>);
   /** Creates a client from positional arguments. The app ID is ignored. */
-  constructor(appId: string, userId: string, options?: Omit<RTMOptions, "userId">);
+  constructor(appId: string, userId: Name, options?: Loose<Omit<RTMOptions, "userId">>);
 
   /** The user ID of this client. */
   readonly userId: string;
@@ -1513,7 +1516,7 @@ export default class RTM {
    * @example const { resumed, held } = await rtm.login();
    * @example await rtm.login({ token });
    */
-  login(options?: { token?: string }): Promise<LoginReply>;
+  login(options?: Loose<{ token?: string }>): Promise<LoginReply>;
 
   /**
    * Ends the session, which immediately releases its locks and cancels its waits. Handles with unsaved edits save them first. The promise
@@ -1537,7 +1540,7 @@ export default class RTM {
    * rtm.addEventListener("lock", (event) => render(event));
    * await rtm.subscribe("shop", { withLock: true });
    */
-  subscribe(channelName: string, options?: SubscribeOptions): Promise<Reply & { seq: number }>;
+  subscribe(channelName: Name, options?: Loose<SubscribeOptions>): Promise<Reply & { seq: number }>;
 
   /**
    * Unsubscribes from a channel. Any locks that this client holds in the channel are then kept only for their ttl, as if the client were
@@ -1545,7 +1548,7 @@ export default class RTM {
    * watching the channel, the subscription goes on for them, and the locks are not affected.
    * @example await rtm.unsubscribe("shop");
    */
-  unsubscribe(channelName: string, options?: { channelType?: ChannelType }): Promise<Reply>;
+  unsubscribe(channelName: Name, options?: Loose<{ channelType?: ChannelType }>): Promise<Reply>;
 
   /**
    * Sends a request that the node answers immediately. Use it to measure the round-trip time.
@@ -1557,7 +1560,7 @@ export default class RTM {
    * Returns an object with the interface of `navigator.locks` for the locks of a channel.
    * @example await rtm.locks("shop").request("cart", async (lock) => { await save(lock.fencingToken); });
    */
-  locks(channelName: string, options?: { channelType?: ChannelType }): WebLocks;
+  locks(channelName: Name, options?: Loose<{ channelType?: ChannelType }>): WebLocks;
 
   /**
    * Adds an event listener. Errors thrown by a listener are logged to the console, as is an unknown event type.

@@ -13,7 +13,7 @@
  * | channels/  | one subscription for each channel, and the owners of its locks                                  |
  * | locks/     | the state machine of each lock, the claims that drive it, and which grants are valid            |
  * | transport/ | one connection at a time, over a WebSocket or HTTP, and the requests that have no reply yet     |
- * | base/      | the clock, errors, events, promises, names and shared types                                     |
+ * | base/      | the clock, errors, events, promises, shared types, and the checks of arguments                  |
  *
  * The client is one class with all its methods, so a bundler cannot leave out `keepLock`, `locks()` or the positional calls. Loading them
  * on demand would make them fail while the page is offline.
@@ -26,6 +26,7 @@ import { createOwners } from "./api/owners.js";
 import { optionsOf, withEventAliases, withLockAliases, withPositionalForm, withSubscribeAlias } from "./api/positional.js";
 import { createStandIn } from "./api/stand-in.js";
 import { createWebLocks } from "./api/web-locks.js";
+import { readClient, readDuration, readLogin, readPageClaim, readRequest } from "./base/arguments.js";
 import { now } from "./base/clock.js";
 import { LockLostError, RtmError, refusal, waitsForItself } from "./base/errors.js";
 import { createEvents } from "./base/events.js";
@@ -33,25 +34,24 @@ import { defaultUrl, toWebSocketUrl } from "./base/urls.js";
 import { createSession } from "./session/session.js";
 /** @import { RTMOptions } from "./rtm-locks.js" */
 
-const DEFAULTS = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspendAfterMs: 120_000 };
-
-/** @param {RTMOptions} options @returns {import("./base/internal.js").Settings} */
-const withDefaults = (options) => {
-  const { url = defaultUrl() } = options;
-  return { ...DEFAULTS, ...options, urls: [url].flat().map(toWebSocketUrl) };
-};
-
 export default class RTM {
   /** @param {RTMOptions | string} first options, or an app id that is not used @param {string} [userId] @param {object} [more] */
   constructor(first, userId, more) {
-    const options = withDefaults(optionsOf(first, userId, more));
+    const given = readClient(optionsOf(first, userId, more));
+    const options = { ...given, urls: [given.url ?? defaultUrl()].flat().map(toWebSocketUrl) };
     const events = createEvents();
     const session = createSession(options, withEventAliases(events.emit));
     const { connection, subscriptions, login, logout, renewToken } = session;
     const lockApi = createLockApi(session);
     const locksOf = createWebLocks(session, lockApi, createStandIn(session, options), options.userId);
     /** @type {import("./api/handle-port.js").HandlePort} */
-    const port = { ...session, keep: (...claim) => createKeeper(session, ...claim), now, LockLostError, refusal, waitsForItself };
+    const port = {
+      ...session,
+      keep: (...claim) => createKeeper(session, ...claim),
+      now, LockLostError, refusal, waitsForItself, readDuration, readPageClaim,
+    };
+    const inChannel = (/** @type {"subscribe" | "unsubscribe"} */ op) => async (/** @type {unknown} */ channel, fields = {}) =>
+      subscriptions[op](readRequest(op, { channel, ...fields }));
     const lock = {
       ...withLockAliases(lockApi.lock),
       withLock: lockApi.withLock,
@@ -67,11 +67,11 @@ export default class RTM {
       lock,
       Lock: lock,
       storage: withPositionalForm(lockApi.storage),
-      login,
+      login: async (fields = {}) => login(readLogin(fields)),
       logout,
       renewToken,
-      subscribe: withSubscribeAlias(subscriptions.subscribe),
-      unsubscribe: subscriptions.unsubscribe,
+      subscribe: withSubscribeAlias(inChannel("subscribe")),
+      unsubscribe: inChannel("unsubscribe"),
       ping: async () => session.start("ping", {}).promise,
       locks: (channel = "", channelOptions = {}) => locksOf({ channel, ...channelOptions }),
       addEventListener: events.add,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
-import type { AcquireOptions, LocksGrant, LocksRef } from "./rtm-locks.js";
+import type { AcquireOptions, LocksGrant, LocksRef, Loose } from "./rtm-locks.js";
 
 export type { LocksGrant, LocksRef };
 
@@ -11,4 +11,4 @@ export type { LocksGrant, LocksRef };
  *   await move(cart.fencingToken, stock.fencingToken);
  * });
  */
-export function withLocks<T>(rtm: RTM, locks: LocksRef & AcquireOptions, run: (grant: LocksGrant) => T | Promise<T>): Promise<T>;
+export function withLocks<T>(rtm: RTM, locks: Loose<LocksRef & AcquireOptions>, run: (grant: LocksGrant) => T | Promise<T>): Promise<T>;

@@ -2,7 +2,7 @@
 import type { Ref } from "vue";
 import type { KeptLockRef, LockState, OwnerOptions, OwnerView } from "./react.js";
 import type RTM from "./rtm-locks.js";
-import type { ChannelRef, HandleOptions, LockRef, RTMOptions } from "./rtm-locks.js";
+import type { ChannelRef, HandleOptions, LockRef, Loose, Name, RTMOptions } from "./rtm-locks.js";
 
 export type { KeptLockRef, LockState, OwnerOptions, OwnerView };
 
@@ -13,14 +13,14 @@ export type Source<T> = T | Readonly<Ref<T>> | (() => T);
 export type ClientSource = Source<RTM | null | undefined>;
 
 /** The options of a composable, which does nothing while they are null. They may also be a reactive object, or have refs as fields. */
-export type OptionsSource<T> = Source<T | { [Name in keyof T]: T[Name] | Readonly<Ref<T[Name]>> } | null | undefined>;
+export type OptionsSource<T> = Source<T | { [Key in keyof T]: T[Key] | Readonly<Ref<T[Key]>> } | null | undefined>;
 
 /**
  * Returns a client for the signed-in user, or null if the options are null, on a server, and before the component is mounted. When the user
  * or the URL changes, or the last scope that uses the client ends, the client logs out. A new `token` or `getToken` takes effect in place.
  * @example const rtm = useClient(() => user.value && { url: "wss://example.com/rtm", userId: user.value.id, getToken });
  */
-export function useClient(options: OptionsSource<RTMOptions>): Readonly<Ref<RTM | null>>;
+export function useClient(options: OptionsSource<Loose<RTMOptions>>): Readonly<Ref<RTM | null>>;
 
 /**
  * Gives the component a handle for a lock. By default, it waits for the lock and holds it while the component is mounted and not put aside
@@ -28,27 +28,27 @@ export function useClient(options: OptionsSource<RTMOptions>): Readonly<Ref<RTM 
  * one grant.
  * @example const lock = useLock(rtm, () => ({ channel: "documents", lockName: props.id, load, save }));
  */
-export function useLock(rtm: ClientSource, options: OptionsSource<HandleOptions>): Readonly<Ref<LockState>>;
+export function useLock(rtm: ClientSource, options: OptionsSource<Loose<HandleOptions>>): Readonly<Ref<LockState>>;
 
 /**
  * Returns who has one lock, without asking for it. The ref changes only when this lock does.
  * @example const row = useOwner(rtm, () => ({ channel: "documents", lockName: props.id }));
  */
-export function useOwner(rtm: ClientSource, lock: OptionsSource<OwnerOptions>): Readonly<Ref<OwnerView>>;
+export function useOwner(rtm: ClientSource, lock: OptionsSource<Loose<OwnerOptions>>): Readonly<Ref<OwnerView>>;
 
 /**
  * Returns an object that maps the name of each lock in a channel to its owner, or to an empty string if the lock is free. The object is
  * empty until the service has answered, so a missing name does not mean that the lock is free; `useOwner` tells the two apart.
  * @example const owners = useOwners(rtm, "documents");
  */
-export function useOwners(rtm: ClientSource, channel: OptionsSource<string | ChannelRef>): Readonly<Ref<Record<string, string>>>;
+export function useOwners(rtm: ClientSource, channel: OptionsSource<Name | Loose<ChannelRef>>): Readonly<Ref<Record<string, string>>>;
 
 /**
  * Returns the users who have mounted a component with the same lock, including this user, up to a maximum of 100. Each of them holds the
  * lock in shared mode, so do not use that lock for anything else.
  * @example const viewers = useViewers(rtm, { channel: "documents", lockName: "readers of 7" });
  */
-export function useViewers(rtm: ClientSource, lock: OptionsSource<LockRef>): Readonly<Ref<string[]>>;
+export function useViewers(rtm: ClientSource, lock: OptionsSource<Loose<LockRef>>): Readonly<Ref<string[]>>;
 
 /**
  * Returns whether the service is reachable.

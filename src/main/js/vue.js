@@ -4,6 +4,7 @@ import {
   computed, getCurrentInstance, getCurrentScope, nextTick, onActivated, onDeactivated, onMounted, onScopeDispose, shallowRef, toRaw, unref,
   watch,
 } from "vue";
+import { isOptions } from "./base/values.js";
 import { CLIENT } from "./hooks/client-store.js";
 import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
 
@@ -20,7 +21,7 @@ const valueOf = (source) => (source instanceof Function ? source() : unref(sourc
 /** A copy that depends on each field, be it reactive or a ref. @template T @param {Api.OptionsSource<T>} source @returns {T | null} */
 function optionsOf(source) {
   const options = valueOf(source) || null;
-  if (!options || typeof options !== "object") return /** @type {T | null} */ (options);
+  if (!options || !isOptions(options)) return /** @type {T | null} */ (options);
   return /** @type {T} */ (Object.fromEntries(Object.entries(options).map(([name, value]) => [name, unref(value)])));
 }
 

@@ -268,11 +268,11 @@ test("ownLock_inAChannelThatWasUnsubscribed_isNoGrant_becauseItsTtlRuns", inWorl
   await world.last.reply(world.last.expect("unsubscribe"));
   await world.time.advance(9900);
   assert.equal(grant.signal.aborted, true);
-  const again = rtm.lock.acquireLock(LOCK);
+  const again = caught(rtm.lock.acquireLock(LOCK));
   await turn();
   await world.last.grant(world.last.expect("acquireLock"), 7, { ttl: 10 });
   await shardSays(world, { ...LOCK, fencingToken: 7, owner: "alice", ownerOnline: false });
-  mustNotBeTrusted(await again);
+  assert.equal((await again).detail.cause, "UNCERTAIN");
 }));
 
 test("ownLock_ofThePageBeforeAReload_whichMayHaveUnsubscribed_isAGrantWhenItsShardSaysSo", inWorld(async (world) => {
@@ -281,11 +281,11 @@ test("ownLock_ofThePageBeforeAReload_whichMayHaveUnsubscribed_isAGrantWhenItsSha
     const rtm = (await page.reload()).client();
     rtm.login();
     await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }] });
-    const acquire = rtm.lock.acquireLock(LOCK);
+    const acquire = caught(rtm.lock.acquireLock(LOCK));
     await turn();
     await world.last.grant(world.last.expect("acquireLock"), 7);
     await shardSays(world, { ...LOCK, fencingToken: 7, owner: "alice", ownerOnline });
-    assert.equal((await acquire).signal.aborted, !ownerOnline);
+    assert.equal((await acquire).detail?.cause, ownerOnline ? undefined : "UNCERTAIN");
   }
 }));
 
@@ -297,11 +297,11 @@ test("ownLock_ofThePageBeforeAReload_thatOnlyALaterLoginLists_isNoGrantIfThatPag
   await world.last.hangUp(1013);
   await world.time.advance(0);
   await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }] });
-  const acquire = rtm.lock.acquireLock(LOCK);
+  const acquire = caught(rtm.lock.acquireLock(LOCK));
   await turn();
   await world.last.grant(world.last.expect("acquireLock"), 7);
   await shardSays(world, { ...LOCK, fencingToken: 7, owner: "alice", ownerOnline: false });
-  assert.equal((await acquire).signal.aborted, true);
+  assert.equal((await acquire).detail.cause, "UNCERTAIN");
 }));
 
 for (const [how, fields] of Object.entries({ withItsToken: { ...LOCK, fencingToken: 7 }, withoutAToken: LOCK })) {
@@ -359,7 +359,7 @@ test("abort_crossingAGrant_whileAnotherCallAsks_thatFails_isGivenBack", inWorld(
 
 test("frozenPage_hearsAnOldAnswer_afterItAskedAgain_andDoesNotTakeItForNew", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
-  const acquire = rtm.lock.acquireLock({ ...LOCK, retry: true });
+  const acquire = caught(rtm.lock.acquireLock({ ...LOCK, retry: true }));
   await turn();
   await world.last.hangUp(1006);
   await world.time.advance(1000);
@@ -369,18 +369,18 @@ test("frozenPage_hearsAnOldAnswer_afterItAskedAgain_andDoesNotTakeItForNew", inW
   await world.last.reply(login, { resumed: true, resumeToken: "r2", heartbeatMs: 5000, offlineAfterMs: 15000, held: [], waiting: [] });
   await world.last.grant(world.last.expect("acquireLock"), 7);
   await shardSays(world);
-  mustNotBeTrusted(await acquire);
+  assert.equal((await acquire).detail.cause, "UNCERTAIN");
 }));
 
 test("frozenPage_hearsAnOldAnswer_afterItTookUpThePlaceBeforeAReload_andDoesNotTakeItForNew", inWorld(async (world) => {
   const page = await (await world.page()).reload();
   const rtm = await page.loggedIn({}, { resumed: true, held: [], waiting: [{ ...LOCK, requestId: 1, position: 1 }] });
   world.time.freeze(40_000);
-  const acquire = rtm.lock.acquireLock({ ...LOCK, retry: true });
+  const acquire = caught(rtm.lock.acquireLock({ ...LOCK, retry: true }));
   await turn();
   await world.last.grant(world.last.expect("acquireLock", { id: 1 }), 7);
   await shardSays(world);
-  mustNotBeTrusted(await acquire);
+  assert.equal((await acquire).detail.cause, "UNCERTAIN");
 }));
 
 test("releaseWithoutToken_stillToBeAskedAgain_whatIsGrantedMeanwhile_isGivenBack", inWorld(async (world) => {

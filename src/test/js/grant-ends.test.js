@@ -80,11 +80,11 @@ test("withdrawnNotice_whoseEndComesBeforeTheShardAnswers_isNoMaxHold", loggedIn(
   assert.equal(grant.signal.reason.detail.cause, "UNCERTAIN");
 }));
 
-test("grantWhoseEndHasPassedWhenItArrives_endsAtOnce_alsoAfterALongSilence", loggedIn(async ({ time, rtm, service }) => {
-  const acquiring = rtm.lock.acquireLock(LOCK);
+test("grantWhoseEndHasPassedWhenItArrives_isRefused_alsoAfterALongSilence", loggedIn(async ({ time, rtm, service }) => {
+  const refused = assert.rejects(rtm.lock.acquireLock(LOCK), { detail: { cause: "MAX_HOLD" }, retryable: true });
   await time.advance(2000);
   await service.grant(service.expect("acquireLock"), 7, { ...STATED, endsInMs: 300, waitedMs: 2000 });
-  assert.equal((await acquiring).signal.reason.detail.cause, "MAX_HOLD");
+  await refused;
 }));
 
 test("replyToAnEarlierRequest_doesNotMoveTheEndLater", loggedIn(async ({ time, rtm, service, acquire }) => {

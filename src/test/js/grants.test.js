@@ -464,23 +464,24 @@ for (const [what, lock] of Object.entries({
   anotherOwner: { ...ours, owner: "bob", fencingToken: 8 },
   offline: { ...ours, ownerOnline: false },
 })) {
-  test(`grantAfterALongWait_theShardSays_${what}_isTrustedNoLongerThanWasProven`, inWorld(async (world) => {
+  test(`grantAfterALongWait_theShardSays_${what}_isRefusedAndGivenBack`, inWorld(async (world) => {
     const { rtm, acquire } = await grantedLate(world, 4900);
+    const refused = assert.rejects(acquire, { detail: { cause: "UNCERTAIN" } });
     await world.last.reply(world.last.expect("getLock"), { totalLocks: 1, locks: [lock] });
-    const grant = await acquire;
-    assert.equal(grant.signal.aborted, true);
-    assert.equal(grant.signal.reason.detail.cause, "UNCERTAIN");
+    await refused;
+    await world.last.reply(world.last.expect("releaseLock", { fencingToken: 7 }));
     rtm.lock.withLock(LOCK, () => {});
     await turn();
     world.last.expect("acquireLock");
   }));
 }
 
-test("grantAfterALongWait_lostWhileTheShardIsAsked_isHandedOutAsLost", inWorld(async (world) => {
+test("grantAfterALongWait_lostWhileTheShardIsAsked_isRefused", inWorld(async (world) => {
   const { acquire } = await grantedLate(world, 0);
+  const refused = assert.rejects(acquire, { detail: { cause: "REVOKED" } });
   await world.last.lockLost("REVOKED", 7);
   await world.last.reply(world.last.expect("getLock"), { totalLocks: 1, locks: [{ ...ours, owner: "" }] });
-  assert.equal((await acquire).signal.reason.detail.cause, "REVOKED");
+  await refused;
 }));
 
 test("grantAfterALongWait_abortedWhileTheShardIsAsked_isGivenBack", inWorld(async (world) => {

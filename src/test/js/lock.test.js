@@ -27,7 +27,7 @@ test("objectForm_sendsWhatItIsGiven_andResolvesToTheWiresReply", inWorld(async (
     revokeLock: { ...LOCK, owner: "bob" },
     removeLock: LOCK,
     cancelAcquire: LOCK,
-    getLock: { channel, channelType: 1, withQueue: true },
+    getLock: { channel, channelType, withQueue: true },
   };
   for (const [op, fields] of Object.entries(calls)) {
     const { frame, result } = await exchange(world, () => rtm.Lock[op](fields), { ttl: 30 });
@@ -46,7 +46,7 @@ test("positionalForm_sendsTheSame_andResolvesInItsOwnWords", inWorld(async (worl
     [() => rtm.lock.revokeLock("c", "MESSAGE", "l", "bob"), { op: "revokeLock", ...LOCK, owner: "bob" }],
     [() => rtm.lock.removeLock("c", "MESSAGE", "l"), { op: "removeLock", ...LOCK }],
     [() => rtm.lock.cancelAcquire("c", "MESSAGE", "l"), { op: "cancelAcquire", ...LOCK }],
-    [() => rtm.lock.setLock("c", 2, "l"), { op: "setLock", ...LOCK, channelType: 2 }],
+    [() => rtm.lock.setLock("c", 2, "l"), { op: "setLock", ...LOCK, channelType: "STREAM" }],
   ];
   for (const [call, expected] of calls) {
     const { frame, result } = await exchange(world, call);

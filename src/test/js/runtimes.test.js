@@ -88,9 +88,10 @@ test("socketOfAnotherRequest_asInCloudflareWorkers_saysWhatToDo", inWorld(async 
 
 test("emptyLockName_ofAPositionalWrite_isNoGuard", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
-  rtm.storage.setChannelMetadata("c", "MESSAGE", [], { lockName: "" });
-  rtm.storage.setChannelMetadata({ channel: "c", data: [], lockName: "" });
-  for (const lockName of [undefined, ""]) world.last.expect("setChannelMetadata", { lockName });
+  const data = [{ key: "k", value: "v" }];
+  rtm.storage.setChannelMetadata("c", "MESSAGE", data, { lockName: "" });
+  world.last.expect("setChannelMetadata", { lockName: undefined });
+  await assert.rejects(rtm.storage.setChannelMetadata({ channel: "c", data, lockName: "" }), { errorCode: -14005 });
 }));
 
 test("missingRight_isTriedOnceMore_withOneNewTokenForAll", inWorld(async (world) => {

@@ -53,7 +53,8 @@ export class App {
     const network = world.isOverHttp
       ? { WebSocket: page.RTM.HttpSocket, onFrame: onHttpFrame }
       : { WebSocket: page.WebSocket, onFrame: (way) => way === "out" && (connection = page.latestSender) };
-    this.rtm = new page.RTM({ url: URLS, userId, token: this.draw.maybe(0.5, "first"), ...network });
+    const options = { url: URLS, userId, token: this.draw.maybe(0.5, "first"), requestTimeoutMs: undefined, ...network };
+    this.rtm = world.loose.client(new page.RTM(world.loose.options(options)));
     this.#countReleases();
     this.rtm.addEventListener("lock", (event) => this.#onLock(event));
     this.rtm.addEventListener("linkState", ({ currentState, reason }) => {
@@ -160,7 +161,7 @@ export class App {
       const isShared = mode === "shared" && !(mayJoin && this.witness.acquiresOf(fencingToken).some((page) => page.mode !== "shared"));
       this.witness.grants.add({ fencingToken, signal, validForMs, channel, lockName, isShared, isTold: false });
       const inAWhile = (what, run) => world.chance(0.1) && this.later(this.#holdMs() / 2, () => this.call(`${what} ${fencingToken}`, run));
-      inAWhile("handOver", () => grant.handOver(world.pick(USERS)));
+      inAWhile("handOver", () => grant.handOver(world.loose.name(world.pick(USERS))));
       inAWhile("ticket", async () => (this.#ticket = await grant.ticket()));
     }
   }

@@ -48,7 +48,8 @@ export class Editor {
     const options = { ...lock, note: this.draw.maybe(0.4, "reading", "writing"), ...this.draw.handle() };
     const kind = { usesEdit, loads, checks, saves, document: document.name, hasVersions: document.hasVersions };
     this.world.trace(`${this.app.name} has ${name} ${JSON.stringify({ ...options, ...kind })}`);
-    return (this.options = { ...options, ...this.#box.callbacks(options.wait !== false) });
+    this.options = { ...options, ...this.#box.callbacks(options.wait !== false) };
+    return this.world.loose.options(this.options);
   }
 
   #onChange({ status, phase, grant }) {
@@ -85,7 +86,7 @@ export class Editor {
     else if (step === "cancelTakeOver") handle.cancelTakeOver();
     else if (step === "takeOver") handle.takeOver(draw.maybe(0.9, draw.takeOver()));
     else if (step === "update") this.#update();
-    else if (step === "give") app.call("give", () => handle.give(draw.user()));
+    else if (step === "give") app.call("give", () => handle.give(this.world.loose.name(draw.user())));
     else app.call(`${step} of a handle`, () => handle[step]("may I?"));
   }
 

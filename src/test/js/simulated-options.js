@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The arguments of a simulated app's calls. Each option is drawn by itself, whatever the others are and whatever the app has got. */
 
-const CHANNELS = ["c", "d"];
-const LOCKS = ["a", "b"];
-export const USERS = ["alice", "bob", "carol"];
+/** Some names are digits, which loose-values.js also passes as numbers. */
+const CHANNELS = ["c", "4"];
+const LOCKS = ["0", "b"];
+export const USERS = ["alice", "bob", "3"];
 const TTLS = [10, 10, 15, 60];
 /** Shorter than a round trip on a slow line, than a ttl, than a hold; and longer. */
 const SECONDS = [1, 3, 8, 20, 60];

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { TabStorage } from "./page.js";
+import { LooseValues } from "./loose-values.js";
 import { ModelServer } from "./model-server.js";
+import { mulberry32 } from "./random.js";
 import { App } from "./simulated-app.js";
 import { Backend } from "./simulated-backend.js";
 import { USERS } from "./simulated-options.js";
@@ -43,13 +45,6 @@ class Scheduled {
   }
 }
 
-const mulberry32 = (seed) => () => {
-  seed = (seed + 0x6d2b79f5) | 0;
-  let t = Math.imul(seed ^ (seed >>> 15), 1 | seed);
-  t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
-  return ((t ^ (t >>> 14)) >>> 0) / 4294967296;
-};
-
 /** One run: a few applications, the model of the service, all that may go wrong, and one seed for all of it. */
 export class Simulation {
   now = 0;
@@ -73,6 +68,7 @@ export class Simulation {
     this.tell = tell;
     this.isOverHttp = seed < 0;
     this.random = mulberry32(seed);
+    this.loose = new LooseValues(seed);
     this.paceMs = this.pick([3000, 8000, 20_000]);
     this.troubleMs = this.pick([4000, 15_000, 40_000]);
     this.ideas = this.#some(IDEAS);

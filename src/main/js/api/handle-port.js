@@ -16,6 +16,8 @@
  * @property {typeof import("../base/errors.js").LockLostError} LockLostError
  * @property {typeof import("../base/errors.js").refusal} refusal
  * @property {typeof import("../base/errors.js").waitsForItself} waitsForItself
+ * @property {typeof import("../base/arguments.js").readDuration} readDuration
+ * @property {typeof import("../base/arguments.js").readPageClaim} readPageClaim
  *
  * @typedef {import("./keeper.js").Keeper} Keeper
  * @typedef {import("../session/session.js").Session} Session

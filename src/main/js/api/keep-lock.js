@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `keepLock`: a claim (keeper.js) that lasts until the app ends it, or until a script replaces the page. */
-import { inItsZone, startTimer } from "../base/clock.js";
+import { readPageClaim } from "../base/arguments.js";
+import { startTimer } from "../base/clock.js";
 import { LockLostError } from "../base/errors.js";
 import { guarded } from "../base/events.js";
 import { keyOf } from "../base/lock-ref.js";
+import { ignore } from "../base/promises.js";
 import { createKeeper } from "./keeper.js";
 /** @import { Timer } from "../base/internal.js" */
 /** @import { LockApi, RtmError } from "../rtm-locks.js" */
@@ -18,6 +20,12 @@ function watchPage() {
   const elements = Array.from(globalThis.document?.body?.children ?? []);
   const isReplaced = () => !!elements.length && elements.every(({ isConnected }) => !isConnected);
   return { isReplaced, isLeft: () => isReplaced() && addressNow() !== address };
+}
+
+/** Reports a bad argument later, like a refusal by the service, unless the app ends the call first. @param {() => void} report */
+function refused(report) {
+  const timer = startTimer(report, 0);
+  return Object.assign(() => clearTimeout(timer), { takeOver: ignore, cancelTakeOver: ignore });
 }
 
 /** @param {import("../session/session.js").Session} session @returns {LockApi["keepLock"]} */
@@ -36,12 +44,13 @@ export function createKeepLock(session) {
 
   return (lock, onChange) => {
     const tell = guarded(onChange);
-    const key = keyOf(lock);
+    const options = readPageClaim(lock);
+    if (options instanceof Error) return refused(() => tell(null, options));
+    const key = keyOf(options);
     // The same page again, in the place of the former one.
     for (const other of kept) if (other.key === key && other.page.isReplaced()) other.end(new LockLostError({ cause: "RELEASED" }));
 
     const onError = (/** @type {RtmError | undefined} */ error) => error && kept.has(entry) && tell(null, error);
-    const options = { ...lock, retry: true, onWaiting: inItsZone(lock.onWaiting), onWanted: inItsZone(lock.onWanted) };
     let isShown = false;
     const showLoss = (/** @type {RtmError | undefined} */ reason) => {
       if (!isShown) return;

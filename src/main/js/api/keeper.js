@@ -3,11 +3,12 @@
  * The claim of a page, for `keepLock` and the handles. It logs in by itself, also after a logout. Its listener is called in order, each
  * time in a microtask of its own, so it may run code of the app.
  */
+import { readTakeOver } from "../base/arguments.js";
 import { BUSY, refusal } from "../base/errors.js";
 import { PAGE } from "../locks/claim-policies.js";
 import { isHolding } from "../locks/lock-turns.js";
 /** @import { ClaimListener, ClaimOptions } from "../base/internal.js" */
-/** @import { RtmError, TakeOver } from "../rtm-locks.js" */
+/** @import { Grant, RtmError, TakeOver } from "../rtm-locks.js" */
 
 /** @param {import("../session/session.js").Session} session @param {ClaimOptions} options @param {ClaimListener} listener */
 export function createKeeper(session, options, listener) {
@@ -22,9 +23,18 @@ export function createKeeper(session, options, listener) {
     if (error !== reported && !isHolding(claim)) onRefusal((reported = error));
   };
 
+  /** The lock changed hands before a grant that ended too soon to be reported. */
+  let hasMissedChange = false;
+  const onGrant = (/** @type {Grant} */ grant) => {
+    if (hasMissedChange) grant.changedHands = true;
+    const hasEnded = session.grants.hasEnded(grant);
+    hasMissedChange = hasEnded && grant.changedHands;
+    if (!hasEnded) listener.onGrant(grant);
+  };
+
   const claim = claims.create({ create: true, ...options }, { policy: PAGE }, {
     onAsk: later(listener.onAsk),
-    onGrant: later(listener.onGrant),
+    onGrant: later(onGrant),
     onLoss: later(listener.onLoss),
     onRefusal,
     onEnd(error) {
@@ -39,12 +49,11 @@ export function createKeeper(session, options, listener) {
     claim,
     update: (/** @type {ClaimOptions} */ next) => claims.update(claim, { create: true, ...next }),
 
-    /** @param {TakeOver | null} [how] other properties, such as those of an event, are ignored */
+    /** @param {TakeOver | null} [how] */
     takeOver(how) {
       if (claim.phase === "DONE" || isHolding(claim)) return;
       if (claim.isShared) return onRefusal(refusal("changeWait", BUSY, "a shared request cannot take over", "OTHER_MODE"));
-      const { noticeSeconds, reason, own } = how ?? {};
-      claims.takeOver(claim, { noticeSeconds, reason, own });
+      claims.takeOver(claim, readTakeOver(how));
     },
 
     cancelTakeOver: () => claims.takeOver(claim, undefined),

@@ -3,7 +3,8 @@
  * The calls for locks and for the storage of channels. Each takes one object, with the lock in `lockName` or several of a channel in
  * `lockNames`, and resolves to the service's reply. The caller of `acquireLock` releases the lock; `withLock` does both.
  */
-import { inItsZone, startTimer } from "../base/clock.js";
+import { readClaim, readCommit, readReleases, readRequest, readWrite } from "../base/arguments.js";
+import { startTimer } from "../base/clock.js";
 import { BUSY, LockLostError, inUse, refusal, requireFunction, waitsForItself } from "../base/errors.js";
 import { deferred, ignore, reasonOf } from "../base/promises.js";
 import { CALL, TASK } from "../locks/claim-policies.js";
@@ -53,12 +54,12 @@ export function createLockApi(session) {
 
   /**
    * Makes a claim, and waits for its grant.
-   * @param {ClaimOptions} given
+   * @param {ClaimOptions} options
    * @param {TaskOptions & Pick<ClaimRequest, "policy">} how
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
    */
-  const acquire = async (given, { isAwaitedBy, onClaim, ...how }) => {
-    const { signal, timeoutMs = Infinity } = given;
+  const acquire = async (options, { isAwaitedBy, onClaim, ...how }) => {
+    const { signal, timeoutMs = Infinity } = options;
     if (signal?.aborted) throw reasonOf(signal);
     /** @type {import("../base/promises.js").Deferred<Grant>} */
     const { promise, resolve, reject } = deferred();
@@ -74,10 +75,9 @@ export function createLockApi(session) {
       const ifBlocked = (/** @type {(holder: Claim) => void} */ act) => () => blocker && isHolding(blocker) && act(blocker);
       timers.push(startTimer(() => giveUp(inUse()), timeoutMs));
       if (!blocker || timeoutMs < Infinity) return;
-      if (isAwaitedBy) timers.push(startTimer(ifBlocked((holder) => isAwaitedBy(holder) && giveUp(waitsForItself(given))), NESTED_MS));
-      if (!isWarned) timers.push(startTimer(ifBlocked(() => warnOnce(given)), SUSPICIOUS_MS));
+      if (isAwaitedBy) timers.push(startTimer(ifBlocked((holder) => isAwaitedBy(holder) && giveUp(waitsForItself(options))), NESTED_MS));
+      if (!isWarned) timers.push(startTimer(ifBlocked(() => warnOnce(options)), SUSPICIOUS_MS));
     };
-    const options = { ...given, onWaiting: inItsZone(given.onWaiting), onWanted: inItsZone(given.onWanted) };
     const claim = claims.create(options, how, { onQueued, onAsk: stopTimers, onGrant: resolve, onEnd: reject });
     const onAbort = () => signal && giveUp(reasonOf(signal));
     signal?.addEventListener("abort", onAbort);
@@ -143,7 +143,7 @@ export function createLockApi(session) {
     const isAwaitedBy = outer && ((/** @type {Claim} */ holder) => holder === outer && !!nested?.isAwaited);
     const call = async () => {
       requireFunction(work);
-      const all = { retry: true, ...lock, ...options };
+      const all = readClaim({ ...lock, ...(options !== work && options) }, { retry: lock?.retry ?? true });
       return runTask(all, work, { mayJoin: !all.lockNames, isAwaitedBy });
     };
     /** @type {NestedPromise<unknown> | undefined} */
@@ -151,33 +151,43 @@ export function createLockApi(session) {
     return nested ?? call();
   };
 
-  const acquireLock = async (/** @type {ClaimOptions} */ options) => (await acquire(options, { policy: CALL })).grant;
+  const acquireLock = async (/** @type {ClaimOptions} */ given) => {
+    const { claim, grant } = await acquire(readClaim(given), { policy: CALL });
+    if (!session.grants.hasEnded(grant)) return grant;
+    claims.giveBack(claim, grant);
+    throw grant.signal.reason;
+  };
 
-  const cancelAcquire = async (/** @type {Ref} */ lock) => {
+  const cancelAcquire = async (/** @type {Ref} */ given) => {
+    const lock = readRequest("cancelAcquire", given);
     const wasQueued = claims.cancel(lock, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));
     const reply = await session.start("cancelAcquire", lock).promise;
     return wasQueued ? { ...reply, cancelled: true } : reply;
   };
 
   /** Claims that wait in this client send the message as soon as they wait at the service. */
-  const askForLock = async (/** @type {Ref & { message: string }} */ ask) => {
+  const askForLock = async (/** @type {Ref & { message: string }} */ given) => {
+    const ask = readRequest("askForLock", given);
     const isOnlyHere = claims.leaveMessage(ask) && !requests.matching("acquireLock", ask).length;
     return isOnlyHere ? {} : session.start("askForLock", ask).promise;
   };
 
   /** Calls that are the request of the same name. @returns {Record<string, (fields: Fields) => Promise<Reply>>} */
-  const requestsFor = (/** @type {string[]} */ ...ops) =>
-    Object.fromEntries(ops.map((op) => [op, async (/** @type {Fields} */ fields) => session.start(op, fields).promise]));
+  const requestsFor = (/** @type {string[]} */ ops, read = readRequest) =>
+    Object.fromEntries(ops.map((op) => [op, async (/** @type {Fields} */ given) => session.start(op, read(op, given)).promise]));
 
   const lock = {
-    ...requestsFor("setLock", "revokeLock", "getLock", "removeLock"),
+    ...requestsFor(["setLock", "revokeLock", "getLock", "removeLock"]),
     acquireLock,
     cancelAcquire,
-    releaseLock: claims.release,
-    commitLock: claims.commit,
+    releaseLock: (/** @type {Ref} */ given) => claims.release(readReleases(given)),
+    commitLock: (/** @type {Ref} */ given) => claims.commit(readCommit(given)),
     askForLock,
   };
-  const storage = requestsFor("setChannelMetadata", "updateChannelMetadata", "removeChannelMetadata", "getChannelMetadata");
+  const storage = {
+    ...requestsFor(["setChannelMetadata", "updateChannelMetadata", "removeChannelMetadata"], readWrite),
+    ...requestsFor(["getChannelMetadata"]),
+  };
   return { lock, storage, withLock, runTask };
 }
 

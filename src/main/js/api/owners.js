@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Watching who has a lock: `owner` for one lock, `watchOwners` for all of a channel. Both log in by themselves, also after a logout. */
+import { readWatch } from "../base/arguments.js";
 import { createStore, guarded } from "../base/events.js";
 import { ignore } from "../base/promises.js";
 import { FREE } from "../channels/channel-view.js";
@@ -7,14 +8,20 @@ import { FREE } from "../channels/channel-view.js";
 
 /** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
 export function createOwners({ subscriptions, ownTokens }, userId) {
-  const { watch } = subscriptions;
+  /** A bad argument looks like a subscription that the service has refused. @param {ReturnType<typeof readWatch>} ref */
+  const look = (ref) => (ref instanceof Error ? { locks: undefined, error: ref, isStale: false } : subscriptions.look(ref));
+
+  /** @param {ReturnType<typeof readWatch>} ref @param {import("../channels/subscriptions.js").Watcher} watcher */
+  const watch = (ref, watcher) => (ref instanceof Error ? ignore : subscriptions.watch(ref, watcher));
 
   return {
-    owner(lock) {
-      const { lockName, withQueue } = lock;
+    owner(given) {
+      const withQueue = !!given.withQueue;
+      const lock = readWatch(given, true);
+      const lockName = lock instanceof Error ? "" : lock.lockName;
       /** @returns {OwnerState} */
       const read = () => {
-        const { locks, error, isStale } = subscriptions.look(lock);
+        const { locks, error, isStale } = look(lock);
         const isFailed = !!error && (!locks || !error.retryable);
         const { holders, users, note, profile, ownerOnline, waiters } = (!isFailed && locks?.get(lockName)) || FREE;
         return {
@@ -25,7 +32,7 @@ export function createOwners({ subscriptions, ownTokens }, userId) {
           users: users.length ? users : FREE.users,
           note,
           profile,
-          mine: holders.some(({ isOwn }) => isOwn) && !ownTokens.isLost(lock),
+          mine: !(lock instanceof Error) && holders.some(({ isOwn }) => isOwn) && !ownTokens.isLost(lock),
           otherTab: holders.some((holder) => holder.userId === userId && !holder.isOwn),
           ownerOnline: !withQueue || ownerOnline,
           waiters: withQueue ? waiters : 0,
@@ -43,15 +50,15 @@ export function createOwners({ subscriptions, ownTokens }, userId) {
       };
     },
 
-    watchOwners(channel, show, onError = console.error) {
-      const ref = typeof channel === "object" ? channel : { channel };
-      const [tell, tellError] = [guarded(show), guarded(onError)];
+    watchOwners(channel, show, onError) {
+      const ref = readWatch(channel, false);
+      const [tell, tellError] = [guarded(show), guarded(onError ?? console.error)];
       /** The latest snapshot that was shown, and its users when it was last shown. @type {[unknown, string[][]]} */
       let shown = [undefined, []];
       /** @type {RtmError | undefined} */
       let reported;
       let onChange = () => {
-        const { locks, error } = subscriptions.look(ref);
+        const { locks, error } = look(ref);
         if (error && !error.retryable && error !== reported) tellError((reported = error));
         const all = [...(locks ?? [])];
         const [before, usersBefore] = shown;

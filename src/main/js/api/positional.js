@@ -4,7 +4,9 @@
  * `setLock(channelName, channelType, lockName, options)`, and resolve to the reply under the names of that form. Some calls, options and
  * events have a second name, and the constructor may begin with an app id.
  */
+import { readStray } from "../base/arguments.js";
 import { RtmError } from "../base/errors.js";
+import { isOptions } from "../base/values.js";
 /** @import { Emit } from "../base/events.js" */
 /** @import { LockAnswer, LockEvent, LockRef, RTMOptions, SubscribeOptions } from "../rtm-locks.js" */
 
@@ -23,13 +25,23 @@ const NAMES = {
 
 /** @param {string} method @param {Call} run */
 const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) => {
-  if (typeof args[0] === "object") return run(/** @type {never} */ (args[0]));
+  if (isOptions(args[0])) {
+    // `map` and `forEach` pass three arguments.
+    if (args.length === 2) readStray(method, args[1], args[0]);
+    return run(/** @type {never} */ (args[0]));
+  }
   const keys = ["channel", "channelType", ...(NAMES[method] ?? ["lockName"])];
-  const fields = { .../** @type {Record<string, unknown>} */ (args[keys.length]) };
+  const [options, extra] = args.slice(keys.length);
+  const hasOptions = isOptions(options);
+  /** @type {Record<string, unknown>} */
+  const fields = hasOptions ? { ...Object(options) } : {};
   // As an option, the empty name is the default of other SDKs, and means no lock.
   if (fields.lockName === "") delete fields.lockName;
-  keys.forEach((key, i) => (fields[key] = args[i]));
+  // An owner among the options still guards the call.
+  keys.forEach((key, i) => (fields[key] = key === "owner" ? (args[i] ?? fields.owner) : args[i]));
   try {
+    if (!hasOptions) readStray(method, options, fields);
+    readStray(method, extra, fields);
     const { id, errorCode, channel: channelName, locks, ...reply } = await run(/** @type {never} */ (fields));
     return { channelName, ...reply, ...(locks && { lockDetails: locks }) };
   } catch (error) {
@@ -64,4 +76,4 @@ export const withEventAliases = (emit) => (type, event) => {
 };
 
 /** The options of a client, from what its constructor was given. @param {RTMOptions | string} first @returns {RTMOptions} */
-export const optionsOf = (first, userId = "", more = {}) => (typeof first === "object" ? first : { ...more, userId });
+export const optionsOf = (first, userId = "", more = {}) => (first && typeof first === "object" ? first : { ...more, userId });

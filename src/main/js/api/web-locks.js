@@ -5,6 +5,7 @@
  * To steal a lock is to take it over. When this page has the lock or waits for it itself, or may remove locks but not revoke them, a steal
  * removes the lock and acquires the new one in the same breath; when somebody else was quicker, once more.
  */
+import { readClaim, readRequest } from "../base/arguments.js";
 import { BUSY, FORBIDDEN, LockLostError, NO_SUCH_LOCK, codeOf, domError, requireFunction } from "../base/errors.js";
 import { keyOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
@@ -64,12 +65,17 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
     const former = steals.get(keyOf(lock));
     if (former) abort(former, new LockLostError({ cause: "STOLEN" }));
     steals.set(keyOf(lock), stealing);
+    const forget = () => steals.get(keyOf(lock)) === stealing && steals.delete(keyOf(lock));
+    return removeAndRun(lock, (grant) => (forget(), work(grant)), stealing).finally(forget);
+  };
+
+  /** @param {ClaimOptions} lock @param {Work} work @param {AbortController} stealing */
+  const removeAndRun = async (lock, work, stealing) => {
     for (;;) {
       const removal = start("removeLock", lock);
       removal.promise.catch((error) => codeOf(error) !== NO_SUCH_LOCK && abort(stealing, error));
       const runStolen = (/** @type {Grant} */ grant) => {
         requests.abandon(removal, "granted");
-        if (steals.get(keyOf(lock)) === stealing) steals.delete(keyOf(lock));
         return work(grant);
       };
       try {
@@ -115,21 +121,24 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
       requireFunction(callback);
       checkOptions(options);
       const { ifAvailable, steal, ...fields } = options;
-      return acquireAndRun({ ...fields, ...channel, lockName: `${name}`, create: true, retry: !ifAvailable }, options, callback);
+      // As in the browser, any value that has a text of its own is a name.
+      const lockName = name?.toString === Object.prototype.toString ? name : `${name}`;
+      return acquireAndRun(readClaim({ ...fields, ...channel, lockName, create: true, retry: !ifAvailable }), options, callback);
     },
 
     async query() {
+      const fields = readRequest("getLock", { ...channel, withQueue: true });
       const arriving = standIn.arrivals();
       if (arriving) await arriving;
       /** @type {LockListReply} */
-      const { locks } = await start("getLock", { ...channel, withQueue: true }).promise;
+      const { locks } = await start("getLock", fields).promise;
       /** @type {Record<string, WebLockInfo[]>} */
       const { held, pending } = { held: [], pending: [] };
       for (const { lockName: name, owner, mode = EXCLUSIVE, holders, queue = [] } of locks) {
         for (const { userId: clientId } of holders ?? [{ userId: owner }]) if (clientId) held.push({ name, mode, clientId });
         for (const { userId: clientId, mode = EXCLUSIVE } of queue) pending.push({ name, mode, clientId });
       }
-      return { held, pending: [...pending, ...waitingHere(channel)] };
+      return { held, pending: [...pending, ...waitingHere(fields)] };
     },
   });
 }

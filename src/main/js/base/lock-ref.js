@@ -4,7 +4,7 @@
 /** @import { Acquired, AcquireReply, GrantRef, Ref } from "./internal.js" */
 
 /**
- * The fields that name a lock and one grant of it. The first of `lockNames` stands for all. The service refuses a missing name.
+ * The fields that name a lock and one grant of it. The first of `lockNames` stands for all.
  * @template {Partial<Ref>} T
  * @param {T} from
  */
@@ -12,14 +12,10 @@ export const lockRefOf = ({ channel, channelType, lockNames, lockName = lockName
   /** @type {T extends GrantRef ? GrantRef : LockRef & Ref} */ ({ channel, channelType, lockName, fencingToken });
 
 /**
- * The locks that the app names, each once: one in `lockName`, or several of a channel in `lockNames`.
+ * The locks that the app names: one in `lockName`, or several of a channel in `lockNames`.
  * @param {Partial<Ref>} from
  */
-export const locksIn = ({ lockName, lockNames = [], ...channel }) => {
-  // A text would be the locks of its letters.
-  if (!Array.isArray(lockNames)) throw new TypeError(`not a list: ${lockNames}`);
-  return (lockNames.length ? [...new Set(lockNames)] : [lockName]).map((name) => lockRefOf({ ...channel, lockName: name }));
-};
+export const locksIn = (from) => namesIn(from).map((lockName) => lockRefOf({ ...from, lockName }));
 
 /** The reply to an acquire, as one reply for each of its locks. @param {AcquireReply} reply @returns {Acquired[]} */
 export const repliesIn = ({ locks, ...reply }) => (locks ?? [reply]).map((lock) => ({ ...reply, ...lock }));
@@ -31,13 +27,16 @@ export const modeOf = ({ mode = "exclusive" }) => mode;
 export const channelRefOf = ({ channel, channelType }) => ({ channel, channelType });
 
 /** Equal for equal channels. No valid name contains the separator. @param {Partial<ChannelRef>} ref */
-export const channelKeyOf = ({ channel, channelType }) => `${channelType == 2 || channelType === "STREAM"}\n${channel}`;
+export const channelKeyOf = ({ channel, channelType }) => `${channelType === "STREAM"}\n${channel}`;
 
 /** @param {Partial<Ref>} ref */
 const namesIn = ({ lockName, lockNames }) => (Array.isArray(lockNames) ? lockNames : [lockName]);
 
 /** Equal for equal locks. @param {Partial<Ref>} ref */
 export const keyOf = (ref) => `${channelKeyOf(ref)}\n${ref.lockName ?? ref.lockNames?.[0]}`;
+
+/** The key of the channel in that of a lock. @param {string} key */
+export const channelKeyIn = (key) => key.slice(0, key.lastIndexOf("\n"));
 
 /** The key of each lock that a reference names. @param {Partial<Ref>} ref */
 export const keysOf = (ref) => namesIn(ref).map((lockName) => `${channelKeyOf(ref)}\n${lockName}`);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The service's rules for the fields of a request. The client checks its arguments with them, and the test service its frames. */
+import { digitsOf } from "./values.js";
 
 const NAME_BYTES_MAX = 256;
 const SHOWN_LENGTH_MAX = 40;
@@ -8,7 +9,9 @@ const SHOWN_LENGTH_MAX = 40;
 export class Refusal {
   /** @param {number} errorCode @param {string} reason @param {object} [detail] @param {string} [lockName] which of several it is about */
   constructor(errorCode, reason, detail, lockName) {
-    Object.assign(this, { errorCode, reason, detail });
+    this.errorCode = errorCode;
+    this.reason = reason;
+    this.detail = detail;
     this.lockName = lockName;
   }
 }
@@ -24,16 +27,14 @@ const describe = (/** @type {unknown} */ value) => {
   if (typeof value === "string") return value.length > SHOWN_LENGTH_MAX ? "a long string" : `the string "${wellFormed(value)}"`;
   if (Array.isArray(value)) return value.length ? "a list" : "an empty list";
   if (value === undefined) return "missing";
+  if (typeof value === "function") return "a function";
   return isObject(value) ? "an object" : String(value);
 };
 
 /** @param {string} expected @param {unknown} value */
 export const mismatch = (expected, value, errorCode = -10014) => new Refusal(errorCode, `${expected}, but is ${describe(value)}`);
 
-const wellFormed = (/** @type {string} */ text) => text.replace(/\p{Surrogate}/gu, "\ufffd");
-
-/** An id of the application may be a number. @param {unknown} value */
-const digitsOf = (value) => (Number.isInteger(value) ? String(value) : value);
+const wellFormed = (/** @type {string} */ text) => text.replace(/[\ud800-\udfff]/gu, "\ufffd");
 
 /** PHP writes an empty object as an empty list. @param {unknown} value @param {string} expected @returns {any} */
 const objectOf = (value, expected) => {
@@ -59,7 +60,8 @@ export const OPERATOR = "_admin";
 const faultOfName = (text) => {
   if (!text) return "is empty";
   if (text === OPERATOR) return "is reserved";
-  const found = /[\p{Control}\p{Surrogate}]/u.exec(text);
+  // Not every runtime has Unicode property escapes.
+  const found = /[^ -~\xa0-\ud7ff\ue000-\u{10ffff}]/u.exec(text);
   const number = found && found[0].charCodeAt(0);
   const code = number?.toString(16).toUpperCase().padStart(4, "0");
   if (found)
@@ -71,7 +73,8 @@ const faultOfName = (text) => {
 /**
  * @typedef {((value: any, field: string) => unknown) & { missing?: (field: string) => Refusal }} Type
  *   throws a refusal, or returns the value in its usual form. There is one for each `FieldType` of the service.
- * @typedef {(frame: any, list?: string) => void} Check throws a refusal, or sets a default. `list` is the field whose item is checked.
+ * @typedef {((frame: any, list?: string) => void) & { field?: string }} Check
+ *   throws a refusal, or sets a default. `list` is the field whose item is checked.
  * @typedef {(frame: any) => boolean} Condition
  */
 
@@ -167,18 +170,21 @@ const items = (mayBeEmpty, members) =>
     });
   }), { missing: noItems });
 
+/** @type {(field: string | undefined, check: Check) => Check} */
+const checkOf = (field, check) => Object.assign(check, { field });
+
 /** @type {(field: string, type: Type, standard?: unknown) => Check} */
-const optional = (field, type, standard) => (frame) => {
+const optional = (field, type, standard) => checkOf(field, (frame) => {
   if (frame[field] !== undefined) frame[field] = type(frame[field], field);
   else if (standard !== undefined) frame[field] = standard;
-};
+});
 
 /** @type {(field: string, type: Type) => Check} */
-const required = (field, type) => (frame, list) => {
+const required = (field, type) => checkOf(field, (frame, list) => {
   if (frame[field] !== undefined) frame[field] = type(frame[field], field);
   else if (list) throw malformed(`an item of '${list}' has no '${field}'`);
   else throw type.missing?.(field) ?? malformed(`'${field}' is missing`);
-};
+});
 
 /** The frame has the field, with a value other than its default. @type {(path: string, standard?: unknown) => Condition} */
 const set = (path, standard) => (frame) => {
@@ -190,9 +196,9 @@ const set = (path, standard) => (frame) => {
 const unset = (path, standard) => (frame) => !set(path, standard)(frame);
 
 /** @type {(conditions: Condition[], check: Check) => Check} */
-const when = (conditions, check) => (frame) => {
+const when = (conditions, check) => checkOf(check.field, (frame) => {
   if (conditions.every((holds) => holds(frame))) check(frame);
-};
+});
 
 /** @type {(reason: string) => Check} */
 const refuse = (reason) => () => {

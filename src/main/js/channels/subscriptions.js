@@ -133,7 +133,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
 
   /** @param {Channel} channel @param {RtmError} error */
   const onFailure = (channel, error) => {
-    if (isEnded()) return sync(channel);
+    if (isEnded() || !(channel.watchers.size || channel.own || channel.sent)) return sync(channel);
     channel.error = error;
     if (error.retryable) channel.retry = startTimer(retry, backoffMs(), channel);
     else if (!channel.watchers.size) console.error(error);
@@ -163,17 +163,17 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
   }
 
   return {
-    /** @param {string} name @param {SubscribeOptions} [options] */
-    subscribe(name, options = {}) {
-      const channel = open({ channel: name, ...options });
+    /** @param {ChannelRef & SubscribeOptions} options */
+    subscribe(options) {
+      const channel = open(options);
       const reply = subscribe(channel, optionsOf(channel, options) ?? options, () => (channel.own = options));
       reply.catch(ignore).then(() => sync(channel));
       return reply.then();
     },
 
-    /** Watchers keep the subscription. @param {string} name @param {Pick<SubscribeOptions, "channelType">} [options] */
-    unsubscribe(name, options) {
-      const channel = open({ channel: name, ...options });
+    /** Watchers keep the subscription. @param {ChannelRef} options */
+    unsubscribe(options) {
+      const channel = open(options);
       const rest = optionsOf(channel);
       channel.own = undefined;
       if (rest) channel.unsubscribes++;

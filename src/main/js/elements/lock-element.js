@@ -153,8 +153,8 @@ export class RtmLockElement extends BaseElement {
 
   /** @param {string} attribute @param {number} otherwise */
   #seconds(attribute, otherwise) {
-    const text = this.getAttribute(attribute) ?? "";
-    return /^\d+$/.test(text) ? Number(text) : otherwise;
+    const text = this.getAttribute(attribute)?.trim() ?? "";
+    return /^\d*\.?\d+$/.test(text) ? Math.ceil(Number(text)) : otherwise;
   }
 
   /** @param {MutationRecord[]} [changes] */

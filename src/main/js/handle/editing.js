@@ -31,9 +31,10 @@ import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
 import { createTicketGrace } from "./ticket-grace.js";
 import { createTimetable } from "./timetable.js";
 import { createWorkingCopy } from "./working-copy.js";
-/** @import { Timer } from "../base/internal.js" */
+/** @import { ClaimOptions, Timer } from "../base/internal.js" */
 /** @import { Deferred } from "../base/promises.js" */
-/** @import { Grant, HandleOptions, HandleState, LockPhase, LockStatus, RtmError, TakeOver } from "../rtm-locks.js" */
+/** @import { Grant, HandleState, LockPhase, LockStatus, Name, RtmError, TakeOver } from "../rtm-locks.js" */
+/** @import { HandleSettings } from "./options.js" */
 /** @import { Member, SharedClaim } from "./shared-claims.js" */
 
 /**
@@ -46,11 +47,16 @@ const LEAVE_MS_MAX = 30_000;
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
  * @param {import("./drafts.js").Drafts} drafts
- * @param {HandleOptions} options
+ * @param {HandleSettings} settings
  */
-export function createEditing(port, drafts, options, onChange = ignore) {
+export function createEditing(port, drafts, settings, onChange = ignore) {
   const { listeners, writers, now, LockLostError, refusal } = port;
-  const lock = { channel: options.channel, channelType: options.channelType, lockName: options.lockName };
+  const { lock } = settings;
+  let { options } = settings;
+  /** The latest valid options of the acquire. @type {ClaimOptions} */
+  let fields = lock;
+  /** Why the present ones are not valid. @type {RtmError | undefined} */
+  let invalid;
   /** @type {SharedClaim | undefined} */
   let claim;
   /** The grant of the claim from its arrival, and as the app sees it once the copy is current. @type {Grant | undefined} */
@@ -68,6 +74,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   let timetable = createTimetable(now);
   const copy = createWorkingCopy(port, drafts, { lock, options: () => options, onConflict, onChange: advance });
   const draftList = createDraftList(drafts, (draft) => guarded(options.onDraft ?? ignore)(draft), onChange);
+  const unregister = writers.register(lock);
   const ticketGrace = createTicketGrace(now, advance);
   let [isEnding, isGiving, isTakingOver, isReporting, isAwaitingTurn] = [false, false, false, false, false];
   /** Not before the first load, which may find that a draft was saved after all. */
@@ -75,6 +82,8 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   let touchedAt = 0;
   /** @type {Timer} */
   let timer;
+  /** @type {Timer} */
+  let refusing;
 
   const { edits } = copy;
   const { isUnsaved } = edits;
@@ -84,7 +93,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   const isSurelyUnsaved = () => owesSave() || (isUnsaved() && copy.hasEditedValue());
   const isWaiting = () => !!claim && (claim.state.position > 0 || claim.state.isQueued);
   const isDeparting = () => leaving?.why === "RELEASE" || leaving?.why === "CLOSE";
-  const shownGrant = () => (copy.replacingUnder() ? undefined : grant);
+  const shownGrant = () => (copy.replacingUnder() || grant?.signal.reason ? undefined : grant);
   const nextRender = () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.());
   const busy = () => refusal("acquireLock", BUSY, "somebody else has the lock", "BUSY");
   const notSaved = () => refusal("save", FAILED, "the latest edits could not be saved", "NOT_SAVED");
@@ -101,8 +110,17 @@ export function createEditing(port, drafts, options, onChange = ignore) {
     const current = status();
     if (claim && !port.isOnline()) return "offline";
     if (current !== "pending") return current;
-    return claim?.state.grant ? "loading" : "connecting";
+    return claim?.state.grant && !claim.state.grant.signal.reason ? "loading" : "connecting";
   };
+
+  /** A component passes its options with each render, so an equal error must not change the state. @param {HandleSettings} next */
+  const configure = (next) => {
+    const { acquire } = next;
+    options = next.options;
+    if (!(acquire instanceof Error)) [fields, invalid] = [acquire, undefined];
+    else if (acquire.reason !== invalid?.reason) invalid = acquire;
+  };
+  configure(settings);
 
   // Tell the app
 
@@ -141,11 +159,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
 
   /** @type {Member} */
   const member = {
-    options() {
-      const { manual, wait, idleMs, idleWarningMs, onLost, onConflict, onDraft, ...rest } = options;
-      const { value, isCurrent, load, save, saveAfterMs, ...fields } = rest;
-      return { ...fields, retry: waits() || isTakingOver };
-    },
+    options: () => ({ ...fields, retry: waits() || isTakingOver }),
     isLeaving: () => !!grant && isDeparting(),
     isTakingOver: () => isTakingOver,
     onChange: advance,
@@ -195,11 +209,18 @@ export function createEditing(port, drafts, options, onChange = ignore) {
     advance();
   }
 
+  const refuse = () => {
+    refusing = undefined;
+    if (invalid && !claim) stop(invalid);
+  };
+
   const enter = () => {
     listeners.authorized.delete(want);
     if (leaving && leaving.why !== "SAVE") stay();
     if (claim) return claim;
-    trouble = { lost: trouble.lost };
+    trouble = { lost: trouble.lost, error: invalid };
+    // Like a refusal by the service, this reaches the app's callbacks after its call has returned.
+    if (invalid) return void (refusing ??= startTimer(refuse, 0));
     listen("add");
     return (claim = joinSharedClaim(port, member));
   };
@@ -275,7 +296,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
   /** What the copy needs a turn for now. */
   const dueWork = () => {
     if (grant && !options.save && !copy.hasValue()) copy.acceptWrites();
-    if (!taken || edits.isPaused() || (leaving && !isUnsaved())) return undefined;
+    if (!taken || taken.signal.reason || edits.isPaused() || (leaving && !isUnsaved())) return undefined;
     if (copy.needsRefresh(taken)) return refresh;
     return grant && options.save && edits.isDue(!!leaving || isEnding) ? save : undefined;
   };
@@ -367,7 +388,7 @@ export function createEditing(port, drafts, options, onChange = ignore) {
     } else stay();
   };
 
-  /** @param {string} userId */
+  /** @param {Name} userId */
   const give = async (userId) => {
     isGiving = true;
     try {
@@ -454,13 +475,13 @@ export function createEditing(port, drafts, options, onChange = ignore) {
       endsAt: grant && timetable.shown.endsAt,
       endCause: grant && timetable.shown.endCause,
       lost: trouble.lost,
-      error: trouble.error ?? claim?.state.obstacle,
+      error: trouble.error ?? invalid ?? claim?.state.obstacle,
     }),
 
-    /** @param {HandleOptions} next for the same lock and mode */
+    /** @param {HandleSettings} next for the same lock and mode */
     update(next) {
-      const isStarted = options.manual && !next.manual;
-      options = next;
+      const isStarted = (options.manual && !next.options.manual) || !!refusing;
+      configure(next);
       claim?.update();
       if (isStarted) want();
       else advance();
@@ -475,7 +496,11 @@ export function createEditing(port, drafts, options, onChange = ignore) {
     /** @param {"RELEASE" | "CLOSE"} why */
     release(why) {
       listeners.authorized.delete(want);
-      return leave(why);
+      clearTimeout(refusing);
+      refusing = undefined;
+      const left = leave(why);
+      if (why === "CLOSE") left.then(unregister);
+      return left;
     },
 
     touch() {
@@ -493,9 +518,8 @@ export function createEditing(port, drafts, options, onChange = ignore) {
     takeOver(how) {
       isTakingOver = true;
       trouble = { lost: trouble.lost };
-      const { update, keeper } = enter();
-      update();
-      keeper.takeOver(how);
+      enter()?.update();
+      claim?.keeper.takeOver(how);
       advance();
     },
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The handles of a client that want the same lock in the same mode share one claim, with one grant and one place in the queue. */
-import { keyOf, modeOf } from "../base/lock-ref.js";
+import { identityOf } from "../base/values.js";
 import { blockerOf } from "../locks/lock-turns.js";
 /** @import { HandlePort } from "../api/handle-port.js" */
 /** @import { ClaimOptions } from "../base/internal.js" */
@@ -120,7 +120,7 @@ const claimsOfClients = new WeakMap();
 /** Joins the shared claim of a lock, or begins one. @param {HandlePort} port @param {Member} member */
 export function joinSharedClaim(port, member) {
   const claims = claimsOfClients.get(port) ?? new Map();
-  const key = sharingKeyOf(member.options());
+  const key = identityOf(member.options());
   /** @type {SharedClaim | undefined} */
   const known = claims.get(key);
   known?.add(member);
@@ -129,5 +129,3 @@ export function joinSharedClaim(port, member) {
   claimsOfClients.set(port, claims.set(key, claim));
   return claim;
 }
-
-export const sharingKeyOf = (/** @type {ClaimOptions} */ options) => `${modeOf(options)} ${keyOf(options)}`;

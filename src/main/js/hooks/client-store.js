@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `useClient`: one client for each service and user, for as long as a component asks for it. `lock-stores.js` describes stores. */
+import { asName } from "../base/values.js";
 import RTM from "../rtm-locks.js";
 import { constantStore, sharedStore } from "./lock-stores.js";
 
 /**
- * @import { RTMOptions } from "../rtm-locks.js"
+ * @import { Loose, RTMOptions } from "../rtm-locks.js"
  * @import { Store, StoreKind } from "./lock-stores.js"
  */
 
-/** The latest options of each client. @type {WeakMap<RTM, RTMOptions>} */
+/** The latest options of each client. @type {WeakMap<RTM, Loose<RTMOptions>>} */
 const optionsByClient = new WeakMap();
 
-/** The client always calls the latest `getToken`, which may close over the state of a component. @param {RTMOptions} options */
+/** The client always calls the latest `getToken`, which may close over the state of a component. @param {Loose<RTMOptions>} options */
 function createClient(options) {
   const { getToken } = options;
   /** @type {RTM} */
@@ -22,7 +23,7 @@ function createClient(options) {
 
 /**
  * A refused token is reported where it matters: by the next call or handle that needs the service.
- * @param {RTM} rtm @param {RTMOptions} options
+ * @param {RTM} rtm @param {Loose<RTMOptions>} options
  */
 function updateClient(rtm, options) {
   const { token } = options;
@@ -32,9 +33,9 @@ function updateClient(rtm, options) {
   (rtm.linkState === "CONNECTED" ? rtm.renewToken(token) : rtm.login({ token })).catch(() => {});
 }
 
-/** @type {StoreKind<RTM | null, RTMOptions>} */
+/** @type {StoreKind<RTM | null, Loose<RTMOptions>>} */
 export const CLIENT = {
-  key: ({ url, userId }) => JSON.stringify([url, userId]),
+  key: ({ url, userId }) => JSON.stringify([url, asName(userId)]),
   create(_, firstOptions) {
     if (!firstOptions) return constantStore(null);
     let options = firstOptions;

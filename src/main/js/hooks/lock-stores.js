@@ -8,10 +8,11 @@
  */
 import { NEXT_RENDER, OFF } from "../api/handle-port.js";
 import { deferred } from "../base/promises.js";
+import { asRef, identityOf } from "../base/values.js";
 import { lockHandle } from "../handle.js";
 
 /**
- * @import RTM, { ChannelRef, HandleOptions, HandleState, LockHandle, LockRef, OwnerState } from "../rtm-locks.js"
+ * @import RTM, { ChannelRef, HandleOptions, HandleState, LockHandle, LockRef, Loose, Name, OwnerState } from "../rtm-locks.js"
  * @import { LockState, OwnerOptions, OwnerView } from "../react.js"
  */
 
@@ -88,13 +89,6 @@ export function sharedStore(scope, key, initial, start) {
   };
 }
 
-/** @param {string | ChannelRef} channel @returns {ChannelRef} */
-const channelOf = (channel) =>
-  typeof channel === "string" ? { channel } : { channel: channel.channel, channelType: channel.channelType };
-
-/** @param {LockRef} lock @returns {LockRef} */
-const lockOf = (lock) => ({ ...channelOf(lock), lockName: lock.lockName });
-
 /** @param {object} a @param {object} b */
 const hasSameValues = (a, b) => {
   const [first, second] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
@@ -124,10 +118,10 @@ const LOADING = { status: "loading", stale: false, owner: "", users: [], mine: f
 /** @type {OwnerView} */
 const NOT_WATCHED = { ...LOADING, status: "idle" };
 
-/** @param {RTM | null} rtm @param {OwnerOptions | null} lock @returns {Store<OwnerView>} */
+/** @param {RTM | null} rtm @param {Loose<OwnerOptions> | null} lock @returns {Store<OwnerView>} */
 function ownerStore(rtm, lock) {
   if (!rtm || !lock) return constantStore(NOT_WATCHED);
-  const owner = rtm.lock.owner({ ...lockOf(lock), withQueue: lock.withQueue });
+  const owner = rtm.lock.owner({ ...asRef(lock), withQueue: lock.withQueue });
   return {
     initial: LOADING,
     get: () => (owner.state.status === "loading" ? LOADING : owner.state),
@@ -135,20 +129,20 @@ function ownerStore(rtm, lock) {
   };
 }
 
-/** @type {StoreKind<OwnerView, OwnerOptions>} */
-export const OWNER = { key: (lock) => JSON.stringify([lockOf(lock), !!lock.withQueue]), create: ownerStore };
+/** @type {StoreKind<OwnerView, Loose<OwnerOptions>>} */
+export const OWNER = { key: (lock) => `${identityOf(asRef(lock))} ${!!lock.withQueue}`, create: ownerStore };
 
 // useOwners
 
 /** @type {Record<string, string>} */
 const NO_OWNERS = {};
 
-/** @type {StoreKind<Record<string, string>, string | ChannelRef>} */
+/** @type {StoreKind<Record<string, string>, Name | Loose<ChannelRef>>} */
 export const OWNERS = {
-  key: (channel) => JSON.stringify(channelOf(channel)),
+  key: (channel) => identityOf({ ...asRef(channel), lockName: "" }),
   create(rtm, channel) {
     if (!rtm || !channel) return constantStore(NO_OWNERS);
-    return sharedStore(rtm, `owners ${OWNERS.key(channel)}`, NO_OWNERS, (set) => rtm.lock.watchOwners(channelOf(channel), set));
+    return sharedStore(rtm, `owners ${OWNERS.key(channel)}`, NO_OWNERS, (set) => rtm.lock.watchOwners(asRef(channel), set));
   },
 };
 
@@ -159,13 +153,13 @@ const NO_VIEWERS = [];
 
 /**
  * Who has a page open, this user included: each holds a shared lock for as long as it does.
- * @param {RTM | null} rtm @param {LockRef | null} lock
+ * @param {RTM | null} rtm @param {Loose<LockRef> | null} lock
  */
 export function viewersStore(rtm, lock) {
   if (!rtm || !lock) return constantStore(NO_VIEWERS);
   return sharedStore(rtm, `viewers ${VIEWERS.key(lock)}`, NO_VIEWERS, (set) => {
     const handle = lockHandle(rtm, { ...lock, mode: "shared" });
-    const unsubscribe = rtm.lock.owner(lockOf(lock)).subscribe(({ users }) => set([...new Set(users)]));
+    const unsubscribe = rtm.lock.owner(asRef(lock)).subscribe(({ users }) => set([...new Set(users)]));
     return () => {
       handle.update(null);
       unsubscribe();
@@ -173,8 +167,8 @@ export function viewersStore(rtm, lock) {
   });
 }
 
-/** @type {StoreKind<string[], LockRef>} */
-export const VIEWERS = { key: (lock) => JSON.stringify(lockOf(lock)), create: viewersStore };
+/** @type {StoreKind<string[], Loose<LockRef>>} */
+export const VIEWERS = { key: (lock) => identityOf(asRef(lock)), create: viewersStore };
 
 // useLock
 
@@ -203,19 +197,19 @@ function lockStateOf(state, { status, stale, owner, ownerOnline, profile, otherT
 
 /**
  * The handle of one component, with the owner of its lock and the state of the connection.
- * @param {RTM | null} rtm @param {HandleOptions | null} firstOptions @param {Rerender} [rerender]
- * @returns {Store<LockState, HandleOptions>}
+ * @param {RTM | null} rtm @param {Loose<HandleOptions> | null} firstOptions @param {Rerender} [rerender]
+ * @returns {Store<LockState, Loose<HandleOptions>>}
  */
 export function lockStore(rtm, firstOptions, rerender) {
   if (!rtm || !firstOptions) return constantStore(lockStateOf(OFF, NOT_WATCHED, true, NO_ACTIONS));
   const handle = lockHandle(rtm, null);
-  const owner = ownerStore(rtm, { ...lockOf(firstOptions), withQueue: firstOptions.wait !== false });
+  const owner = ownerStore(rtm, { ...asRef(firstOptions), withQueue: firstOptions.wait !== false });
   const online = onlineStore(rtm);
   /** The render after the latest `touch`, until it is committed. @type {import("../base/promises.js").Deferred<void> | undefined} */
   let rendered;
   /** @type {object | undefined} */
   let awaitedMark;
-  const withNextRender = (/** @type {HandleOptions} */ given) => ({ ...given, [NEXT_RENDER]: () => rendered?.promise });
+  const withNextRender = (/** @type {Loose<HandleOptions>} */ given) => ({ ...given, [NEXT_RENDER]: () => rendered?.promise });
   let options = withNextRender(firstOptions);
   let subscribers = 0;
   let wasSubscribed = false;
@@ -282,5 +276,5 @@ export function lockStore(rtm, firstOptions, rerender) {
   };
 }
 
-/** @type {StoreKind<LockState, HandleOptions>} */
-export const LOCK = { key: (lock) => JSON.stringify([lockOf(lock), lock.mode === "shared"]), create: lockStore };
+/** @type {StoreKind<LockState, Loose<HandleOptions>>} */
+export const LOCK = { key: identityOf, create: lockStore };

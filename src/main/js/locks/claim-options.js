@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of a claim, as the state machine sees them and as an acquire carries them. */
-import { TIMER_MS_MAX } from "../base/clock.js";
 /** @import { ClaimOptions, Fields } from "../base/internal.js" */
 /** @import { Claim } from "./lock-turns.js" */
 
@@ -15,12 +14,10 @@ export const changeablePartOf = (options) =>
 /** The fields of an acquire. @param {ClaimOptions} options @param {Claim} claim @returns {Fields} */
 export const fieldsOf = (options, claim) => {
   const { refs } = claim;
-  const { signal, onWaiting, onWanted, message, timeoutMs = Infinity, lockName, lockNames, ...fields } = options;
+  const { signal, onWaiting, onWanted, message, lockName, lockNames, ...fields } = options;
   return {
     ...fields,
     ...(refs.length > 1 ? { lockNames: refs.map((ref) => ref.lockName) } : { lockName: refs[0].lockName }),
-    // More than a timer can wait means no time-out.
-    ...(timeoutMs <= TIMER_MS_MAX && { timeoutMs }),
     ...(onWaiting && { withPosition: true }),
     ...(onWanted && { withWaiters: true }),
     ...claim.policy.fieldsOf(claim, options),

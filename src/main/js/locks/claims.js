@@ -3,6 +3,7 @@
  * Runs the state machine of the locks (lock-machine.js): sends what it orders, and gives it the replies, the ends of grants and the
  * time. No other module sends an acquire, and releases.js sends the releases for this one.
  */
+import { readReleases } from "../base/arguments.js";
 import { now, startTimer } from "../base/clock.js";
 import { BUSY, FORBIDDEN, LockLostError, codeOf, refusal } from "../base/errors.js";
 import { lockRefOf, locksIn, modeOf, repliesIn } from "../base/lock-ref.js";
@@ -199,7 +200,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       throw refusal("acquireLock", BUSY, `the previous page was waiting in "${lock.mode}" mode: try again`, "OTHER_MODE");
     }
     const ticket = () => getTicket(lockRefOf(lock));
-    const handOver = async (to = "") => void (await release({ ...lock, to }));
+    const handOver = async (/** @type {unknown} */ to) => void (await release(readReleases({ ...lockRefOf(lock), to: to ?? "" })));
     return grants.add({ ...lock, changedHands: true, ticket, handOver }, sentAt, { onWanted, onAdded: () => machine.onAnswer(lock) });
   };
 
@@ -257,14 +258,16 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   const releaseOne = async (fields) => {
     const lock = lockRefOf(fields);
     const heldToken = lock.fencingToken ?? machine.tokenOf(lock);
+    // The service may refuse a hand-over, and refuses a token that this client has not got.
+    const endsAtOnce = !fields.to && (heldToken ?? 0) <= (machine.tokenOf(lock) ?? Infinity);
     return inFlight(lock, async () => {
-      if (fields.to === undefined) machine.onGone(lock);
+      if (endsAtOnce) machine.onGone(lock);
       try {
-        const reply = await releases.release(fields);
-        if (fields.to && heldToken) machine.onGone({ ...lock, fencingToken: heldToken });
+        const reply = await releases.release(fields, endsAtOnce);
+        if (!endsAtOnce && heldToken) machine.onGone({ ...lock, fencingToken: heldToken });
         return reply;
       } catch (error) {
-        if (!fields.to && heldToken && codeOf(error) === FORBIDDEN) machine.onReleaseRefused(lock, heldToken);
+        if (endsAtOnce && heldToken && codeOf(error) === FORBIDDEN) machine.onReleaseRefused(lock, heldToken);
         throw error;
       }
     });
@@ -272,22 +275,18 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
 
   /**
    * The app's own release. Several locks go one by one: the service refuses the list when one of them has ended.
-   * @param {Ref & ReleaseOptions & { locks?: Ref[] }} fields
+   * @param {(Ref & ReleaseOptions)[]} locks
    * @returns {Promise<Reply>}
    */
-  const release = async (fields) => {
-    const { keep, lockNames, locks = lockNames && locksIn(fields) } = fields;
-    const releaseAll = (/** @type {Ref[]} */ all) => Promise.all(all.map((lock) => releaseOne({ keep, ...lock })));
-    return locks ? (await input(releaseAll)(locks))[0] : input(releaseOne)(fields);
-  };
+  const release = async (locks) => (await input(() => Promise.all(locks.map(releaseOne)))())[0];
 
-  /** The grants end whatever the outcome, so a failure is followed by a release. @param {Ref & CommitOptions & { locks?: Ref[] }} fields */
+  /** The grants end whatever the outcome, so a failure is followed by a release. @param {Ref & CommitOptions} fields */
   const commit = (fields) => {
-    const named = fields.locks?.map(({ lockName }) => lockRefOf({ ...fields, lockName })) ?? locksIn(fields);
-    const locks = named.map((lock) => ({ ...lock, fencingToken: lock.fencingToken ?? machine.tokenOf(lock) }));
+    const locks = locksIn(fields).map((lock) => ({ ...lock, fencingToken: lock.fencingToken ?? machine.tokenOf(lock) }));
     const outcome = deferred();
     for (const lock of locks) {
-      inFlight(lock, () => outcome.promise.catch(() => (lock.fencingToken ? releaseOne(lock) : undefined))).catch(ignore);
+      const fencingToken = Math.min(lock.fencingToken ?? 0, machine.tokenOf(lock) ?? Infinity);
+      inFlight(lock, () => outcome.promise.catch(() => (fencingToken ? releaseOne({ ...lock, fencingToken }) : undefined))).catch(ignore);
       machine.onGone(lock);
     }
     outcome.resolve(releases.commit(fields, locks));
@@ -340,6 +339,12 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       close(claim);
       input(machine.withdraw)(claim, staysReserved);
     },
+
+    /** The app does not get the grant of its call, so it will not release what the service may still have of it. */
+    giveBack: input((/** @type {Claim} */ claim, /** @type {Grant & { locks?: Grant[] }} */ grant) => {
+      machine.withdraw(claim);
+      for (const lock of grant.locks ?? [grant]) if (machine.tokenOf(lock) === lock.fencingToken) machine.onUnclaimedGrant(lock, true);
+    }),
 
     /** @param {Claim} claim of a page @param {ClaimOptions} options for the same lock and mode */
     update(claim, options) {

@@ -29,7 +29,7 @@
  */
 import { VALID_PART, latestJump, now, since, startTimer } from "../base/clock.js";
 import { LockLostError } from "../base/errors.js";
-import { channelKeyOf, keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
+import { channelKeyIn, channelKeyOf, keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
 import { boundOf, createGrantEnds } from "./grant-ends.js";
 /** @import { Acquired, GrantRef, Ref, StatedGrant, Timer } from "../base/internal.js" */
@@ -257,6 +257,18 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     check,
     confirm,
 
+    /** Unlike `aborted`, this is false for a grant that may turn out to be valid. @param {Api.GrantSignal} grant */
+    hasEnded: ({ signal }) => signal.aborted && !!signal.reason,
+
+    /** Forgets all about other locks and their channels. @param {string[]} keys of the locks that the session may have or get */
+    retain(keys) {
+      const locks = new Set([...keys, ...held.keys()]);
+      const channels = new Set([...locks].map(channelKeyIn));
+      for (const byLock of [endedTokens, wanted]) for (const key of byLock.keys()) if (!locks.has(key)) byLock.delete(key);
+      for (const key of unsubscribed.keys()) if (!channels.has(key)) unsubscribed.delete(key);
+      ends.retain((lock) => locks.has(keyOf(lock)));
+    },
+
     /** The latest end of a grant, if it has one. @param {GrantRef} lock @returns {{ at: number } & Ending | undefined} */
     endOf(lock) {
       const grant = get(lock);
@@ -278,8 +290,6 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       if (hadLocks) unsubscribed.set(channelKeyOf(channel), now());
       else unsubscribed.delete(channelKeyOf(channel));
     },
-
-    onSessionEnd: () => unsubscribed.clear(),
 
     /**
      * An acquire is answered, whether or not anybody still waits for it: it may have changed the end of a grant.
@@ -340,8 +350,6 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     onProof(/** @type {number} */ sentAt) {
       latestProof = sentAt;
       extend(locksOf((grant) => !grant.isDoubted), sentAt);
-      const asked = new Set(acquires().flatMap(({ fields }) => keysOf(fields)));
-      ends.retain((lock) => !!get(lock) || asked.has(keyOf(lock)));
     },
 
     /** The node stops. The service keeps the locks that the latest proof covers until then. */

@@ -15,7 +15,7 @@
  */
 import { startTimer } from "../base/clock.js";
 import { isNotWaiting } from "../base/errors.js";
-import { channelKeyOf, keyOf, lockRefOf, locksIn, modeOf, repliesIn } from "../base/lock-ref.js";
+import { channelKeyIn, channelKeyOf, keyOf, lockRefOf, locksIn, modeOf, repliesIn } from "../base/lock-ref.js";
 /** @import { AcquireReply, Fields, Ref, StatedGrant, StatedWait, Timer } from "../base/internal.js" */
 /** @import { ChannelRef, LoginReply, TakeOver } from "../rtm-locks.js" */
 
@@ -100,13 +100,16 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     }
   };
 
+  const allKeys = () => [...unclaimed.keys(), ...[...waits.values()].flat()];
+
   return {
+    keys: allKeys,
     clear,
     onHeld,
     isEmpty: () => !unclaimed.size,
 
     /** @param {ChannelRef} channel */
-    hasIn: (channel) => [...unclaimed.keys(), ...[...waits.values()].flat()].some((key) => key.startsWith(`${channelKeyOf(channel)}\n`)),
+    hasIn: (channel) => allKeys().some((key) => channelKeyIn(key) === channelKeyOf(channel)),
 
     /** Takes over from the page before. @param {LoginReply} reply @param {boolean} isReload */
     inherit(reply, isReload) {

@@ -29,7 +29,7 @@
  * A grant that no claim has or asks for is released, whether it comes from a claim that has left, a late reply or a login.
  */
 import { LockLostError, causeOf, inUse } from "../base/errors.js";
-import { channelKeyOf, lockRefOf } from "../base/lock-ref.js";
+import { channelKeyOf, keyOf, lockRefOf } from "../base/lock-ref.js";
 import { admitGuests, blockerOf, isHolding, isQueued, isQuiet, isUnwanted, nextInTurn, ridersOf } from "./lock-turns.js";
 import { isEarlierRelease, isTakeOverRefused, mayChangeLater } from "./refusals.js";
 /** @import { Ref, StatedGrant } from "../base/internal.js" */
@@ -223,6 +223,7 @@ export function createLockMachine() {
       return orders.shift();
     },
 
+    keys: () => all().map(({ ref }) => keyOf(ref)),
     isEmpty: () => !channels.size,
     /** For how many locks of a channel this client has or wants something. */
     countIn: (/** @type {ChannelRef} */ channel) => channels.get(channelKeyOf(channel))?.size ?? 0,

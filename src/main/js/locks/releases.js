@@ -5,7 +5,6 @@
  * A release names the latest acquire that it means, but a shard of an earlier release ignores that: there a repeated release ends a
  * later grant. So an acquire that crosses a release of its lock never becomes a grant for the app, and what it got is given back.
  */
-import { BUSY, refusal } from "../base/errors.js";
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
 /** @import { GrantRef, Ref } from "../base/internal.js" */
 /** @import { CommitOptions, LockRef, ReleaseOptions, Reply } from "../rtm-locks.js" */
@@ -41,11 +40,13 @@ export function createReleases({ requests, grants, start, onReleased }) {
   };
 
   return {
-    /** Ends the grant at once; for a hand-over, when the service agrees. @param {Ref & ReleaseOptions} fields @returns {Promise<Reply>} */
-    async release(fields) {
+    /**
+     * @param {Ref & ReleaseOptions} fields
+     * @param {boolean} endsAtOnce otherwise the grant ends when the service agrees
+     * @returns {Promise<Reply>}
+     */
+    async release(fields, endsAtOnce) {
       const { to, keep } = fields;
-      // The `next` of an event when nobody waits online.
-      if (to === "") throw refusal("releaseLock", BUSY, "nobody is waiting for the lock", "NOT_WAITING");
       const lock = lockRefOf(fields);
       lock.fencingToken ??= grants.get(lock)?.lock.fencingToken;
       const onReply = (/** @type {Reply & { id: number }} */ reply) => {
@@ -54,7 +55,7 @@ export function createReleases({ requests, grants, start, onReleased }) {
       };
       // The refusal of its last attempt does not say what the earlier ones did to a grant whose reply was lost.
       const onRefusal = (/** @type {Request} */ { wasPostponed }) => !to && wasPostponed && markCrossing(lock, ({ sends }) => sends > 1);
-      if (!to) grants.lose({ ...lock, fencingToken: lock.fencingToken ?? 0 }, { cause: "RELEASED" });
+      if (endsAtOnce) grants.lose({ ...lock, fencingToken: lock.fencingToken ?? 0 }, { cause: "RELEASED" });
       return start("releaseLock", { ...lock, to, keep }, { onReply, onRefusal }).promise;
     },
 

@@ -16,10 +16,10 @@ import { deferred } from "../base/promises.js";
  * @property {() => void} onWrite the stamp has changed
  * @property {() => void} onTask a task is about to take its turn; a turn that is asked for now comes first
  *
- * @typedef {{ stamp: number, watchers: Set<Watcher>, lastTurn?: Promise<void> }} Entry
+ * @typedef {{ stamp: number, handles: number, watchers: Set<Watcher>, lastTurn?: Promise<void> }} Entry
  */
 
-/** Beyond so many, a lock that no handle uses is forgotten. It then counts as written. */
+/** Beyond so many, a lock whose handles are all idle is forgotten: an app need not close them. It then counts as written. */
 const LOCKS_MAX = 1000;
 
 export function createWriters() {
@@ -38,7 +38,7 @@ export function createWriters() {
     if (known) return known;
     if (entries.size >= LOCKS_MAX) forgetOne();
     /** @type {Entry} */
-    const entry = { stamp: ++latestStamp, watchers: new Set() };
+    const entry = { stamp: ++latestStamp, handles: 0, watchers: new Set() };
     entries.set(keyOf(lock), entry);
     return entry;
   };
@@ -63,6 +63,16 @@ export function createWriters() {
     inTurn,
     stampOf: (/** @type {LockRef} */ lock) => open(lock).stamp,
     watchersOf: (/** @type {LockRef} */ lock) => open(lock).watchers,
+
+    /** Remembers the lock of a handle. @param {LockRef} lock @returns {() => void} call it when the handle has closed */
+    register(lock) {
+      const entry = open(lock);
+      entry.handles++;
+      return async () => {
+        while (entry.lastTurn) await entry.lastTurn;
+        if (!--entry.handles && !entry.watchers.size && entries.get(keyOf(lock)) === entry) entries.delete(keyOf(lock));
+      };
+    },
 
     noteWrite(/** @type {LockRef} */ lock) {
       const entry = entries.get(keyOf(lock));

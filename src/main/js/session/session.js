@@ -9,7 +9,7 @@
  */
 import { activation, startTimer } from "../base/clock.js";
 import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
-import { channelKeyOf } from "../base/lock-ref.js";
+import { channelKeyOf, keysOf } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { createSubscriptions } from "../channels/subscriptions.js";
 import { createClaims } from "../locks/claims.js";
@@ -143,6 +143,8 @@ export function createSession(options, emit) {
     return isLoginPartial() || claims.machine.countIn(channel) > 0 || inherited.hasIn(channel) || requests.all().some(isAsked);
   }
 
+  const keysInUse = () => [...claims.machine.keys(), ...inherited.keys(), ...requests.all().flatMap(({ fields }) => keysOf(fields))];
+
   // Login
 
   function loginFrame() {
@@ -267,7 +269,7 @@ export function createSession(options, emit) {
     storedSession.forget();
     lifecycle.leave();
     inherited.clear();
-    grants.onSessionEnd();
+    grants.retain([]);
     loginReply = undefined;
     subscriptions.onSessionEnd();
   }
@@ -294,6 +296,7 @@ export function createSession(options, emit) {
     if (message.event === "heartbeat") {
       inherited.onHeld(message.held);
       proofs.onHeartbeat(message);
+      if (!isLoginPartial()) grants.retain(keysInUse());
       lifecycle.listenLast();
     } else if (message.event === "lock") {
       if (subscriptions.onLockEvent(message)) emit("lock", message);

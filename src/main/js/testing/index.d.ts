@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "../rtm-locks.js";
-import type { LockRef, RTMOptions } from "../rtm-locks.js";
+import type { LockRef, Loose, Name, RTMOptions } from "../rtm-locks.js";
 
 /** Options for the in-memory service. By default, it behaves like a newly installed node. */
 export interface LockServiceOptions {
@@ -30,9 +30,9 @@ export class LockService {
   constructor(options?: LockServiceOptions);
 
   /** Creates a client for this user and logs it in. Each call creates a new client, like a separate tab. */
-  login(userId: string, options?: Partial<RTMOptions>): Promise<RTM>;
+  login(userId: Name, options?: Partial<RTMOptions>): Promise<RTM>;
   /** Creates a client for this user without logging it in. */
-  client(userId: string, options?: Partial<RTMOptions>): RTM;
+  client(userId: Name, options?: Partial<RTMOptions>): RTM;
   /**
    * Connects clients that your app creates itself to this service, whatever their URL. Pass it as the `WebSocket` option, or install it as
    * the global `WebSocket` before you load the app.
@@ -43,24 +43,24 @@ export class LockService {
    * Revokes a lock as an operator would, so that the next waiter gets it. The owner's app is told who revoked the lock and why.
    * @example await service.revoke({ channel: "room", lockName: "seat-12", revokedBy: "Ms Lee", reason: "the exam is over" });
    */
-  revoke(lock: LockRef & { revokedBy?: string; reason?: string }): Promise<void>;
+  revoke(lock: Loose<LockRef> & { revokedBy?: string; reason?: string }): Promise<void>;
   /** Expires a lock, as if its owner had been offline for the whole ttl. */
-  expire(lock: LockRef): Promise<void>;
+  expire(lock: Loose<LockRef>): Promise<void>;
 
   /** Drops a user's connections and blocks new ones until you call `reconnect`. The ttl of the user's locks starts to run. */
-  disconnect(userId: string): Promise<void>;
+  disconnect(userId: Name): Promise<void>;
   /**
    * Restores a user's network. Clients created by this service are connected when the promise resolves. Clients that your app created
    * reconnect after a delay.
    */
-  reconnect(userId: string): Promise<void>;
+  reconnect(userId: Name): Promise<void>;
   /**
    * Simulates a user's device going to sleep: nothing is sent or received until you call `thaw`. The service notices after 15 seconds, and
    * then the ttl starts to run.
    */
-  freeze(userId: string): Promise<void>;
+  freeze(userId: Name): Promise<void>;
   /** Ends a `freeze`, and delivers everything that either side has sent in the meantime. */
-  thaw(userId: string): Promise<void>;
+  thaw(userId: Name): Promise<void>;
 
   /**
    * Makes the next request for this operation fail. Note that the SDK automatically retries temporary errors such as -14009.

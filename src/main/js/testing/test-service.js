@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The service as a test uses it: `index.d.ts` has its API. */
 import { OPERATOR } from "../base/request-rules.js";
+import { asName, asRef, withoutUnset } from "../base/values.js";
 import { FakeTimers, settle } from "./fake-timers.js";
 import { createSocketClass } from "./memory-socket.js";
 import { GatewayRefusal } from "./requests.js";
@@ -15,7 +16,9 @@ let clientCount = 0;
  * @param {{ fakeTimers?: boolean, settings?: object, profiles?: object }} [options]
  * @returns {any}
  */
-export const createTestService = (RTM, { fakeTimers = false, settings = {}, profiles = {} } = {}) => {
+export const createTestService = (RTM, options) => {
+  const { fakeTimers = false, profiles = {} } = withoutUnset(options);
+  const settings = withoutUnset(options?.settings);
   for (const name of Object.keys(settings))
     if (!(name in SETTINGS)) throw new Error(`unknown setting ${name}; expected one of ${Object.keys(SETTINGS).join(", ")}`);
   const clock = fakeTimers ? new FakeTimers().install() : undefined;
@@ -28,15 +31,15 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {}, prof
   const clients = new Map();
 
   const client = (/** @type {string} */ userId, options = {}) => {
-    const rtm = new RTM({ url: `${URL}${++clientCount}`, userId, WebSocket, ...options });
-    clients.set(userId, [...(clients.get(userId) ?? []), rtm]);
+    const rtm = new RTM({ url: `${URL}${++clientCount}`, userId, WebSocket, ...withoutUnset(options) });
+    clients.set(rtm.userId, [...(clients.get(rtm.userId) ?? []), rtm]);
     return rtm;
   };
 
   /** @param {any} ref */
-  const ownedLock = ({ channel, channelType, lockName }) => {
-    const type = channelType === 2 || channelType === "STREAM" ? "STREAM" : "MESSAGE";
-    const lock = service.channel({ channel, channelType: type }).locks.get(lockName);
+  const ownedLock = (ref) => {
+    const { channel, channelType = "MESSAGE", lockName } = asRef(ref);
+    const lock = service.channel({ channel, channelType: `${channelType}` }).locks.get(lockName);
     if (!lock?.owners.length) throw new Error(`nobody owns the lock '${lockName}' of the channel '${channel}'`);
     return lock;
   };
@@ -51,9 +54,9 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {}, prof
       return rtm;
     },
 
-    async revoke(/** @type {any} */ { revokedBy = OPERATOR, reason, ...ref }) {
+    async revoke(/** @type {any} */ { revokedBy, reason, ...ref }) {
       const lock = ownedLock(ref);
-      lock.revoke(lock.owners, OPERATOR, { revokedBy, reason });
+      lock.revoke(lock.owners, OPERATOR, { revokedBy: asName(revokedBy) ?? OPERATOR, reason: reason ?? undefined });
       service.settlement.run();
       await settle();
     },
@@ -69,25 +72,29 @@ export const createTestService = (RTM, { fakeTimers = false, settings = {}, prof
       service.refusals.set(op, [...(service.refusals.get(op) ?? []), refusal]);
     },
 
-    async disconnect(/** @type {string} */ userId) {
+    async disconnect(/** @type {unknown} */ user) {
+      const userId = asName(user);
       cut.add(userId);
       for (const connection of service.connections) if (connection.userId === userId) connection.break();
       await settle();
     },
 
-    async reconnect(/** @type {string} */ userId) {
+    async reconnect(/** @type {unknown} */ user) {
+      const userId = asName(user);
       cut.delete(userId);
       const isAway = (/** @type {any} */ { linkState }) => linkState === "DISCONNECTED" || linkState === "SUSPENDED";
       await Promise.all((clients.get(userId) ?? []).filter(isAway).map((rtm) => rtm.login()));
       await settle();
     },
 
-    async freeze(/** @type {string} */ userId) {
+    async freeze(/** @type {unknown} */ user) {
+      const userId = asName(user);
       await settle();
       if (!frozen.has(userId)) frozen.set(userId, []);
     },
 
-    async thaw(/** @type {string} */ userId) {
+    async thaw(/** @type {unknown} */ user) {
+      const userId = asName(user);
       const tasks = frozen.get(userId) ?? [];
       frozen.delete(userId);
       for (const task of tasks) task();

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What happens to an option that a call does not know.
+ *
+ * Apps spread grants, replies and their own objects into calls, and a newer service may have more fields, so such an option usually gets a
+ * warning at most. It is refused if it seems to be meant as a *guard* that the call lacks: an option without which data can be lost.
+ */
+import { CHECKS, malformed } from "./request-rules.js";
+import { isOptions, withoutUnset } from "./values.js";
+/** @import { Json } from "./internal.js" */
+
+const WARNINGS_MAX = 100;
+const TYPOS_MAX = 2;
+/** A shorter name may have only one typo, or it would resemble unrelated words. */
+const LONG_NAME_MIN = 10;
+
+/** The names that mean something to some call, or that come with an object of the SDK. */
+const KNOWN = new Set([
+  ...Object.values(CHECKS).flat().map(({ field }) => field),
+  ...[
+    // Options of the SDK itself
+    "url getToken connectTimeoutMs requestTimeoutMs suspendAfterMs onFrame WebSocket signal onWaiting onWanted ifAvailable steal",
+    "load save saveAfterMs onDraft manual value wait idleMs idleWarningMs isCurrent onLost onConflict",
+    // Grants, replies and events
+    "id errorCode timestamp channelName name waitedMs keptMs endsInMs previousToken changedHands validForMs handOver wanted locks",
+    "lockDetails totalLocks seq cancelled totalCount metadata updated authorUid profile since ownerOnline expiresInMs holderCount holders",
+    "waiters queue requestId position event eventType type cause next publisher previousOwner revokedBy snapshot",
+    // Options of Agora's SDK
+    "withMetadata withMessage withPresence beQuiet addTimeStamp addUserId logLevel logUpload useStringUserId presenceTimeout cloudProxy",
+  ].flatMap((names) => names.split(" ")),
+]);
+
+const OF_WRITE = ["channelType", "lockName", "fencingToken", "ticket", "majorRevision"];
+
+/** The guards of each operation, and of the objects inside a request. @type {Record<string, string[] | undefined>} */
+export const GUARDS = {
+  setChannelMetadata: OF_WRITE,
+  updateChannelMetadata: OF_WRITE,
+  removeChannelMetadata: [...OF_WRITE, "data"],
+  commitLock: ["fencingToken", "majorRevision", "storage"],
+  releaseLock: ["fencingToken"],
+  revokeLock: ["channelType", "owner"],
+  removeLock: ["channelType", "onlyIfFree"],
+  item: ["revision"],
+  takeOver: ["noticeSeconds", "own"],
+};
+
+/** Other names that people try for a guard, in lower case and without separators. @type {Record<string, RegExp | undefined>} */
+const SYNONYMS = {
+  lockName: /^(if|under|requires?)?lock(id|key|ref)?$|^(grant|guard|options)$/,
+  fencingToken: /^fenc|^(lock)?token$/,
+  ticket: /^lockticket$/,
+  majorRevision: /^(if|expected)?(major)?rev(ision)?$|^(if|expected|major)version$|^ifmatch$/,
+  revision: /^(if|expected|major)?rev(ision)?$|^(if|expected)version$/,
+  storage: /^(data|items?|metadata|entries|key|values|writes?)$/,
+  owner: /^(if|only|expected)?(owner|user|holder)(id|name)?$|^(uid|from)$/,
+  onlyIfFree: /^(only|(only)?(if|when))(free|available|unused|unlocked)$/,
+  noticeSeconds: /^notice|^seconds$/,
+};
+
+/** @type {Set<string>} */
+const warnings = new Set();
+
+/** @param {string} text */
+export function warnOnce(text) {
+  if (warnings.has(text) || warnings.size >= WARNINGS_MAX) return;
+  warnings.add(text);
+  console.warn(`rtm-locks: ${text}`);
+}
+
+/** A typo adds, omits or replaces a letter, or swaps two. @type {(a: string, b: string, typos: number) => boolean} */
+const isWithin = (a, b, typos) => {
+  if (a === b) return true;
+  if (a[0] === b[0]) return isWithin(a.slice(1), b.slice(1), typos);
+  const skips = [[1, 0], [0, 1], [1, 1], ...(a[0] === b[1] && a[1] === b[0] ? [[2, 2]] : [])];
+  return typos > 0 && skips.some(([i, j]) => isWithin(a.slice(i), b.slice(j), typos - 1));
+};
+
+/** @param {string} guard @param {string} name @param {Record<string, Json>} options */
+function isMeantAs(guard, name, options) {
+  const value = options[name];
+  // These also come with a reply, and with the options of a client.
+  if (name === "metadata" && "totalCount" in options) return false;
+  if ((name === "userId" && "url" in options) || (name === "token" && typeof value === "string" && !/^\d+$/.test(value))) return false;
+  // Without `data`, a removal removes every key. Even `key: undefined` shows that the caller did not mean that.
+  if (guard === "data") {
+    const mayNameKeys = !KNOWN.has(name) || /^(metadata|storage|only)$/.test(name) || (name === "name" && !options.lockName);
+    return mayNameKeys && typeof value !== "boolean" && typeof value !== "function";
+  }
+  if (value === undefined) return false;
+  const letters = name.toLowerCase().replace(/[-_ ]/g, "");
+  if (SYNONYMS[guard]?.test(letters)) return true;
+  return !KNOWN.has(name) && isWithin(letters, guard.toLowerCase(), guard.length < LONG_NAME_MIN ? 1 : TYPOS_MAX);
+}
+
+/** A write is guarded by a lock or by a ticket, never by both. @param {string} call @param {Json} options */
+const missingGuards = (call, options) => (GUARDS[call] ?? []).filter((guard) =>
+  (guard === "lockName" || guard === "ticket" ? (options.lockName ?? options.ticket) : options[guard]) === undefined);
+
+/**
+ * Warns of unknown options, or throws a `Refusal`.
+ * @param {string} call @param {Json} given @param {(string | undefined)[]} [taken] by this call
+ */
+export function reviewOptions(call, given, taken = []) {
+  const options = withoutUnset(given);
+  const missing = missingGuards(call, options);
+  for (const name of Object.keys(given ?? {}).filter((each) => !taken.includes(each))) {
+    const guard = missing.find((each) => isMeantAs(each, name, options));
+    if (guard) throw malformed(`unknown option '${name}': use '${guard}', or leave it out`);
+    if (name in options && !KNOWN.has(name)) warnOnce(`unknown option '${name}' of ${call}`);
+  }
+}
+
+/** The same for an argument that the call has no place for. @param {string} call @param {Json} stray @param {Json} options */
+export function reviewStray(call, stray, options) {
+  if (stray === undefined || stray === null || stray === false) return;
+  const guards = missingGuards(call, withoutUnset(options));
+  const names = isOptions(stray) && Object.keys(stray);
+  const isMeant = (/** @type {string} */ guard) => !names || names.some((name) => name === guard || isMeantAs(guard, name, stray));
+  const problem = `${call} has an argument that it does not take: pass all options in one object`;
+  // A release is often bound as a callback, and then gets any argument.
+  if (guards.some(isMeant) && (names || call !== "releaseLock")) throw malformed(`${problem}, such as { ${guards.at(-1)} }`);
+  warnOnce(problem);
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The usual forms of the values that an app passes. Nothing here throws: a value that has no such form is left for a check to refuse. */
+import { tryTo } from "./storage.js";
+/** @import { Json } from "./internal.js" */
+/** @import { LockRef } from "../rtm-locks.js" */
+
+/** @param {string} _key @param {unknown} value */
+const replaceBigint = (_key, value) => {
+  if (typeof value !== "bigint") return value;
+  return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+};
+
+/** A copy of a value as the service would receive it; `undefined` for null and for what JSON lacks. @type {(value: unknown) => Json} */
+export const asJson = (value) => {
+  if (typeof value === "string") return value;
+  return tryTo(() => JSON.parse(JSON.stringify(value, replaceBigint) ?? "null")) ?? undefined;
+};
+
+/** An integer stands for its digits. @type {(value: unknown) => Json} */
+export const digitsOf = (value) => (typeof value === "number" && /^-?\d+$/.test(`${value}`) ? `${value}` : value);
+
+/** A name as replies and events have it. @type {(value: unknown) => string} */
+export const asName = (value) => digitsOf(asJson(value));
+
+/** Tells an object with options from a list, and from a name, which may be an object with `toJSON`. @param {Json} value */
+export function isOptions(value) {
+  if (!value || typeof value !== "object") return false;
+  const isName = () => value instanceof Number || (!!value.toJSON && typeof asJson(value) !== "object");
+  return "channel" in value || !(Symbol.iterator in value || isName());
+}
+
+/** The lock that some options name. A name by itself is that of a channel. @param {Json} given @returns {LockRef} */
+export function asRef(given) {
+  const { channel, channelType, lockName } = isOptions(given) ? given : /** @type {Json} */ ({ channel: given });
+  const type = asJson(channelType);
+  return { channel: asName(channel), channelType: type === 1 ? "MESSAGE" : type === 2 ? "STREAM" : type, lockName: asName(lockName) };
+}
+
+/** Equal for options that name the same lock in the same mode. Unlike `keyOf`, it takes invalid names too. @param {Json} given */
+export function identityOf(given) {
+  const { channel, channelType = "MESSAGE", lockName } = asRef(given);
+  return JSON.stringify([channel, channelType, lockName, asJson(given.mode) ?? "exclusive"]);
+}
+
+/** The properties that are neither `undefined` nor null. @param {Json} options @returns {Record<string, Json>} */
+export const withoutUnset = (options) =>
+  Object.fromEntries(Object.entries(options ?? {}).filter(([, value]) => value !== undefined && value !== null));
