@@ -62,7 +62,9 @@
     <test.jvm.linux/>
     <!-- The same access for Netty and Hazelcast as in the manifest of the jar. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
-    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=UTF-8 -Drtm.size=${rtm.size}</test.jvm.arguments>
+    <test.charset>UTF-8</test.charset>
+    <test.reports>${project.build.directory}</test.reports>
+    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=${test.charset} -Drtm.size=${rtm.size}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>
@@ -613,6 +615,7 @@
           <!-- The classes that wait for browsers and commands start early, so that no core idles at the end. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
+          <reportsDirectory>${test.reports}/surefire-reports</reportsDirectory>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
           <environmentVariables>
@@ -630,6 +633,8 @@
           <!-- Not the shaded jar, which would put every dependency on the class path twice. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
+          <reportsDirectory>${test.reports}/failsafe-reports</reportsDirectory>
+          <summaryFile>${test.reports}/failsafe-reports/failsafe-summary.xml</summaryFile>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
           <environmentVariables>
@@ -959,6 +964,40 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Turkish case rules, Arabic digits, a time zone at +12:45 and an 8-bit charset. Child processes inherit these variables. -->
+    <profile>
+      <id>locale</id>
+      <properties>
+        <test.charset>ISO-8859-9</test.charset>
+        <test.locale.java>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Dfile.encoding=${test.charset}</test.locale.java>
+        <test.locale.node>ar_EG.UTF-8</test.locale.node>
+        <test.timeZone>Pacific/Chatham</test.timeZone>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <JAVA_TOOL_OPTIONS>${test.locale.java}</JAVA_TOOL_OPTIONS>
+                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
+                <TZ>${test.timeZone}</TZ>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <JAVA_TOOL_OPTIONS>${test.locale.java}</JAVA_TOOL_OPTIONS>
+                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
+                <TZ>${test.timeZone}</TZ>
+              </environmentVariables>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -8,7 +8,10 @@ commit=395ada9c
 jar=$PWD/target/releases/$commit.jar
 
 if [ ! -f "$jar" ]; then
-  git cat-file -e $commit || exit 0
+  if ! git cat-file -e $commit 2> /dev/null; then
+    echo "WARNING: The Git history lacks the previous release ($commit), so RollingUpgradeIT can only imitate it." >&2
+    exit 0
+  fi
   sources=$(mktemp -d)
   trap 'rm -r "$sources"' EXIT
   git archive $commit | tar -x -C "$sources"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +31,7 @@ record FaultPlan(int kills, int killsOfAll, int pauses, int partitions, int roll
             Fault.INBOUND_PARTITION_FROM_ONE);
 
     /** Reads the plan from system properties. The defaults give a short run. */
-    static FaultPlan fromProperties() {
+    static FaultPlan fromProperties(long seed) {
         int rounds = Integer.getInteger("rtm.faults.rounds", 0);
         return new FaultPlan(
                 Integer.getInteger("rtm.faults.kills", rounds == 0 ? 1 : rounds),
@@ -40,7 +39,7 @@ record FaultPlan(int kills, int killsOfAll, int pauses, int partitions, int roll
                 Integer.getInteger("rtm.faults.pauses", rounds == 0 ? 1 : Math.min(rounds, 20)),
                 Integer.getInteger("rtm.faults.partitions", rounds == 0 ? 1 : Math.min(rounds, 20)),
                 Integer.getInteger("rtm.faults.restarts", Math.min(rounds, 1)),
-                Seeds.ONE.chooseFirst());
+                seed);
     }
 
     static FaultPlan parse(String text) {

@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class FaultsIT {
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void nodesAndNetworkFail_historyIsCorrect() throws Exception {
-        FaultPlan plan = FaultPlan.fromProperties();
+        FaultPlan plan = FaultPlan.fromProperties(Seeds.ONE.chooseFirst());
         Path directory = Files.createTempDirectory(Files.createDirectories(LOGS), "run");
         Sandbox.checkAvailable();
 

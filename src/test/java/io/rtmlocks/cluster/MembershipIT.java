@@ -3,33 +3,36 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Main;
 import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
-import io.rtmlocks.cli.Commands;
-import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes become five, then three others, one at a time, while clients work: no lock is lost, and no change. */
-@Tag(Tags.SLOW)
+/** Three processes become five, then three others, one at a time, while clients work: no lock is lost, and no change. */
+@Tag(Tags.PROCESS)
 class MembershipIT {
 
     private static final int LOCKS = 12;
     /** Keeps requests in flight during every change of the cluster, and leaves the processors to the nodes. */
-    private static final int WRITE_INTERVAL_MILLIS = 20;
+    private static final int WRITE_INTERVAL_MILLIS = 5;
 
     private volatile boolean isStopping;
 
     @Test
-    void allNodesReplacedUnderLoad_locksAndChangesAreKept() throws Exception {
-        try (RunningCluster cluster = RunningCluster.of(
-                3, "cluster.shards", "6", "limits.acquirePerSecond", "0", "limits.opsPerSecond", "0")) {
+    void allNodesReplacedUnderLoad_locksAndChangesAreKept(@TempDir Path directory) throws Exception {
+        Map<String, String> settings = Map.of("RTM_LIMITS_ACQUIRE_PER_SECOND", "0", "RTM_LIMITS_OPS_PER_SECOND", "0");
+        try (ProcessCluster cluster = new ProcessCluster(3, directory, settings)) {
             TestClient alice = cluster.login(2, "alice");
             List<Long> tokens = new ArrayList<>();
             for (int i = 0; i < LOCKS; i++) {
@@ -46,7 +49,7 @@ class MembershipIT {
             cluster.join(3);
             replace(cluster, 2);
 
-            TestClient resumed = alice.resumeAt(() -> cluster.connect(5));
+            TestClient resumed = cluster.resume(5, alice);
             assertThat(resumed.loginReply.getJsonArray("held").stream()
                             .map(held -> ((JsonObject) held).getLong("fencingToken")))
                     .containsExactlyInAnyOrderElementsOf(tokens);
@@ -57,19 +60,14 @@ class MembershipIT {
     }
 
     /** Removes a node as an operator does, and stops it. */
-    private static void replace(RunningCluster cluster, int node) {
+    private static void replace(ProcessCluster cluster, int node) throws Exception {
         StringWriter printed = new StringWriter();
-        int status = Commands.run(
-                printed,
-                printed,
-                "nodes",
-                "remove",
-                "n" + node,
-                "--url",
-                "http://127.0.0.1:" + cluster.node(3).managementPort());
+        int status = Main.commandLine(Map.of())
+                .setOut(new PrintWriter(printed, true))
+                .setErr(new PrintWriter(printed, true))
+                .execute("nodes", "remove", "n" + node, "--url", "http://127.0.0.1:" + cluster.managementPort(3));
         assertThat(status).as(printed.toString()).isZero();
-        RunningCluster.await(cluster.node(node).drain());
-        cluster.stop(node);
+        cluster.drain(node);
     }
 
     /** Counts in the storage of a channel until the test ends. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
+import io.rtmlocks.TestSize;
 import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.version.FormatVersion;
@@ -27,13 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
  * shards in turn.
  *
  * <p>The earlier release is built from the Git history, or is the jar that {@code -Drtm.earlier.jar=FILE} names (releasing.md). Without
- * either, this build imitates it by using the previous {@link FormatVersion}.
+ * either, this build imitates it by using the previous {@link FormatVersion}. The test then says so, and fails in the deep run.
  */
 @Tag(Tags.PROCESS)
 class RollingUpgradeIT {
 
     private static final int CHANNELS = 12;
     private static final String OPTIONS = "JAVA_TOOL_OPTIONS";
+    private static final String ADVICE = "Fetch the whole Git history, or pass -Drtm.earlier.jar=FILE.";
 
     @TempDir
     private Path directory;
@@ -47,7 +49,10 @@ class RollingUpgradeIT {
                 new TreeMap<>(Map.of("RTM_DATA_DIR", data.toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
         String earlierJar = earlierJar();
         if (earlierJar.isEmpty()) {
-            System.out.println("The Git history lacks the previous release, so this build imitates it.");
+            assertThat(TestSize.CURRENT)
+                    .withFailMessage("The deep run needs the previous release. " + ADVICE)
+                    .isNotEqualTo(TestSize.DEEP);
+            System.out.println("WARNING: This build only imitates the previous release. " + ADVICE);
             settings.put(OPTIONS, "-Drtm.format.version=" + FormatVersion.PREVIOUS);
         } else {
             settings.put(ProcessCluster.JAR, earlierJar);
