@@ -81,7 +81,7 @@ record DemoPage(Page page) {
         expectText("alice", "Holds document");
         for (int place = 1; place <= waiters.length; place++) {
             click(waiters[place - 1], "Wait in line");
-            expectText(waiters[place - 1], "%s of %d in line".formatted(ORDINALS.get(place - 1), place));
+            expectText(waiters[place - 1], "%s of %s in line".formatted(ORDINALS.get(place - 1), place));
         }
     }
 

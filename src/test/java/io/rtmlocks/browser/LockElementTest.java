@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.BROWSER)
 class LockElementTest extends FormTests {
 
-    private static final String VERSION = "<input type='hidden' name='lock_version' value='%d'>";
+    private static final String VERSION = "<input type='hidden' name='lock_version' value='%s'>";
     private static final String FORM_DATA =
             "`${new URLSearchParams(new FormData(document.forms[0]))}`.replace(/csrf=\\d+&/, '')";
 
@@ -253,10 +253,10 @@ class LockElementTest extends FormTests {
     @Test
     void draft_isUsedOnlyInItsOwnRow_andAPasswordIsNotPromised() {
         String rows = """
-                <input type='hidden' name='lock_version' value='%d'><input type='password' name='pin' aria-label='PIN'>
+                <input type='hidden' name='lock_version' value='%s'><input type='password' name='pin' aria-label='PIN'>
                 <table><thead><tr><th>Item</th></tr></thead>
                 <tr><td><input type='hidden' name='items-0-id' value='1'><input name='items-0-name'></td></tr>
-                <tr><td><input type='hidden' name='items-1-id' value='%d'><input name='items-1-name'></td></tr></table>""";
+                <tr><td><input type='hidden' name='items-1-id' value='%s'><input name='items-1-name'></td></tr></table>""";
         site.versionField = rows.formatted(1, 2);
         Page alice = open("alice", "editing");
         alice.fill("[name=items-0-name]", "Same row");

@@ -105,7 +105,7 @@ public final class ReverseProxy implements AutoCloseable {
 
     /** This Caddy asks no certificate authority, and takes commands on a socket of its own. */
     private String caddy(TestCertificate certificate) throws IOException {
-        String site = "https://:%d {\nbind 127.0.0.1\ntls %s %s\n"
+        String site = "https://:%s {\nbind 127.0.0.1\ntls %s %s\n"
                 .formatted(port, certificate.certificate(), certificate.privateKey());
         return Files.readString(Path.of("conf/Caddyfile"))
                 .replace(

@@ -85,7 +85,7 @@ class AddressesIT {
     private static void writeHosts(Path file, int... addresses) throws IOException {
         StringBuilder lines = new StringBuilder("::1 localhost\n");
         for (int i = 0; i < addresses.length; i++) {
-            lines.append("fd00:a::%d n%d.test%n".formatted(addresses[i], i + 1));
+            lines.append("fd00:a::%s n%s.test%n".formatted(addresses[i], i + 1));
         }
         Files.writeString(file, lines);
     }

@@ -113,7 +113,7 @@ class JavaScriptTest {
                     comment.substring(Math.max(0, comment.lastIndexOf("/**"))).replaceAll("\\n +\\* ?", "\n");
             for (String example : Stream.of(text.split("@example")).skip(1).toList()) {
                 String parameters = example.contains("const grant") ? "" : "grant: Grant";
-                script.append("async function example%d(%s) {%n%s%n}%n".formatted(examples++, parameters, example));
+                script.append("async function example%s(%s) {%n%s%n}%n".formatted(examples++, parameters, example));
             }
         }
         Path scriptFile = Files.writeString(directory.resolve("examples.ts"), script);

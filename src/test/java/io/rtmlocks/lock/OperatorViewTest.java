@@ -10,6 +10,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 class OperatorViewTest {
@@ -18,7 +19,7 @@ class OperatorViewTest {
     private long lastRequestId;
 
     private static ChannelKey channel(int number) {
-        return new ChannelKey(ChannelType.MESSAGE, "c%04d".formatted(number));
+        return new ChannelKey(ChannelType.MESSAGE, String.format(Locale.ROOT, "c%04d", number));
     }
 
     private void apply(Command command) {

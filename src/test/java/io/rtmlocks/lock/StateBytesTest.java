@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
@@ -182,7 +183,7 @@ class StateBytesTest {
     }
 
     private static String session(int number) {
-        return "session-%014d".formatted(number);
+        return String.format(Locale.ROOT, "session-%014d", number);
     }
 
     private static String online(TableFiller table, int number) {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** On a full disk nothing is lost or confused, and the log goes on by itself when there is room. */
@@ -21,7 +22,7 @@ class FullDiskTest {
     private void append(ShardStorage log, long from, long to) {
         for (long index = from; index <= to; index++) {
             long appended = index;
-            log.append(entry(index, "%03d".formatted(index) + "x".repeat(97)));
+            log.append(entry(index, String.format(Locale.ROOT, "%03d", index) + "x".repeat(97)));
             log.whenDurable(() -> durable.add(appended));
         }
     }

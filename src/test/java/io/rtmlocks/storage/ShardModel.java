@@ -10,6 +10,7 @@ import io.rtmlocks.storage.StorageException.DamagedShardException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -98,7 +99,13 @@ final class ShardModel {
         int last = now.entries().size();
         int what = dice.nextInt(100);
         if (what < 70) {
-            append(now, "%05d%s".formatted(count++, "x".repeat(PAYLOAD_BYTES[dice.nextInt(PAYLOAD_BYTES.length)])));
+            append(
+                    now,
+                    String.format(
+                            Locale.ROOT,
+                            "%05d%s",
+                            count++,
+                            "x".repeat(PAYLOAD_BYTES[dice.nextInt(PAYLOAD_BYTES.length)])));
         } else if (what < 80) {
             saveState(now, dice.nextInt(3));
         } else if (what < 85 && last > snapshotIndex) {
@@ -123,7 +130,7 @@ final class ShardModel {
 
     private void saveState(State now, int key) {
         Map<Integer, String> values = new TreeMap<>(now.values());
-        values.put(key, "%05d".formatted(count++));
+        values.put(key, String.format(Locale.ROOT, "%05d", count++));
         log.saveState(key, bytes(values.get(key)));
         states.add(new State(now.entries(), values));
     }

@@ -20,7 +20,7 @@ class MemoryGatewayTest {
     }
 
     private RawConnection resume(String token, int attempt) {
-        return logIn("alice", ", 'resumeToken': '%s', 'attempt': %d".formatted(token, attempt));
+        return logIn("alice", ", 'resumeToken': '%s', 'attempt': %s".formatted(token, attempt));
     }
 
     private static JsonObject acquire(RawConnection client, String lockName) {

@@ -23,7 +23,7 @@ final class RawConnection implements Transport.Listener {
 
     /** @param fields JSON without the braces, with ' for " */
     void send(String op, String fields) {
-        socket.send("{'id': %d, 'op': '%s', %s}".formatted(++lastId, op, fields).replace('\'', '"'));
+        socket.send("{'id': %s, 'op': '%s', %s}".formatted(++lastId, op, fields).replace('\'', '"'));
     }
 
     /** Sends the request, and returns the last frame after it. */

@@ -30,11 +30,11 @@ class FormatFreezer {
                 "Give the version of the release, for example -Drtm.release=1.2.0.");
         require(
                 format > frozen.last(),
-                "Format %d is already frozen, and its fixtures are never written again. A release with the same format needs no freeze."
+                "Format %s is already frozen, and its fixtures are never written again. A release with the same format needs no freeze."
                         .formatted(format));
         require(
                 format == frozen.next(),
-                "Set FormatVersion.CURRENT to %d: formats have no gaps.".formatted(frozen.next()));
+                "Set FormatVersion.CURRENT to %s: formats have no gaps.".formatted(frozen.next()));
         require(
                 frozen.releases().stream()
                         .noneMatch(release -> release.version().equals(version)),

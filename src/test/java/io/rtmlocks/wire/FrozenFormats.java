@@ -63,8 +63,8 @@ public record FrozenFormats(Path folder) {
     /** The end of a failure message: which format a change belongs in, and how to open it if that has not been done yet. */
     public String advice() {
         String state = FormatVersion.CURRENT == next()
-                ? "format %d is open".formatted(next())
-                : "open format %1$d first by setting FormatVersion.CURRENT to %1$d".formatted(next());
-        return "Format %d is released and frozen; %s. See src/docs/internals/add-a-field.md.".formatted(last(), state);
+                ? "format %s is open".formatted(next())
+                : "open format %1$s first by setting FormatVersion.CURRENT to %1$s".formatted(next());
+        return "Format %s is released and frozen; %s. See src/docs/internals/add-a-field.md.".formatted(last(), state);
     }
 }

@@ -107,7 +107,7 @@ enum SchemaFields {
         } else if (type instanceof FieldType.Name) {
             return allOf("Name");
         } else if (type instanceof FieldType.Names names) {
-            return "type: array, minItems: 1, maxItems: %d, uniqueItems: true, items: {%s}"
+            return "type: array, minItems: 1, maxItems: %s, uniqueItems: true, items: {%s}"
                     .formatted(names.sizeMax(), reference("Name"));
         } else if (type instanceof FieldType.Items items) {
             boolean isWrite = items.members().contains(RequestFields.VALUE.required());
@@ -125,7 +125,7 @@ enum SchemaFields {
             return "type: integer";
         }
         String format = this == OPEN_API && range.max() > Integer.MAX_VALUE ? ", format: int64" : "";
-        return "type: integer%s, minimum: %d, maximum: %d".formatted(format, range.min(), range.max());
+        return "type: integer%s, minimum: %s, maximum: %s".formatted(format, range.min(), range.max());
     }
 
     /** A reference cannot have a description next to it. */

@@ -89,7 +89,7 @@ public final class StoredTypes {
                 .toList();
         if (parts.containsAll(released) && !unmarked.isEmpty()) {
             return unmarked.stream()
-                    .map(part -> "%s has the new part '%s': mark it with @Since(%d). %s"
+                    .map(part -> "%s has the new part '%s': mark it with @Since(%s). %s"
                             .formatted(type, part, frozen.next(), frozen.advice()))
                     .toList();
         }

@@ -50,7 +50,7 @@ public final class AppSite {
         this.vertx = vertx;
         this.sdkOrigin = sdkOrigin;
         nodeUrls = nodePorts.stream()
-                .map("\"ws://localhost:%d/rtm\""::formatted)
+                .map("\"ws://localhost:%s/rtm\""::formatted)
                 .collect(Collectors.joining(", ", "[", "]"));
         Router router = Router.router(vertx);
         router.route().handler(request -> {
