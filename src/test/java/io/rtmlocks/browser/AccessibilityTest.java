@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ReducedMotion;
 import io.rtmlocks.Tags;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ class AccessibilityTest {
             });
 
             page.setViewportSize(360, 740);
+            page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.REDUCE));
             assertThat(page.locator("html")).hasJSProperty("scrollWidth", 360);
             PageChecks.takeScreenshot(page, "demo-narrow");
         }

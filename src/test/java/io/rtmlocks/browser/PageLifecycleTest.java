@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to a lock when its owner's page is reloaded or duplicated, or loses the network. */
+/** What happens to a lock when its owner's page is reloaded, closed or duplicated, or loses the network. */
 @Tag(Tags.BROWSER)
 class PageLifecycleTest {
 
@@ -101,6 +101,22 @@ class PageLifecycleTest {
             page.expectText("bob", "Holds document");
             assertThat(Duration.between(before, Instant.now())).isGreaterThanOrEqualTo(TTL);
             page.expectText("bob", "document expired: alice stayed offline");
+        }
+    }
+
+    @Test
+    void closedTab_freesLockBeforeTtl() {
+        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "200")) {
+            DemoPage alice = pages.openDemo("alice");
+            DemoPage bob = pages.openDemo("bob");
+            alice.click("alice", "Acquire");
+            alice.expectText("alice", "Holds document");
+            bob.click("bob", "Wait in line");
+            bob.expectText("bob", "1st of 1 in line");
+
+            alice.page().close();
+
+            bob.expectText("bob", "Holds document");
         }
     }
 

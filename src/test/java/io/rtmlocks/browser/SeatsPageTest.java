@@ -131,6 +131,25 @@ class SeatsPageTest {
     }
 
     @Test
+    void closedWindow_passesItsSeatOn() {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = openSeats(pages, new NewContextOptions());
+            seat(page, "Alice", "A1").click();
+            assertThat(seat(page, "Alice", "A1")).containsText("yours");
+            seat(page, "Bob", "A1").click();
+            assertThat(window(page, "Bob")).containsText("1st in line for A1");
+            assertThat(seat(page, "Carol", "A1")).containsText("Alice");
+
+            window(page, "Alice").getByText("Close window").click();
+
+            assertThat(seat(page, "Bob", "A1")).containsText("yours");
+            assertThat(window(page, "Alice")).containsText("This window is closed.");
+            window(page, "Alice").getByText("Open again").click();
+            assertThat(window(page, "Alice")).containsText("No seat yet");
+        }
+    }
+
+    @Test
     void sofaForTwo_thirdPersonWaitsUntilAWindowIsClosed() {
         try (DemoPages pages = new DemoPages()) {
             Page page = openSeats(pages, new NewContextOptions());

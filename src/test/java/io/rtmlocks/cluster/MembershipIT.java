@@ -3,12 +3,11 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Main;
 import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
+import io.rtmlocks.cli.Commands;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,10 +61,14 @@ class MembershipIT {
     /** Removes a node as an operator does, and stops it. */
     private static void replace(ProcessCluster cluster, int node) throws Exception {
         StringWriter printed = new StringWriter();
-        int status = Main.commandLine(Map.of())
-                .setOut(new PrintWriter(printed, true))
-                .setErr(new PrintWriter(printed, true))
-                .execute("nodes", "remove", "n" + node, "--url", "http://127.0.0.1:" + cluster.managementPort(3));
+        int status = Commands.run(
+                printed,
+                printed,
+                "nodes",
+                "remove",
+                "n" + node,
+                "--url",
+                "http://127.0.0.1:" + cluster.managementPort(3));
         assertThat(status).as(printed.toString()).isZero();
         cluster.drain(node);
     }

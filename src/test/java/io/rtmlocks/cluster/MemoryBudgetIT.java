@@ -23,7 +23,7 @@ class MemoryBudgetIT {
 
     private static final HeapShares SHARES = new HeapShares(256L << 20);
     private static final int CONNECTIONS = 300;
-    private static final int PAGES = 600;
+    private static final int PAGES = 1_000;
     private static final int WRITES_MAX = 5_000;
 
     /** Long values have the most copies in snapshots and logs. */

@@ -8,6 +8,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
+import io.rtmlocks.TestSize;
 import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.browser.Browsers;
 import io.rtmlocks.config.Config;
@@ -38,14 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The shop of the guides sells a hall on three durable nodes with default limits, from the seat map in a browser to the webhook. Meanwhile
  * one node is killed, and the one that the shop talks to is paused. Needs Chromium and python3-django.
- * {@code -Drtm.sale.seats=2000} gives a larger hall.
  */
 @Tag(Tags.BROWSER)
 @Tag(Tags.EXTERNAL)
 @Tag(Tags.PROCESS)
 class OnSaleIT {
 
-    private static final int SEATS = Integer.getInteger("rtm.sale.seats", 200);
+    private static final int SEATS = TestSize.of(200, 200, 2_000);
     private static final int BUYERS = 5 * SEATS;
     private static final int PAUSED = 0;
     private static final int KILLED = 1;
@@ -72,7 +72,7 @@ class OnSaleIT {
                     from concurrent.futures import ThreadPoolExecutor
                     from locks import call
                     create = lambda i: call('PUT', f'channels/hall/locks/s{i}', {'maxHoldSeconds': 900, 'renewable': False})[0]
-                    assert set(ThreadPoolExecutor(16).map(create, range(%d))) == {200}""".formatted(SEATS));
+                    assert set(ThreadPoolExecutor(16).map(create, range(%s))) == {200}""".formatted(SEATS));
             patiently().ignoreExceptions().until(() -> shop.orders().isEmpty());
             TestClient editor = cluster.connect(STEADY);
             editor.callSuccessfully("login", "userId", "erin", "token", ApiClient.token("erin", "*=*"));
@@ -137,7 +137,7 @@ class OnSaleIT {
     private static JsonObject sellHalf(int half, GuideShop shop, TestClient editor, Fault fault)
             throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<String>> sale =
-                shop.send("sale", "half=%d&seats=%d&buyers=%d".formatted(half, SEATS, BUYERS / 2));
+                shop.send("sale", "half=%s&seats=%s&buyers=%s".formatted(half, SEATS, BUYERS / 2));
         awaitCheckouts(half * BUYERS / 2 + BUYERS / 100, shop, sale, editor);
         fault.inject();
         awaitCheckouts((half + 1) * BUYERS / 2, shop, sale, editor);

@@ -93,6 +93,12 @@ final class ProcessCluster implements AutoCloseable {
         return addresses.get(node).webPort();
     }
 
+    /** Starts a new node that knows only the address of this one, and waits until it is ready. */
+    void join(int knownNode) throws IOException {
+        add(NodeAddresses.onLoopback(1).get(0), member(addresses.get(knownNode)), 1);
+        awaitReady(size() - 1);
+    }
+
     int managementPort(int node) {
         return addresses.get(node).managementPort();
     }

@@ -38,9 +38,6 @@ class SlowConsumerTest {
         slow.subscribe("withStorage", true);
         quick.subscribe("withStorage", true);
         slow.pauseReading();
-        TestClient stuck = node.login("stuck");
-        stuck.subscribe("withStorage", true);
-        stuck.pauseReading();
         alice.callLock("setLock", "l");
         sendManyLargeEvents();
         alice.callLock("acquireLock", "l");
@@ -64,11 +61,6 @@ class SlowConsumerTest {
                 .isLessThan(1_500);
         alice.callLock("releaseLock", "l");
         assertThat(slow.lockEvent("RELEASED").getLong("seq")).isEqualTo(last + 1);
-
-        TestClient late = node.login("late");
-        late.subscribe();
-        late.callLock("acquireLock", "l");
-        late.lockEvent("ACQUIRED");
     }
 
     /** Replies are queued. Over the limit the connection is closed, and the session can be resumed. */
@@ -90,5 +82,24 @@ class SlowConsumerTest {
         assertThat(slow.closeCode()).isIn(1013, 1006);
         TestClient resumed = node.resume("slow", slow);
         assertThat(resumed.loginReply.getJsonArray("held")).hasSize(1);
+    }
+
+    @Test
+    void slowSubscribers_othersGoOn() {
+        for (int i = 0; i < 5; i++) {
+            TestClient slow = node.login("slow" + i);
+            slow.subscribe("withStorage", true);
+            slow.pauseReading();
+        }
+        sendManyLargeEvents();
+        TestClient bob = node.login("bob");
+        bob.subscribe();
+        for (int i = 0; i < 100; i++) {
+            bob.callLock("acquireLock", "l", "create", true);
+            bob.callLock("releaseLock", "l");
+        }
+        for (int i = 0; i < 100; i++) {
+            bob.lockEvent("ACQUIRED");
+        }
     }
 }

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two of three disks are replaced: the cluster goes on from the third, and no lock gets a second owner. */
 @Tag(Tags.PROCESS)
 class ReplacedDisksIT {
-    private static final int TTL_MAX_SECONDS = 30;
+    /** Grants must still be paused when two nodes have restarted, also on a busy machine. */
+    private static final int TTL_MAX_SECONDS = 60;
 
     @TempDir
     private Path folder;

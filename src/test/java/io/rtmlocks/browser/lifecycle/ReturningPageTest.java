@@ -12,12 +12,11 @@ import org.openqa.selenium.By;
 /** {@link ReturningPageScenarios} in one browser after another. They mostly wait, and as classes of their own would fill every test JVM. */
 class ReturningPageTest {
 
-    /** Adds the cases in which neither browsers nor transports differ. */
-    @Nested
-    class InChromium extends ReturningPageScenarios {
+    /** Adds the cases in which browsers do not differ, so that one browser is enough for each transport. */
+    abstract static class SingleBrowserScenarios extends ReturningPageScenarios {
 
-        InChromium() {
-            super(WebBrowser.CHROMIUM);
+        SingleBrowserScenarios(WebBrowser kind) {
+            super(kind);
         }
 
         @Test
@@ -54,6 +53,14 @@ class ReturningPageTest {
     }
 
     @Nested
+    class InChromium extends SingleBrowserScenarios {
+
+        InChromium() {
+            super(WebBrowser.CHROMIUM);
+        }
+    }
+
+    @Nested
     class InFirefox extends ReturningPageScenarios {
 
         InFirefox() {
@@ -71,7 +78,7 @@ class ReturningPageTest {
 
     /** The same steps behind a proxy that refuses WebSockets, in Chromium or with {@code -Drtm.http.browser=FIREFOX} or {@code WEBKIT}. */
     @Nested
-    class OverHttp extends ReturningPageScenarios {
+    class OverHttp extends SingleBrowserScenarios {
 
         OverHttp() {
             super(WebBrowser.valueOf(System.getProperty("rtm.http.browser", "CHROMIUM")));
