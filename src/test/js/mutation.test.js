@@ -25,11 +25,11 @@ const slowClocks = inBrowser(({ performance, Date }) => ({
   Date: { now: () => Math.floor(Date.now() / 4) },
 }));
 
-/** Every page numbers its requests from 1. */
-const idsFromOne = inFrames(() => {
+/** Every page numbers its requests from the same start, which leaves room for those that it made before its login. */
+const repeatedIds = inFrames(() => {
   let offset;
   return {
-    sent: (frame) => (frame.id ? { ...frame, id: frame.id - (offset ??= frame.id - 1) } : frame),
+    sent: (frame) => (frame.id ? { ...frame, id: frame.id - (offset ??= frame.id - 100) } : frame),
     received: (frame) => (frame.id ? { ...frame, id: frame.id + offset } : frame),
   };
 });
@@ -110,7 +110,7 @@ const MUTATIONS = [
     eventsAreLost: [receiving(dropping(isLockEvent)), "everySubscriberIsUpToDate"],
     anEventIsSkipped: [receiving(dropping(({ eventType }) => eventType === "ACQUIRED")), "eventsComeInOrderAndOnce"],
     aRequestLacksItsChannel: [sending(without("channel")), "everyFrameIsWellMade"],
-    aReloadUsesIdsAgain: [idsFromOne, "noIdIsUsedAgain"],
+    aReloadUsesIdsAgain: [repeatedIds, "noIdIsUsedAgain"],
     aCallNeverSettles: [pingHangs, "everyPromiseSettles"],
     aTimerIsLeft: [timerLeaks, "noTimerIsLeft"],
     aChangeOfHandsGoesUnnoticed: [nobodyInBetween, OVERWRITE, 33],
@@ -141,7 +141,8 @@ if (SEEDS_REACH_RARE_CASES)
       test(`${name}_breaks_${promise}`, async (t) => {
         const Sdk = plant(sdkOfPage);
         const broken = new Set();
-        for (const seed of fixedSeeds(seeds).sort((a, b) => (b === firstSeed) - (a === firstSeed))) {
+        // Defects in frames are planted in the WebSocket, so the seeds for HTTP come last.
+        for (const seed of fixedSeeds(seeds).sort((a, b) => (b === firstSeed) - (a === firstSeed) || (a < 0) - (b < 0))) {
           await new World(seed, Sdk).run().catch((error) => broken.add(error.promise ?? error.stack));
           if (broken.has(promise)) return t.diagnostic(`found by seed ${seed}`);
         }

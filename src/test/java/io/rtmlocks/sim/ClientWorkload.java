@@ -70,7 +70,7 @@ final class ClientWorkload {
         if (!canReconnect || node.process().isDead()) {
             return;
         }
-        if (random.nextInt(4) == 0) {
+        if (random.nextBoolean()) {
             client.nextToken();
         }
         if (random.nextInt(5) == 0 && !simulation.isWindingDown()) {
@@ -87,10 +87,10 @@ final class ClientWorkload {
     }
 
     private void injectConnectionFault(int percent) {
-        if (percent < 35) {
-            reconnectAtMillis = scheduler.nowMillis() + (percent < 20 ? random.nextInt(OFFLINE_MILLIS_MAX) : 0);
+        if (percent < 27) {
+            reconnectAtMillis = scheduler.nowMillis() + (percent < 15 ? random.nextInt(OFFLINE_MILLIS_MAX) : 0);
             client.drop();
-        } else if (percent < 45) {
+        } else if (percent < 37) {
             client.abandonConnection();
         } else if (percent < 55) {
             reconnectAtMillis = scheduler.nowMillis() + random.nextInt(OFFLINE_MILLIS_MAX / 2);
@@ -109,7 +109,7 @@ final class ClientWorkload {
     }
 
     private void sendRandomRequest(int percent) {
-        if (percent < (client.logins().hasAllRights() ? 2 : 20)) {
+        if (percent < (client.logins().hasAllRights() ? 2 : 10)) {
             client.renewToken();
         } else if (percent == PERCENT - 1) {
             client.ping();

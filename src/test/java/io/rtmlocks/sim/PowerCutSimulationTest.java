@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class PowerCutSimulationTest {
 
-    static final Seeds SHARD_SEEDS = new Seeds(2, 12, 12);
+    static final Seeds SHARD_SEEDS = new Seeds(2, 24, 24);
 
     private enum Subject {
         /** The logs of one shard, without gateways and clients: a hundred power cuts in a moment. */

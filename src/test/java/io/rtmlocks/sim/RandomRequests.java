@@ -26,7 +26,8 @@ final class RandomRequests {
     private static final int NOTICE_SECONDS_MAX = 20;
     private static final int HOLD_SECONDS_MAX = 25;
     private static final int KEEP_SECONDS_MAX = 12;
-    private static final int EARLIER_IDS_MAX = 12;
+    private static final int RECENT_IDS_MAX = 12;
+    private static final int EARLIER_IDS_MAX = 200;
     private static final List<String> LOCKS = List.of("k", "l", "m");
     private static final List<String> KEYS = List.of("x", "y");
 
@@ -197,7 +198,10 @@ final class RandomRequests {
                         client.logins().isEarlierRelease() ? 0 : 60,
                         "acquireId",
                         () -> Math.max(
-                                1, client.lastId() - (random.nextBoolean() ? 0 : random.nextInt(EARLIER_IDS_MAX))))
+                                1,
+                                client.lastId()
+                                        - pick(List.of(
+                                                0, random.nextInt(RECENT_IDS_MAX), random.nextInt(EARLIER_IDS_MAX)))))
                 .frame;
     }
 

@@ -28,7 +28,7 @@ class SimulationTest {
     private static final long SEED_OF_MANY_SUBSCRIPTIONS = 12;
 
     /** {@link SimulationMutationTest} shows that the fixed ones detect every planted defect. */
-    static final Seeds SEEDS = new Seeds(2, 16, 16);
+    static final Seeds SEEDS = new Seeds(2, 24, 24);
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
