@@ -7,7 +7,7 @@ import { FREE } from "../channels/channel-view.js";
 /** @import { LockApi, OwnerState, RtmError } from "../rtm-locks.js" */
 
 /** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
-export function createOwners({ subscriptions, ownTokens }, userId) {
+export function createOwners({ subscriptions, ownTokens, grants }, userId) {
   /** A bad argument looks like a subscription that the service has refused. @param {ReturnType<typeof readWatch>} ref */
   const look = (ref) => (ref instanceof Error ? { locks: undefined, error: ref, isStale: false } : subscriptions.look(ref));
 
@@ -41,6 +41,7 @@ export function createOwners({ subscriptions, ownTokens }, userId) {
       const store = createStore(read);
       return {
         get state() {
+          grants.check();
           return store.get();
         },
         subscribe(listener) {
