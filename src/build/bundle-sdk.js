@@ -76,13 +76,16 @@ function bundleForRequire(source, outfile, entry) {
   });
 }
 
+/** The name in a declaration, with the parameter of a generic type alias. */
+const NAME = /\w+(?:<\w+>(?= =))?/.source;
+
 /**
  * The declarations of a module as CommonJS sees them. They refer to those of the ES module, so both describe the same types.
  * @param {string} source @param {string} types the file with its declarations @param {boolean} isCore
  */
 function typesForRequire(source, types, isCore) {
   const namesOf = (/** @type {string} */ kinds) =>
-    [...new Set([...read(types).matchAll(new RegExp(`^export (?:default )?(?:${kinds}) (\\w+)`, "gm"))].map(([, name]) => name))];
+    [...new Set([...read(types).matchAll(new RegExp(`^export (?:default )?(?:${kinds}) (${NAME})`, "gm"))].map(([, name]) => name))];
   const from = `from "${posix.join("..", source)}" with { "resolution-mode": "import" };`;
   const aliasOf = (/** @type {string} */ name) => `export type ${name} = Module.${name};`;
   const values = namesOf("class|function|const").map((name) => `${name}: typeof Module.${name};`);

@@ -13,6 +13,11 @@ rtm.addEventListener("tokenWillExpire", ({ expiresAt, timestamp }) => (expiresAt
 // @ts-expect-error no such event
 rtm.addEventListener("presence", () => {});
 
+await rtm.lock.withLock({ channel: 7n, lockName: 42, ttl: null }, ({ lockName }) => lockName satisfies string);
+await rtm.storage.setChannelMetadata({ channel: { toJSON: () => "c" }, data: [{ key: 1, value: "v" }] });
+// @ts-expect-error null does not mean all keys
+await rtm.storage.removeChannelMetadata({ channel: "c", data: null });
+
 await rtm.login();
 await rtm.subscribe("c", { withLock: true });
 const where = { channel: "c", channelType: 1, lockName: "l" };
