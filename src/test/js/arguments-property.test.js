@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Plays a random program twice: with clean arguments, and with loose ones and calls with a bad argument in between. Both runs must give the
- * same results and states, and each bad call must be refused by name. RTM_JS_SEED=… runs one seed again.
+ * same results and states, and each bad call must be refused by name.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -12,9 +12,9 @@ import { LockService } from "../../main/js/testing/index.js";
 import { holdLock } from "../../main/js/using.js";
 import { sleep } from "./in-memory.js";
 import { LooseValues } from "./loose-values.js";
-import { testSize } from "./test-size.js";
+import { forEachSeed } from "./seeds.js";
 
-const SEEDS = testSize(8, 60);
+const SEEDS = { quick: 8, full: 60, deep: 500 };
 const STEPS = 40;
 const HOLD_MS = 2500;
 const USERS = ["1", "2"];
@@ -126,15 +126,12 @@ async function play(seed, loose) {
       show(await rtm.storage.getChannelMetadata({ channel: "9" }));
     }
     await service.advance(2 * HOLD_MS);
-    for (const { name, value, reason } of refusals) assert.ok(reason?.includes(`'${name}'`), `seed ${seed}, ${name}: ${value}, ${reason}`);
+    for (const { name, value, reason } of refusals) assert.ok(reason?.includes(`'${name}'`), `${name}: ${value}, ${reason}`);
     return [...history];
   } finally {
     await service.stop();
   }
 }
 
-test("looseValue_actsLikeItsCleanForm_andABadOneIsRefusedWithoutAnyEffect", async () => {
-  const { RTM_JS_SEED } = process.env;
-  for (const seed of RTM_JS_SEED ? [Number(RTM_JS_SEED)] : Array(SEEDS).keys())
-    assert.deepEqual({ seed, history: await play(seed, new LooseValues(-seed - 1)) }, { seed, history: await play(seed) });
-});
+test("looseValue_actsLikeItsCleanForm_andABadOneIsRefusedWithoutAnyEffect", () =>
+  forEachSeed(SEEDS, async (seed) => assert.deepEqual(await play(seed, new LooseValues(~seed)), await play(seed))));
