@@ -983,7 +983,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <environmentVariables>
-                <JAVA_TOOL_OPTIONS>${test.locale.java}</JAVA_TOOL_OPTIONS>
+                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
                 <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
                 <TZ>${test.timeZone}</TZ>
               </environmentVariables>
@@ -993,7 +993,7 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <environmentVariables>
-                <JAVA_TOOL_OPTIONS>${test.locale.java}</JAVA_TOOL_OPTIONS>
+                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
                 <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
                 <TZ>${test.timeZone}</TZ>
               </environmentVariables>

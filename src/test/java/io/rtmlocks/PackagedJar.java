@@ -26,8 +26,10 @@ public final class PackagedJar {
      * @param jvmArguments further arguments of the JVM, without spaces
      */
     public static List<String> command(String... jvmArguments) {
-        String options = String.join(" ", JVM_ARGUMENTS) + " " + String.join(" ", jvmArguments);
-        return new ArrayList<>(List.of("env", "JAVA_OPTS=" + options, LAUNCHER.toString()));
+        // Java announces this variable on standard error, which tests read, so its options take another way.
+        String inherited = System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "");
+        String options = inherited + " " + String.join(" ", JVM_ARGUMENTS) + " " + String.join(" ", jvmArguments);
+        return new ArrayList<>(List.of("env", "-u", "JDK_JAVA_OPTIONS", "JAVA_OPTS=" + options, LAUNCHER.toString()));
     }
 
     /** The command that runs the jar of any release. */
