@@ -64,7 +64,7 @@
     <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
     <test.charset>UTF-8</test.charset>
     <test.reports>${project.build.directory}</test.reports>
-    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=${test.charset} -Drtm.size=${rtm.size}</test.jvm.arguments>
+    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=${test.charset}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>
@@ -615,6 +615,7 @@
           <!-- The classes that wait for browsers and commands start early, so that no core idles at the end. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
+          <systemPropertyVariables><rtm.size>${rtm.size}</rtm.size></systemPropertyVariables>
           <reportsDirectory>${test.reports}/surefire-reports</reportsDirectory>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
@@ -633,6 +634,7 @@
           <!-- Not the shaded jar, which would put every dependency on the class path twice. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
+          <systemPropertyVariables><rtm.size>${rtm.size}</rtm.size></systemPropertyVariables>
           <reportsDirectory>${test.reports}/failsafe-reports</reportsDirectory>
           <summaryFile>${test.reports}/failsafe-reports/failsafe-summary.xml</summaryFile>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
