@@ -93,14 +93,17 @@ final class AcquireCall {
     }
 
     /**
-     * Starts the call from any thread. Cancelling the future gives the locks back, whenever they come.
+     * Starts the call from any thread. If the user cancels the future or lets it time out, the locks are given back whenever they come.
      *
      * @param result makes the user's result of the grants
      */
     <T> CompletableFuture<T> submit(Function<GrantList, T> result) {
-        CompletableFuture<T> submitted = scheduler.submit(() -> start().thenApply(result));
+        CompletableFuture<T> submitted = Scheduler.checked(() -> {
+            RequestCheck.check("acquireLock", fields());
+            return scheduler.submit(() -> start().thenApply(result));
+        });
         var unused = submitted.whenComplete((granted, failure) -> {
-            if (submitted.isCancelled()) {
+            if (granted == null && !(failure instanceof LocksException)) {
                 scheduler.loop().execute(this::cancel);
             }
         });
@@ -130,9 +133,7 @@ final class AcquireCall {
         }
     }
 
-    private void acquire() {
-        state = State.ACQUIRING;
-        isChanged = false;
+    private Map<String, Object> fields() {
         LockRef first = wanted.get(0);
         Map<String, Object> fields = isList ? first.channelFields() : first.fields();
         fields.putAll(options.fields());
@@ -140,7 +141,13 @@ final class AcquireCall {
         if (isList) {
             fields.put("lockNames", wanted.stream().map(LockRef::lockName).toList());
         }
-        Requests.Request sent = requests.startWithoutTimeout("acquireLock", fields);
+        return fields;
+    }
+
+    private void acquire() {
+        state = State.ACQUIRING;
+        isChanged = false;
+        Requests.Request sent = requests.startWithoutTimeout("acquireLock", fields());
         request = sent;
         turns.forEach(lock -> lock.onAcquiring(sent));
         var unused = sent.whenComplete((reply, failure) -> {

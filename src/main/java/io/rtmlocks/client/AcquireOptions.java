@@ -5,12 +5,16 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Options for acquiring a lock. Instances are immutable: each method returns a modified copy. */
+/**
+ * Options for acquiring a lock. Instances are immutable: each method returns a modified copy. Passing null to a method unsets its option,
+ * and null in the place of the options means {@link #EXISTING}.
+ */
 public final class AcquireOptions {
     /** Acquires an existing lock in exclusive mode, with no timeout. */
     public static final AcquireOptions EXISTING = new AcquireOptions(Map.of(), null, Listeners.NONE, null);
@@ -25,6 +29,8 @@ public final class AcquireOptions {
 
     /** The times that a renewal starts anew, while nobody waits. */
     private static final List<String> TIMES = List.of("maxHoldSeconds", "keepSeconds", MIN_HOLD);
+
+    private static final List<String> OF_NEW_LOCK = List.of("create", "ttl", "maxHolders");
 
     private final Map<String, Object> fields;
     private final @Nullable Duration timeout;
@@ -52,9 +58,13 @@ public final class AcquireOptions {
         this.listeners = listeners;
     }
 
-    private AcquireOptions with(String name, Object value) {
+    static AcquireOptions orDefault(@Nullable AcquireOptions options) {
+        return options == null ? EXISTING : options;
+    }
+
+    private AcquireOptions with(String name, @Nullable Object value) {
         Map<String, Object> copy = new LinkedHashMap<>(fields);
-        copy.put(name, value);
+        copy.compute(name, (key, former) -> value);
         return new AcquireOptions(copy, timeout, listeners, worker);
     }
 
@@ -63,15 +73,15 @@ public final class AcquireOptions {
     }
 
     /** Sets the maximum time to wait for the lock. A lock that is free is granted even if the reply takes a little longer. */
-    public AcquireOptions timeout(Duration limit) {
-        return new AcquireOptions(fields, Duration.ofNanos(TimeUnit.NANOSECONDS.convert(limit)), listeners, worker);
+    public AcquireOptions timeout(@Nullable Duration limit) {
+        return new AcquireOptions(fields, limit == null ? null : Scheduler.clamp(limit), listeners, worker);
     }
 
     /**
      * Names the thread that works under the lock. If another thread {@linkplain LocksClient#close closes the client}, the grant is reported
      * as lost, but nobody else gets the lock until the grant is closed or this thread has ended.
      */
-    public AcquireOptions usedBy(Thread thread) {
+    public AcquireOptions usedBy(@Nullable Thread thread) {
         return new AcquireOptions(fields, timeout, listeners, thread);
     }
 
@@ -85,11 +95,11 @@ public final class AcquireOptions {
         if (limit < 1) {
             throw new IllegalArgumentException("maxHolders must be at least 1, but is " + limit);
         }
-        return with("maxHolders", limit);
+        return with("maxHolders", (long) limit);
     }
 
     /** Sets the ttl, in whole seconds, if this call creates the lock. The ttl is how long an owner that goes offline keeps the lock. */
-    public AcquireOptions ttl(Duration ttl) {
+    public AcquireOptions ttl(@Nullable Duration ttl) {
         return with("ttl", seconds(ttl));
     }
 
@@ -97,7 +107,7 @@ public final class AcquireOptions {
      * Sets the maximum hold time, in whole seconds. The service takes the lock back after this time, and the client considers the grant
      * ended 2% earlier.
      */
-    public AcquireOptions maxHold(Duration limit) {
+    public AcquireOptions maxHold(@Nullable Duration limit) {
         return with("maxHoldSeconds", seconds(limit));
     }
 
@@ -106,7 +116,7 @@ public final class AcquireOptions {
      * reconnects, the user's next client that acquires the lock gets it immediately, ahead of all waiters. The time is in whole seconds and
      * at most one day. This option cannot be combined with {@link #shared}.
      */
-    public AcquireOptions keep(Duration time) {
+    public AcquireOptions keep(@Nullable Duration time) {
         return with("keepSeconds", seconds(time));
     }
 
@@ -117,42 +127,48 @@ public final class AcquireOptions {
      *
      * <p>Nodes of an earlier release ignore this option, in which case {@link Grant#keptFor} is zero.
      */
-    public AcquireOptions minHold(Duration time) {
+    public AcquireOptions minHold(@Nullable Duration time) {
         return with(MIN_HOLD, seconds(time));
     }
 
     /** Sets a note of at most 200 characters, shown to everybody who can see the lock. Use {@link Grant#renew} to change it. */
-    public AcquireOptions note(String text) {
+    public AcquireOptions note(@Nullable String text) {
         return with("note", text);
     }
 
     /** Sets a listener that receives the position in the queue on joining it and whenever it changes. Position 1 is next. */
-    public AcquireOptions onPosition(IntConsumer listener) {
-        return onWaiting(place -> listener.accept(place.position()));
+    public AcquireOptions onPosition(@Nullable IntConsumer listener) {
+        return onWaiting(listener == null ? null : place -> listener.accept(place.position()));
     }
 
     /**
      * Like {@link #onPosition}, but the listener also receives an estimate of the remaining wait. If you call both methods, the last call
      * wins.
      */
-    public AcquireOptions onWaiting(Consumer<QueuePlace> listener) {
-        return with("withPosition", true).with(new Listeners(listener, listeners.onWanted, listeners.onEnding));
+    public AcquireOptions onWaiting(@Nullable Consumer<QueuePlace> listener) {
+        return with("withPosition", listener == null ? null : true)
+                .with(new Listeners(orNone(listener), listeners.onWanted, listeners.onEnding));
     }
 
     /**
      * Sets a listener that is told who is waiting while this client holds the lock. It is called whenever the queue changes, at most four
      * times a second.
      */
-    public AcquireOptions onWanted(Consumer<LockWanted> listener) {
-        return with("withWaiters", true).with(new Listeners(listeners.onWaiting, listener, listeners.onEnding));
+    public AcquireOptions onWanted(@Nullable Consumer<LockWanted> listener) {
+        return with("withWaiters", listener == null ? null : true)
+                .with(new Listeners(listeners.onWaiting, orNone(listener), listeners.onEnding));
     }
 
     /**
      * Sets a listener that is warned when this client is about to lose the lock, because the maximum hold time is running out or somebody
      * is {@linkplain #takeOver taking it over}.
      */
-    public AcquireOptions onEnding(Consumer<LockEnding> listener) {
-        return with(new Listeners(listeners.onWaiting, listeners.onWanted, listener));
+    public AcquireOptions onEnding(@Nullable Consumer<LockEnding> listener) {
+        return with(new Listeners(listeners.onWaiting, listeners.onWanted, orNone(listener)));
+    }
+
+    private static <T> Consumer<T> orNone(@Nullable Consumer<T> listener) {
+        return listener == null ? event -> {} : listener;
     }
 
     /**
@@ -160,28 +176,31 @@ public final class AcquireOptions {
      * is already waiting for the lock, that call goes first, so {@linkplain LocksClient#promoteWait promote} it instead.
      *
      * @param notice how long the owner may keep the lock to finish its work, in whole seconds and at most one minute; zero takes the lock
-     *     immediately
+     *     immediately. It must not be null
      * @param reason the reason that the owner is given, at most 200 characters; may be empty
      */
-    public AcquireOptions takeOver(Duration notice, String reason) {
+    public AcquireOptions takeOver(Duration notice, @Nullable String reason) {
         if (notice.isNegative()) {
             throw new IllegalArgumentException("the notice period must not be negative: " + notice);
         }
-        return with(TAKE_OVER, Map.of("noticeSeconds", notice.toSeconds(), "reason", reason));
+        return with(
+                TAKE_OVER,
+                Map.of("noticeSeconds", notice.toSeconds(), "reason", Objects.requireNonNullElse(reason, "")));
     }
 
     /** These options with the take-over of the other ones, or without one if they have none. */
     AcquireOptions withTakeOverOf(AcquireOptions other) {
-        Map<String, Object> copy = new LinkedHashMap<>(fields);
-        copy.compute(TAKE_OVER, (name, former) -> other.fields.get(name));
-        return new AcquireOptions(copy, timeout, listeners, worker);
+        return with(TAKE_OVER, other.fields.get(TAKE_OVER));
     }
 
     boolean takesOver() {
         return fields.containsKey(TAKE_OVER);
     }
 
-    private static long seconds(Duration duration) {
+    private static @Nullable Long seconds(@Nullable Duration duration) {
+        if (duration == null) {
+            return null;
+        }
         if (duration.toSeconds() < 1) {
             throw new IllegalArgumentException(duration + " is less than a second");
         }
@@ -207,10 +226,17 @@ public final class AcquireOptions {
         return TIMES.stream().anyMatch(fields::containsKey);
     }
 
-    /** The fields with which an owner acquires the lock again. */
-    Map<String, Object> renewalFields() {
-        Map<String, Object> renewal = new LinkedHashMap<>(fields);
+    /**
+     * The fields with which the owner of a grant with these options acquires the lock again. If the grant is lost meanwhile, the service
+     * takes the request for a new one, which must neither make the lock permanent nor create it with other settings.
+     */
+    Map<String, Object> renewalFields(AcquireOptions terms) {
+        Map<String, Object> renewal = new LinkedHashMap<>(terms.fields);
         renewal.keySet().removeIf(name -> !TIMES.contains(name) && !name.equals("note"));
+        renewal.put("mode", mode());
+        if (fields.containsKey("create")) {
+            OF_NEW_LOCK.forEach(name -> renewal.computeIfAbsent(name, fields::get));
+        }
         return renewal;
     }
 

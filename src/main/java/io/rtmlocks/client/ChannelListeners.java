@@ -3,6 +3,7 @@ package io.rtmlocks.client;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,12 @@ import java.util.function.Consumer;
 
 /**
  * The channels whose events this client wants. The service has one subscription for each, which ends with the connection, so each login
- * renews it. Confined to the event loop, except {@link #subscribe}.
+ * renews it.
+ *
+ * <p>An unsubscribe would end the waits in its channel and start the ttl of the locks. A channel without listeners is therefore muted,
+ * which means subscribed to no events, until the client has no lock and no wait there.
+ *
+ * <p>Confined to the event loop, except {@link #subscribe}.
  */
 final class ChannelListeners {
     /** A listener of one channel. */
@@ -21,6 +27,7 @@ final class ChannelListeners {
     private final SessionLocks locks;
     private final Requests requests;
     private final Map<LockRef, List<Listener>> channels = new LinkedHashMap<>();
+    private final Set<LockRef> muted = new HashSet<>();
 
     ChannelListeners(SessionLocks locks) {
         this.locks = locks;
@@ -30,8 +37,7 @@ final class ChannelListeners {
     /** Adds a listener of the user, from any thread. Completes when the service has replied. */
     CompletableFuture<Subscription> subscribe(LockRef channel, Set<EventKind> kinds, Consumer<Frame> events) {
         Scheduler scheduler = locks.scheduler();
-        Listener listener =
-                new Listener(EnumSet.copyOf(kinds), event -> scheduler.callListener(() -> events.accept(event)));
+        Listener listener = new Listener(kinds, event -> scheduler.callListener(() -> events.accept(event)));
         Subscription subscription = () -> scheduler.loop().execute(() -> remove(channel, listener));
         return scheduler.submit(() -> add(channel, listener).thenApply(reply -> subscription));
     }
@@ -40,44 +46,53 @@ final class ChannelListeners {
         channels.computeIfAbsent(channel, key -> new ArrayList<>()).add(listener);
         return requests.start("subscribe", options(channel)).whenComplete((reply, failure) -> {
             if (failure != null) {
-                removeListener(channel, listener);
+                // Even so the service may have a subscription: from this request, or from listeners that have left
+                // since.
+                remove(channel, listener);
             }
         });
     }
 
-    private boolean removeListener(LockRef channel, Listener listener) {
-        List<Listener> listeners = channels.getOrDefault(channel, new ArrayList<>());
-        boolean isRemoved = listeners.remove(listener);
-        if (listeners.isEmpty()) {
-            channels.remove(channel);
+    private void remove(LockRef channel, Listener listener) {
+        List<Listener> listeners = channels.get(channel);
+        if (listeners != null && listeners.remove(listener)) {
+            if (listeners.isEmpty()) {
+                channels.remove(channel);
+            }
+            narrow(channel);
         }
-        return isRemoved;
     }
 
-    private void remove(LockRef channel, Listener listener) {
-        if (removeListener(channel, listener)) {
+    void onLockUnused(LockRef lock) {
+        LockRef channel = lock.ofChannel();
+        if (muted.contains(channel) && locks.locksIn(channel).isEmpty()) {
+            narrowIfUnwanted(channel);
+        }
+    }
+
+    private void narrowIfUnwanted(LockRef channel) {
+        if (!channels.containsKey(channel)) {
             narrow(channel);
         }
     }
 
     /** Each attempt decides anew, because the client may have got locks and listeners in the channel since the previous one. */
     private void narrow(LockRef channel) {
-        // After an unsubscribe the locks of the channel would expire.
-        boolean isNeeded =
-                channels.containsKey(channel) || !locks.locksIn(channel).isEmpty();
+        muted.remove(channel);
+        if (!channels.containsKey(channel) && !locks.locksIn(channel).isEmpty()) {
+            muted.add(channel);
+        }
+        boolean isNeeded = channels.containsKey(channel) || muted.contains(channel);
         Requests.Request request = requests.startWithoutRetry(isNeeded ? "subscribe" : "unsubscribe", options(channel));
         var unused = request.whenComplete((reply, failure) -> {
             if (failure instanceof LocksException refusal && refusal.isUndecided()) {
-                locks.scheduler().loop().schedule(requests.backoffMillis(refusal), () -> {
-                    if (!channels.containsKey(channel)) {
-                        narrow(channel);
-                    }
-                });
+                locks.scheduler().loop().schedule(requests.backoffMillis(refusal), () -> narrowIfUnwanted(channel));
             }
         });
     }
 
     void renewAll() {
+        muted.clear();
         for (LockRef channel : channels.keySet()) {
             Requests.Request request = requests.startWithoutTimeout("subscribe", options(channel));
             var unused = request.exceptionally(failure -> {
@@ -86,6 +101,8 @@ final class ChannelListeners {
                 onEvent(new Frame(ended));
                 return new Frame(Map.of());
             });
+            // A retry may have arrived after the last listener has left.
+            var unusedEnd = request.thenRun(() -> narrowIfUnwanted(channel));
         }
     }
 

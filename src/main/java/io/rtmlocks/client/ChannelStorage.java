@@ -46,7 +46,11 @@ public final class ChannelStorage {
                 .toList();
     }
 
-    /** Removes the given keys, ignoring any that do not exist. The guard works as it does for {@link #write}. */
+    /**
+     * Removes the given keys, ignoring any that do not exist. The guard works as it does for {@link #write}.
+     *
+     * @throws LocksException with the code -10014 if the collection is empty
+     */
     public void remove(Collection<String> keys, @Nullable Grant guard) {
         change(
                 "removeChannelMetadata",

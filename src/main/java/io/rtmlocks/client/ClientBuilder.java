@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Configures and creates a {@link LocksClient}. */
+/** Configures and creates a {@link LocksClient}. An option that is null has its default. */
 public final class ClientBuilder {
     /** The settings of one client. Later calls of the builder do not change them. */
     record Settings(
@@ -29,16 +29,18 @@ public final class ClientBuilder {
             Consumer<Frame> sessionListener) {}
 
     private static final int PORT_MAX = 65_535;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final List<URI> urls = new ArrayList<>();
     private final String userId;
     private String channelType = "MESSAGE";
     private @Nullable String token;
     private @Nullable Supplier<String> tokenSupplier;
-    private Duration connectTimeout = Duration.ofSeconds(10);
-    private Duration requestTimeout = Duration.ofSeconds(30);
-    private BiConsumer<LinkState, String> linkListener = (state, reason) -> {};
-    private Consumer<Frame> sessionListener = event -> {};
+    private @Nullable Duration connectTimeout;
+    private @Nullable Duration requestTimeout;
+    private @Nullable BiConsumer<LinkState, String> linkListener;
+    private @Nullable Consumer<Frame> sessionListener;
     private @Nullable HttpClient http;
     private @Nullable SSLContext tls;
 
@@ -82,7 +84,7 @@ public final class ClientBuilder {
      * Sets the source of login tokens. The client calls the supplier at the first login and before a token expires. The supplier may block.
      * If it throws, or the service refuses its token, the client calls it again with backoff.
      */
-    public ClientBuilder tokenSupplier(Supplier<String> supplier) {
+    public ClientBuilder tokenSupplier(@Nullable Supplier<String> supplier) {
         tokenSupplier = supplier;
         return this;
     }
@@ -94,19 +96,19 @@ public final class ClientBuilder {
     }
 
     /** Sets how long one attempt to connect and log in may take. The default is 10 seconds. */
-    public ClientBuilder connectTimeout(Duration limit) {
+    public ClientBuilder connectTimeout(@Nullable Duration limit) {
         connectTimeout = limit;
         return this;
     }
 
     /** Sets how long to wait for the reply to a request, including any time spent disconnected. The default is 30 seconds. */
-    public ClientBuilder requestTimeout(Duration limit) {
+    public ClientBuilder requestTimeout(@Nullable Duration limit) {
         requestTimeout = limit;
         return this;
     }
 
     /** Sets the TLS context that decides which node certificates to trust. By default, the client trusts those that the JDK trusts. */
-    public ClientBuilder sslContext(SSLContext context) {
+    public ClientBuilder sslContext(@Nullable SSLContext context) {
         tls = context;
         return this;
     }
@@ -116,19 +118,19 @@ public final class ClientBuilder {
      * that client's handshakes on the common pool, so a program that keeps the pool busy delays them. By default, the client uses its own
      * threads and the proxy configured in the system properties.
      */
-    public ClientBuilder httpClient(HttpClient client) {
+    public ClientBuilder httpClient(@Nullable HttpClient client) {
         http = client;
         return this;
     }
 
     /** Sets a listener that is called whenever the state of the connection changes, with the new state and a human-readable reason. */
-    public ClientBuilder onLinkChange(BiConsumer<LinkState, String> listener) {
+    public ClientBuilder onLinkChange(@Nullable BiConsumer<LinkState, String> listener) {
         linkListener = listener;
         return this;
     }
 
     /** Sets a listener for the events that are addressed to this session only, such as {@code LOCK_LOST} and {@code LOCK_ENDING}. */
-    public ClientBuilder onSessionEvent(Consumer<Frame> listener) {
+    public ClientBuilder onSessionEvent(@Nullable Consumer<Frame> listener) {
         sessionListener = listener;
         return this;
     }
@@ -145,10 +147,10 @@ public final class ClientBuilder {
                 userId,
                 token,
                 tokenSupplier,
-                connectTimeout,
-                requestTimeout,
-                linkListener,
-                sessionListener);
+                Scheduler.clamp(Objects.requireNonNullElse(connectTimeout, CONNECT_TIMEOUT)),
+                Scheduler.clamp(Objects.requireNonNullElse(requestTimeout, REQUEST_TIMEOUT)),
+                Objects.requireNonNullElse(linkListener, (state, reason) -> {}),
+                Objects.requireNonNullElse(sessionListener, event -> {}));
         return new LocksClient(new SessionProtocol(settings, new Scheduler(loop, random), transport), channelType);
     }
 

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     null
  */
 public record Frame(Map<String, Object> fields) {
+    static final Pattern NUMBER = Pattern.compile("-?(?:0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
+
     /** Returns a string field, or an empty string if it is missing. */
     public String text(String name) {
         return fields.get(name) instanceof String text ? text : "";
@@ -95,7 +97,6 @@ public record Frame(Map<String, Object> fields) {
     /** Reads JSON (RFC 8259), as far as the protocol needs it: a field that is {@code null} counts as missing. */
     private static final class Parser {
         private static final int DEPTH_MAX = 64;
-        private static final Pattern NUMBER = Pattern.compile("-?(?:0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
         private static final int LONG_DIGITS_MAX = 18;
 
         private final String text;

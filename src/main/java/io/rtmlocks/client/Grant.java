@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that this client holds. Nobody else can get the lock while {@link #validFor} is above zero, unless somebody takes it away, for
@@ -25,8 +26,8 @@ public final class Grant implements AutoCloseable {
     private final Validity validity;
     private final AcquireOptions options;
 
-    /** The hand-overs that the service has not refused. */
-    private final AtomicInteger handOvers = new AtomicInteger();
+    /** The requests without a reply that end the grant unless the service refuses them. */
+    private final AtomicInteger suspensions = new AtomicInteger();
 
     /** Whether the listener was told that the grant ends soon. Confined to the event loop. */
     private boolean isEnding;
@@ -62,7 +63,7 @@ public final class Grant implements AutoCloseable {
      */
     public Duration validFor() {
         validity.endIfOver();
-        return handOvers.get() > 0 ? Duration.ZERO : Duration.ofMillis(validity.leftMillis());
+        return suspensions.get() > 0 ? Duration.ZERO : Duration.ofMillis(validity.leftMillis());
     }
 
     /**
@@ -97,19 +98,22 @@ public final class Grant implements AutoCloseable {
      *     lock is not renewable
      * @throws LocksException if the service refuses the request or does not reply
      */
-    public boolean renew(AcquireOptions terms) {
+    public boolean renew(@Nullable AcquireOptions terms) {
         return Waits.forReply(renewAsync(terms));
     }
 
     /** Like {@link #renew}, but an interrupt does not end the call. The thread stays interrupted. */
-    public boolean renewUninterruptibly(AcquireOptions terms) {
+    public boolean renewUninterruptibly(@Nullable AcquireOptions terms) {
         return Waits.uninterruptibly(renewAsync(terms));
     }
 
     /** Like {@link #renew}, but does not block. */
-    public CompletableFuture<Boolean> renewAsync(AcquireOptions terms) {
-        Objects.requireNonNull(terms, "terms");
-        return locks.scheduler().submit(() -> turns.renew(this, terms));
+    public CompletableFuture<Boolean> renewAsync(@Nullable AcquireOptions terms) {
+        AcquireOptions wanted = AcquireOptions.orDefault(terms);
+        return Scheduler.checked(() -> {
+            RequestCheck.check("acquireLock", options.renewalFields(wanted));
+            return locks.scheduler().submit(() -> turns.renew(this, wanted));
+        });
     }
 
     /**
@@ -142,10 +146,29 @@ public final class Grant implements AutoCloseable {
 
     /** Like {@link #handOver}, but does not block. */
     public CompletableFuture<Void> handOverAsync(String userId) {
-        handOvers.incrementAndGet();
-        return locks.scheduler()
-                .submit(() -> turns.handOver(this, userId))
-                .whenComplete((reply, refusal) -> handOvers.addAndGet(refusal == null ? 0 : -1));
+        return Scheduler.checked(() -> {
+            RequestCheck.check("releaseLock", Map.of("to", Objects.requireNonNullElse(userId, "")));
+            suspend();
+            return locks.scheduler()
+                    .submit(() -> turns.handOver(this, userId)
+                            .whenComplete((reply, failure) -> endUnlessRefused(failure))
+                            .thenApply(reply -> null));
+        });
+    }
+
+    /** The grant is not valid until {@link #endUnlessRefused}, because a request that may end it is about to be sent. */
+    void suspend() {
+        suspensions.incrementAndGet();
+    }
+
+    /** Takes the outcome of that request. Runs on the event loop. */
+    void endUnlessRefused(@Nullable Throwable failure) {
+        if (failure == null) {
+            turns.lose(token(), Validity.Loss.RELEASED);
+        } else if (failure instanceof LocksException refusal && !refusal.isWithoutEffect()) {
+            var unused = release();
+        }
+        suspensions.decrementAndGet();
     }
 
     /**

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 
 /** Derives lock names from keys that need not follow the service's rules for names. */
 public final class LockNames {
-    private static final int BYTES_MAX = 256;
+    static final int BYTES_MAX = 256;
 
     private LockNames() {}
 
@@ -19,12 +19,16 @@ public final class LockNames {
      * same lock for a key.
      */
     public static String of(String key) {
-        boolean isValid = !key.isEmpty()
-                && !key.startsWith("_")
-                && key.getBytes(StandardCharsets.UTF_8).length <= BYTES_MAX
-                && key.codePoints()
+        return isValid(key) && !key.startsWith("_") ? key : "sha256:" + hashOf(key);
+    }
+
+    /** Whether the service accepts this name of a user, a channel or a lock. */
+    static boolean isValid(String name) {
+        return !name.isEmpty()
+                && !name.equals("_admin")
+                && name.getBytes(StandardCharsets.UTF_8).length <= BYTES_MAX
+                && name.codePoints()
                         .noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE);
-        return isValid ? key : "sha256:" + hashOf(key);
     }
 
     /** Hashes the chars, because no charset can encode half a surrogate pair. */

@@ -2,8 +2,10 @@
 package io.rtmlocks.client;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The names of a lock. With an empty {@code lockName}, the names of a channel. */
 record LockRef(String channelType, String channel, String lockName) {
@@ -14,6 +16,18 @@ record LockRef(String channelType, String channel, String lockName) {
 
     static LockRef of(Frame frame) {
         return new LockRef(frame.text("channelType"), frame.text("channel"), frame.text("lockName"));
+    }
+
+    /** The locks that a request of the user names. It may have integers in the place of names and of the type. */
+    static List<LockRef> allOf(Map<String, Object> fields) {
+        Object type = fields.get("channelType");
+        String channelType = "STREAM".equals(type) || Long.valueOf(2).equals(type) ? "STREAM" : "MESSAGE";
+        String channel = Objects.toString(fields.get("channel"), "");
+        Stream<?> names = fields.get("lockNames") instanceof List<?> list
+                ? list.stream()
+                : Stream.ofNullable(fields.get("lockName"));
+        return names.map(name -> new LockRef(channelType, channel, name.toString()))
+                .toList();
     }
 
     LockRef ofChannel() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * HELD      | released                               | RELEASING  | releaseLock
  * HELD      | the service keeps it beyond its end    | RELEASING  | releaseLock
  * HELD      | the client closes, no thread uses it   | RELEASING  | releaseLock
- * HELD      | handed over to a user who waits        | FREE       |
+ * HELD      | handed over to a waiter, or committed  | FREE       |
  * HELD      | the service took the lock              | FREE       | the grant is lost
  * RELEASING | the service has replied                | FREE       |
  * ----------+----------------------------------------+------------+-----------------------------------
@@ -70,8 +70,8 @@ final class LockTurns {
     /** The id of the latest {@code acquireLock}. A release names it, and so never ends what a later one gets. */
     private long acquireId;
 
-    /** Renewals without a reply. The next call has its turn after them. */
-    private int renewals;
+    /** Renewals and commits without a reply. The next call has its turn after them. */
+    private int pendingChanges;
 
     /** While the client waits to log out: completes when the grant is gone. */
     private CompletableFuture<Void> endOfWork = CompletableFuture.completedFuture(null);
@@ -84,6 +84,11 @@ final class LockTurns {
 
     LockRef lock() {
         return lock;
+    }
+
+    /** Whether a call has its turn, and no grant yet. */
+    boolean isReserved() {
+        return state == State.RESERVED;
     }
 
     /** The validity, while the lock is GRANTED or HELD. */
@@ -165,7 +170,7 @@ final class LockTurns {
     }
 
     private boolean isFree() {
-        return state == State.FREE && renewals == 0;
+        return state == State.FREE && pendingChanges == 0;
     }
 
     private void free() {
@@ -345,7 +350,7 @@ final class LockTurns {
     }
 
     /** Releases the grant to a user who waits. Fails if the user does not wait; the client then keeps the lock. */
-    CompletableFuture<Void> handOver(Grant given, String userId) {
+    CompletableFuture<Frame> handOver(Grant given, String userId) {
         if (!given.equals(grant)) {
             String reason = "this client no longer owns the lock";
             return CompletableFuture.failedFuture(
@@ -353,16 +358,19 @@ final class LockTurns {
         }
         Map<String, Object> fields = given.fields();
         fields.put("to", userId);
-        return requests.start("releaseLock", withAcquireId(fields))
-                .whenComplete((reply, failure) -> {
-                    if (failure instanceof LocksException refusal && refusal.code() == LocksException.OUTCOME_UNKNOWN) {
-                        var unused = release(given);
-                    } else if (failure == null && given.equals(grant)) {
-                        given.validity().end(Validity.Loss.RELEASED);
-                        free();
-                    }
-                })
-                .thenApply(reply -> null);
+        return requests.start("releaseLock", withAcquireId(fields));
+    }
+
+    /** The user is about to send a commit with {@link LocksClient#request}, and keeps the lock if that is refused. */
+    void onCommitting(CompletableFuture<Frame> commit) {
+        Optional<Grant> committed = Optional.ofNullable(grant);
+        committed.ifPresent(Grant::suspend);
+        pendingChanges++;
+        var unused = commit.whenComplete((reply, failure) -> {
+            committed.ifPresent(each -> each.endUnlessRefused(failure));
+            pendingChanges--;
+            advance();
+        });
     }
 
     /** A commit that has failed may have left the lock with this client. */
@@ -381,12 +389,12 @@ final class LockTurns {
         if (!renewed.equals(grant) || !isHeld()) {
             return CompletableFuture.completedFuture(false);
         }
-        renewals++;
+        pendingChanges++;
         // The timeout ends only the copy, because a late reply may be a grant to release.
         CompletableFuture<Boolean> result = new Renewal(locks, this, renewed, terms)
                 .start()
                 .whenComplete((isRenewed, failure) -> {
-                    renewals--;
+                    pendingChanges--;
                     advance();
                 })
                 .copy();

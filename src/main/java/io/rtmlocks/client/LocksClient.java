@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -77,12 +78,13 @@ public final class LocksClient implements AutoCloseable {
      *
      * @throws LocksException if the service refuses the request, or the timeout in the options expires
      */
-    public Grant acquire(String channel, String lockName, AcquireOptions options) throws InterruptedException {
+    public Grant acquire(String channel, String lockName, @Nullable AcquireOptions options)
+            throws InterruptedException {
         return Waits.interruptibly(acquireAsync(channel, lockName, options));
     }
 
     /** Like {@link #acquire}, but an interrupt does not end the wait. The thread stays interrupted. */
-    public Grant acquireUninterruptibly(String channel, String lockName, AcquireOptions options) {
+    public Grant acquireUninterruptibly(String channel, String lockName, @Nullable AcquireOptions options) {
         return Waits.uninterruptibly(acquireAsync(channel, lockName, options));
     }
 
@@ -92,7 +94,7 @@ public final class LocksClient implements AutoCloseable {
      * @return the grant, or empty if the lock is held by another client or by another call of this client
      * @throws LocksException if the service refuses the request or does not reply in time; the message says why
      */
-    public Optional<Grant> tryAcquire(String channel, String lockName, AcquireOptions options)
+    public Optional<Grant> tryAcquire(String channel, String lockName, @Nullable AcquireOptions options)
             throws InterruptedException {
         try {
             return Optional.of(Waits.interruptibly(startTry(channel, lockName, options)));
@@ -102,7 +104,8 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /** Like {@link #tryAcquire}, but an interrupt does not end the call. The thread stays interrupted. */
-    public Optional<Grant> tryAcquireUninterruptibly(String channel, String lockName, AcquireOptions options) {
+    public Optional<Grant> tryAcquireUninterruptibly(
+            String channel, String lockName, @Nullable AcquireOptions options) {
         try {
             return Optional.of(Waits.uninterruptibly(startTry(channel, lockName, options)));
         } catch (LocksException e) {
@@ -110,8 +113,8 @@ public final class LocksClient implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<Grant> startTry(String channel, String lockName, AcquireOptions options) {
-        Duration timeout = options.timeout();
+    private CompletableFuture<Grant> startTry(String channel, String lockName, @Nullable AcquireOptions options) {
+        Duration timeout = AcquireOptions.orDefault(options).timeout();
         return start(channel, lockName, options, timeout != null && timeout.toMillis() > 0);
     }
 
@@ -123,18 +126,19 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /** Like {@link #acquire}, but does not block. Cancel the future to stop waiting. */
-    public CompletableFuture<Grant> acquireAsync(String channel, String lockName, AcquireOptions options) {
+    public CompletableFuture<Grant> acquireAsync(String channel, String lockName, @Nullable AcquireOptions options) {
         return start(channel, lockName, options, true);
     }
 
     /** Like {@link #acquireAsync}, but fails immediately with the detail {@code BUSY} if another client holds the lock. */
-    public CompletableFuture<Grant> tryAcquireAsync(String channel, String lockName, AcquireOptions options) {
+    public CompletableFuture<Grant> tryAcquireAsync(String channel, String lockName, @Nullable AcquireOptions options) {
         return start(channel, lockName, options, false);
     }
 
-    private CompletableFuture<Grant> start(String channel, String lockName, AcquireOptions options, boolean isWaiting) {
+    private CompletableFuture<Grant> start(
+            String channel, String lockName, @Nullable AcquireOptions options, boolean isWaiting) {
         List<LockRef> lock = List.of(new LockRef(channelType, channel, lockName));
-        return new AcquireCall(session.locks(), lock, false, options, isWaiting)
+        return new AcquireCall(session.locks(), lock, false, AcquireOptions.orDefault(options), isWaiting)
                 .submit(list -> list.grants().get(0));
     }
 
@@ -143,7 +147,7 @@ public final class LocksClient implements AutoCloseable {
      * list their locks. Cancel the future to stop waiting.
      */
     public CompletableFuture<GrantList> acquireAllAsync(
-            String channel, Collection<String> lockNames, AcquireOptions options) {
+            String channel, Collection<String> lockNames, @Nullable AcquireOptions options) {
         if (lockNames.isEmpty()) {
             throw new IllegalArgumentException("at least one lock name is required");
         }
@@ -152,11 +156,12 @@ public final class LocksClient implements AutoCloseable {
                 .sorted()
                 .map(name -> new LockRef(channelType, channel, name))
                 .toList();
-        return new AcquireCall(session.locks(), locks, true, options, true).submit(Function.identity());
+        return new AcquireCall(session.locks(), locks, true, AcquireOptions.orDefault(options), true)
+                .submit(Function.identity());
     }
 
     /** Like {@link #acquireAllAsync}, but blocks until the locks are acquired. */
-    public GrantList acquireAll(String channel, Collection<String> lockNames, AcquireOptions options)
+    public GrantList acquireAll(String channel, Collection<String> lockNames, @Nullable AcquireOptions options)
             throws InterruptedException {
         return Waits.interruptibly(acquireAllAsync(channel, lockNames, options));
     }
@@ -168,8 +173,10 @@ public final class LocksClient implements AutoCloseable {
      * @param message at most 200 characters
      * @throws LocksException with the detail {@code NOT_WAITING} if this client is not waiting for the lock
      */
-    public void askForLock(String channel, String lockName, String message) {
-        Waits.forReply(request("askForLock", Map.of("channel", channel, "lockName", lockName, "message", message)));
+    public void askForLock(String channel, String lockName, @Nullable String message) {
+        Waits.forReply(request(
+                "askForLock",
+                Map.of("channel", channel, "lockName", lockName, "message", Objects.requireNonNullElse(message, ""))));
     }
 
     /**
@@ -182,12 +189,13 @@ public final class LocksClient implements AutoCloseable {
      * @throws LocksException if the service refuses, in which case the call keeps its place in the queue. The detail is {@code NOT_WAITING}
      *     if no call is waiting for the lock, and {@code OTHER_MODE} if the call is waiting in shared mode or for several locks
      */
-    public void promoteWait(String channel, String lockName, Duration notice, String reason) {
+    public void promoteWait(String channel, String lockName, Duration notice, @Nullable String reason) {
         Waits.forReply(promoteWaitAsync(channel, lockName, notice, reason));
     }
 
     /** Like {@link #promoteWait}, but does not block. */
-    public CompletableFuture<Void> promoteWaitAsync(String channel, String lockName, Duration notice, String reason) {
+    public CompletableFuture<Void> promoteWaitAsync(
+            String channel, String lockName, Duration notice, @Nullable String reason) {
         return changeWait(channel, lockName, AcquireOptions.EXISTING.takeOver(notice, reason));
     }
 
@@ -208,26 +216,43 @@ public final class LocksClient implements AutoCloseable {
 
     private CompletableFuture<Void> changeWait(String channel, String lockName, AcquireOptions terms) {
         LockRef lock = new LockRef(channelType, channel, lockName);
-        return session.locks().scheduler().submit(() -> session.locks().changeWait(lock, terms));
+        return Scheduler.checked(() -> {
+            RequestCheck.check("changeWait", terms.fields());
+            return session.locks().scheduler().submit(() -> session.locks().changeWait(lock, terms));
+        });
     }
 
     /** Subscribes to the lock events of a channel. The listener receives a snapshot of all locks first, and then each change. */
     public Subscription subscribe(String channel, Consumer<Frame> listener) {
-        return subscribe(channel, EnumSet.of(EventKind.LOCK), listener);
+        return subscribe(channel, null, listener);
     }
 
     /**
      * Subscribes to the given kinds of events in a channel. The listener receives them one at a time, and gets a fresh snapshot after a
      * reconnect.
      *
+     * @param kinds null means the lock events
      * @throws LocksException if the service refuses the subscription or does not reply
      */
-    public Subscription subscribe(String channel, Set<EventKind> kinds, Consumer<Frame> listener) {
-        return Waits.forReply(subscribeAsync(channel, kinds, listener));
+    public Subscription subscribe(String channel, @Nullable Set<EventKind> kinds, Consumer<Frame> listener) {
+        CompletableFuture<Subscription> subscription = subscribeAsync(channel, kinds, listener);
+        try {
+            return Waits.forReply(subscription);
+        } catch (LocksException e) {
+            // After an interrupt the call goes on, and nobody else could close its result.
+            var unused = subscription.thenAccept(Subscription::close);
+            throw e;
+        }
     }
 
-    CompletableFuture<Subscription> subscribeAsync(String channel, Set<EventKind> kinds, Consumer<Frame> listener) {
-        return session.listeners().subscribe(channel(channel), kinds, listener);
+    CompletableFuture<Subscription> subscribeAsync(
+            String channel, @Nullable Set<EventKind> kinds, Consumer<Frame> listener) {
+        Objects.requireNonNull(listener, "listener");
+        Set<EventKind> wanted = kinds == null ? EnumSet.of(EventKind.LOCK) : EnumSet.copyOf(kinds);
+        return Scheduler.checked(() -> {
+            RequestCheck.check("subscribe", channel(channel).channelFields());
+            return session.listeners().subscribe(channel(channel), wanted, listener);
+        });
     }
 
     /** Returns the storage of a channel. */
@@ -243,6 +268,9 @@ public final class LocksClient implements AutoCloseable {
      * Sends a request for an operation that has no method of its own, such as {@code setLock}, {@code getLock} or {@code revokeLock}. The
      * operations are described in {@code src/docs/reference/protocol.md}.
      *
+     * <p>A field that is null counts as absent, and an unknown field is logged as a warning. Both are refused with -10014 where ignoring
+     * them would remove all keys of a storage, or drop a condition such as the {@code lockName} of a write.
+     *
      * @param fields the fields of the request, without {@code id} and {@code op}
      * @return a future that completes with the reply, or fails with a {@link LocksException}
      */
@@ -251,8 +279,8 @@ public final class LocksClient implements AutoCloseable {
             throw new IllegalArgumentException(
                     operation + " cannot be sent directly: use the methods of LocksClient and Grant");
         }
-        Map<String, Object> all = new LinkedHashMap<>(Map.of("channelType", channelType));
-        all.putAll(fields);
+        Map<String, Object> all = new LinkedHashMap<>(fields);
+        all.putIfAbsent("channelType", channelType);
         return session.locks().request(operation, all);
     }
 

@@ -2,7 +2,7 @@
 package io.rtmlocks.client;
 
 /**
- * Thrown when the service refuses a request or does not reply in time. The error codes are listed in
+ * Thrown when a request is invalid, or the service refuses it or does not reply in time. The error codes are listed in
  * {@code src/docs/reference/protocol/errors.md#error-codes}.
  */
 public final class LocksException extends RuntimeException {
@@ -16,6 +16,10 @@ public final class LocksException extends RuntimeException {
     static final int UNAVAILABLE = -14009;
     static final int FAILED = -14001;
     static final int RATE_LIMITED = -10021;
+    static final int MALFORMED = -10014;
+    static final int CHANNEL_NOT_LEGAL = -10008;
+    static final int CHANNEL_TYPE_NOT_LEGAL = -10019;
+    static final int LOCK_NAME_NOT_LEGAL = -14005;
 
     private static final long serialVersionUID = 1L;
 
@@ -42,6 +46,11 @@ public final class LocksException extends RuntimeException {
     /** The failure of a call that the end of the client interrupts. */
     static LocksException closed() {
         return new LocksException("login", FAILED, "the client is closed", "CLOSED");
+    }
+
+    /** The refusal of an argument, before the call has had any effect. */
+    static LocksException invalid(String operation, int code, String reason) {
+        return new LocksException(operation, code, reason, "", false);
     }
 
     /** A refusal by the service. */

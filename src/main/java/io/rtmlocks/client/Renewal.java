@@ -20,7 +20,7 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
             return CompletableFuture.completedFuture(null);
         }
         Map<String, Object> fields = turns.lock().fields();
-        fields.putAll(Map.of("ttl", terms.ttlSeconds(), "ifExists", "update"));
+        fields.putAll(Map.of("ttl", terms.ttlSeconds(), "ifExists", "update", "temporary", true));
         return locks.requests().start("setLock", fields).thenAccept(reply -> validity.extendTtl(reply.number("ttl")));
     }
 
@@ -31,8 +31,7 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
             return CompletableFuture.completedFuture(false);
         }
         Map<String, Object> fields = turns.lock().fields();
-        fields.putAll(terms.renewalFields());
-        fields.put("mode", grant.options().mode());
+        fields.putAll(grant.options().renewalFields(terms));
         Requests.Request request = locks.requests().startWithoutTimeout("acquireLock", fields);
         turns.onAcquiring(request);
         grant.validity().latestEnd().onRenewing(request, terms.maxHoldMillis());

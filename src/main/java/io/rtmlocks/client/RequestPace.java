@@ -101,8 +101,8 @@ final class RequestPace {
                     System.Logger.Level.WARNING,
                     "{0} requests are queued because the service accepts about {1} per second from each client:"
                             + " raise {2}, or use more clients",
-                    waiting.size(),
-                    Math.round(PAUSE_MILLIS_MAX / pauseMillis),
+                    String.valueOf(waiting.size()),
+                    String.valueOf(Math.round(PAUSE_MILLIS_MAX / pauseMillis)),
                     limit);
         }
     }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -46,15 +48,29 @@ final class Scheduler {
                 var unused = call.get()
                         .whenCompleteAsync((value, failure) -> complete(result, value, failure), loop.users());
             } catch (RuntimeException e) {
-                // Such as a null in the place of options. The caller must not wait for ever.
+                // The caller must not wait for ever.
                 result.completeExceptionally(e);
             }
         });
         return result;
     }
 
+    /** Runs the beginning of a call on the thread of the user. An argument that it refuses fails the result, as if the service had. */
+    static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (LocksException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** The nearest time that a timer can wait, which is from zero to 292 years. */
+    static Duration clamp(Duration time) {
+        return Duration.ofNanos(Math.max(0, TimeUnit.NANOSECONDS.convert(time)));
+    }
+
     /** The failure of an earlier stage comes wrapped, and the user gets its cause. */
-    private static <T> void complete(CompletableFuture<T> result, T value, @Nullable Throwable failure) {
+    static <T> void complete(CompletableFuture<T> result, T value, @Nullable Throwable failure) {
         if (failure == null) {
             result.complete(value);
         } else {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ final class SessionLocks {
     private long provenMillis = NEVER;
 
     private Runnable cancelCheck = () -> {};
+    private Consumer<LockRef> unusedListener = lock -> {};
 
     /** The thread that has closed the client. */
     private @Nullable Thread closer;
@@ -67,9 +69,30 @@ final class SessionLocks {
         return requests;
     }
 
-    /** Sends a request for the user. */
-    CompletableFuture<Frame> request(String operation, Map<String, ?> fields) {
-        return scheduler.submit(() -> requests.start(operation, fields));
+    /** Checks a request of the user, and sends it. */
+    CompletableFuture<Frame> request(String operation, Map<String, ?> given) {
+        return Scheduler.checked(() -> {
+            Map<String, Object> fields = RawRequest.fieldsOf(operation, given);
+            return scheduler.submit(
+                    () -> operation.equals("commitLock") ? commit(fields) : requests.start(operation, fields));
+        });
+    }
+
+    /**
+     * The service sends no event for the grants that their owner ends with a commit. The request need not name them, so it must not cross
+     * an acquire: nobody could tell whether it has ended the new grant.
+     */
+    private CompletableFuture<Frame> commit(Map<String, Object> fields) {
+        List<LockRef> named = LockRef.allOf(fields);
+        if (named.stream().map(locks::get).anyMatch(turns -> turns != null && turns.isReserved())) {
+            String reason = "this client is still waiting for the lock";
+            return CompletableFuture.failedFuture(
+                    new LocksException("commitLock", LocksException.NOT_OWNER, reason, ""));
+        }
+        CompletableFuture<Frame> ended = new CompletableFuture<>();
+        named.forEach(lock -> turnsOf(lock).onCommitting(ended));
+        return requests.start("commitLock", fields)
+                .whenComplete((reply, failure) -> Scheduler.complete(ended, reply, failure));
     }
 
     LockTurns turnsOf(LockRef lock) {
@@ -79,6 +102,11 @@ final class SessionLocks {
     /** No call uses the lock any more. */
     void onUnused(LockRef lock) {
         locks.remove(lock);
+        unusedListener.accept(lock);
+    }
+
+    void setUnusedListener(Consumer<LockRef> listener) {
+        unusedListener = listener;
     }
 
     /** The locks of the channel that this client has or waits for. */

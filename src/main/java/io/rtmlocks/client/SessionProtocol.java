@@ -57,6 +57,7 @@ final class SessionProtocol {
                 new Requests(scheduler, connection, settings.requestTimeout().toMillis());
         this.locks = new SessionLocks(scheduler, requests);
         this.listeners = new ChannelListeners(locks);
+        locks.setUnusedListener(listeners::onLockUnused);
         scheduler.loop().execute(connection::open);
     }
 

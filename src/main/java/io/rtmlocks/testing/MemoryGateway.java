@@ -50,7 +50,7 @@ final class MemoryGateway implements Transport {
     private static final long REMEMBERED_MILLIS = TableLimits.STANDARD.sessionRetentionMillis() + MARGIN_MILLIS;
 
     private final TestClock clock;
-    private final LockTable table = new LockTable(TableLimits.STANDARD);
+    private final LockTable table;
     private final Map<String, MemorySession> sessions = new LinkedHashMap<>();
     private final EffectSender sender;
     private final Set<String> disconnectedUsers = new HashSet<>();
@@ -61,7 +61,12 @@ final class MemoryGateway implements Transport {
     private Runnable cancelTick = () -> {};
 
     MemoryGateway(TestClock clock) {
+        this(clock, TableLimits.STANDARD);
+    }
+
+    MemoryGateway(TestClock clock, TableLimits limits) {
         this.clock = clock;
+        this.table = new LockTable(limits);
         this.sender = new EffectSender(clock, table, sessions);
         var unused = applyWithoutSending(new Command.VersionRaised(FormatVersion.CURRENT));
     }

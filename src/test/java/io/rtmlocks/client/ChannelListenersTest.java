@@ -35,6 +35,22 @@ class ChannelListenersTest {
     }
 
     @Test
+    void renewalThatOvertakesTheEnd_isUndone() {
+        Subscription subscription = subscribe();
+        node.hangUp(1006);
+        node.loop.advance(RETRIES_MILLIS);
+        node.welcome(true);
+        node.refuse(node.expect("subscribe"), UNAVAILABLE);
+        subscription.close();
+        node.reply(node.expect("unsubscribe"), Map.of());
+
+        node.loop.advance(RETRIES_MILLIS);
+        node.reply(node.expect("subscribe"), Map.of());
+
+        node.expect("unsubscribe");
+    }
+
+    @Test
     void nextConnection_hasNoSubscriptionToEnd() {
         subscribe().close();
         node.expect("unsubscribe");

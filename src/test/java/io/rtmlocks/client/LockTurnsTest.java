@@ -175,8 +175,9 @@ class LockTurnsTest {
 
     @Test
     void tooLargeRequest_failsInsteadOfEndingEachConnection() {
-        CompletableFuture<Frame> large =
-                client.request("setChannelMetadata", Map.of("channel", "c", "data", "x".repeat(100)));
+        CompletableFuture<Frame> large = client.request(
+                "setChannelMetadata",
+                Map.of("channel", "c", "data", ChannelStorage.itemsOf(Map.of("k", "x".repeat(100)))));
         acquire();
         node.loop.run();
         node.hangUp(1009);
@@ -191,9 +192,9 @@ class LockTurnsTest {
     void callWithImpossibleArguments_fails() {
         assertThatThrownBy(() -> client.acquireAsync("c", null, AcquireOptions.EXISTING))
                 .hasMessage("lockName");
-        CompletableFuture<Grant> withoutOptions = client.acquireAsync("c", "l", null);
+        CompletableFuture<Grant> withoutName = client.acquireAsync("c", "", null);
         node.expectNothing();
-        assertThat(withoutOptions).isCompletedExceptionally();
+        assertThat(withoutName).isCompletedExceptionally();
     }
 
     @Test

@@ -10,9 +10,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -131,12 +129,12 @@ final class ScriptPlayer {
     private void changeLeader(long clockOffsetMillis, Map<String, String> changes) {
         monotonicMillis += clockOffsetMillis;
         utcOffsetMillis -= clockOffsetMillis;
-        limits = withChanges(limits, changes);
+        limits = ChangedLimits.of(limits, changes);
         apply(new Command.LeaderChanged(limits));
     }
 
     private void changeSettings(Map<String, String> changes) {
-        limits = withChanges(limits, changes);
+        limits = ChangedLimits.of(limits, changes);
         apply(new Command.LimitsChanged(limits));
     }
 
@@ -187,7 +185,7 @@ final class ScriptPlayer {
         if (table.lastIndex() > 0) {
             throw new IllegalArgumentException("too late for limits");
         }
-        limits = withChanges(limits, changes);
+        limits = ChangedLimits.of(limits, changes);
         table = newTable(limits);
     }
 
@@ -195,27 +193,5 @@ final class ScriptPlayer {
         LockTable table = new LockTable(limits);
         table.raiseVersion(FormatVersion.CURRENT);
         return table;
-    }
-
-    private static TableLimits withChanges(TableLimits limits, Map<String, String> changes) {
-        RecordComponent[] components = TableLimits.class.getRecordComponents();
-        Object[] values = new Object[components.length];
-        Class<?>[] types = new Class<?>[components.length];
-        Map<String, String> unused = new LinkedHashMap<>(changes);
-        try {
-            for (int i = 0; i < components.length; i++) {
-                types[i] = components[i].getType();
-                String change = unused.remove(components[i].getName());
-                values[i] = change == null
-                        ? components[i].getAccessor().invoke(limits)
-                        : types[i] == int.class ? (Object) Integer.valueOf(change) : Long.valueOf(change);
-            }
-            if (!unused.isEmpty()) {
-                throw new IllegalArgumentException("no such limits: " + unused);
-            }
-            return TableLimits.class.getDeclaredConstructor(types).newInstance(values);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

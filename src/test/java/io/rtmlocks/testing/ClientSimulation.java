@@ -14,7 +14,8 @@ import java.util.SplittableRandom;
  * which the programs release all that they get.
  *
  * <p>Invariants: no client trusts a grant that has ended, except as {@link GrantOracle} says; without faults, none gives a grant up early;
- * no client fails for good; in the end every call has ended, and no lock has an owner or a waiter.
+ * no client fails for good; in the end every call has ended, no lock has an owner or a waiter, and no client has a
+ * subscription.
  */
 final class ClientSimulation {
     private static final boolean IS_TRACED = Boolean.getBoolean("rtm.trace");
@@ -78,6 +79,11 @@ final class ClientSimulation {
         assertThat(openCalls).as("calls that never end").isEmpty();
         step(REST_MILLIS);
         oracle.checkAllFree();
+        assertThat(new ObjectGraph(gateway).all(MemorySession.class))
+                .filteredOn(session -> session.isOnline && SimulatedProgram.USERS.contains(session.userId))
+                .allSatisfy(session -> assertThat(session.subscriptions)
+                        .as("subscriptions of %s", session.id)
+                        .isEmpty());
     }
 
     private SimulatedProgram newProgram() {

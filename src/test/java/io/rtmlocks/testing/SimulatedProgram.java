@@ -11,6 +11,7 @@ import io.rtmlocks.client.LinkState;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import io.rtmlocks.client.SeededClients;
+import io.rtmlocks.client.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ final class SimulatedProgram {
     private final LocksClient client;
     private final List<Grant> grants = new ArrayList<>();
     private final List<CompletableFuture<?>> waits = new ArrayList<>();
+    private final List<Subscription> subscriptions = new ArrayList<>();
     private boolean isClosed;
     private boolean isFinishing;
 
@@ -71,7 +73,7 @@ final class SimulatedProgram {
 
     void act() {
         String lock = pick(LOCKS);
-        switch (random.nextInt(26)) {
+        switch (random.nextInt(32)) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> acquire(lock);
             case 8, 9, 10 -> withAny(grants, this::release);
             case 11, 12 -> withAny(grants, this::renew);
@@ -82,6 +84,10 @@ final class SimulatedProgram {
             case 17, 18 -> track("promoteWait", client.promoteWaitAsync(CHANNEL, lock, notice(), ""));
             case 19, 20 -> track("demoteWait", client.demoteWaitAsync(CHANNEL, lock));
             case 21, 22 -> watchBriefly(lock);
+            case 23 ->
+                track("subscribe", SeededClients.subscribe(client, CHANNEL)).thenAccept(this::onSubscribed);
+            case 24, 25 -> withAny(subscriptions, this::unsubscribe);
+            case 26, 27, 28 -> callWithLooseValues(lock);
             default -> actRarely(lock);
         }
     }
@@ -92,6 +98,39 @@ final class SimulatedProgram {
             subscription.close();
             acquire(lock);
         });
+    }
+
+    private void onSubscribed(Subscription subscription) {
+        subscriptions.add(subscription);
+        if (isFinishing) {
+            unsubscribe(subscription);
+        }
+    }
+
+    private void unsubscribe(Subscription subscription) {
+        subscriptions.remove(subscription);
+        subscription.close();
+    }
+
+    private void callWithLooseValues(String lock) {
+        LooseValues values = new LooseValues(random.nextLong(), true);
+        AcquireOptions base = AcquireOptions.CREATE.maxHolders(GrantOracle.SHARED_MAX);
+        try {
+            switch (random.nextInt(6)) {
+                case 0 ->
+                    await("acquire", client.acquireAsync(CHANNEL, values.name(lock), values.options(base)))
+                            .thenAccept(grant -> onGrant(grant, false));
+                case 1 -> withAny(grants, grant -> track("renew", grant.renewAsync(values.options(base))));
+                case 2 -> withAny(grants, grant -> track("handOver", grant.handOverAsync(values.name(pick(USERS)))));
+                case 3 -> track("promoteWait", client.promoteWaitAsync(CHANNEL, lock, values.seconds(), values.note()));
+                case 4 -> request("commitLock", Map.of("channel", CHANNEL, "lockName", new StringBuilder(lock)));
+                default -> request("setChannelMetadata", values.write(CHANNEL, lock));
+            }
+        } catch (RuntimeException e) {
+            if (!values.isInvalid()) {
+                throw e;
+            }
+        }
     }
 
     private void actRarely(String lock) {
@@ -206,6 +245,7 @@ final class SimulatedProgram {
     void finish() {
         isFinishing = true;
         link.disturbAfterFrames(false);
+        List.copyOf(subscriptions).forEach(this::unsubscribe);
         List.copyOf(grants).forEach(this::release);
     }
 
@@ -232,7 +272,7 @@ final class SimulatedProgram {
     }
 
     /** Runs the code of the program on the loop as well, so that a seed has one outcome. */
-    private record InlineLoop(EventLoop loop) implements EventLoop {
+    record InlineLoop(EventLoop loop) implements EventLoop {
         @Override
         public long nowMillis() {
             return loop.nowMillis();

@@ -8,10 +8,10 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -73,6 +73,10 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         try {
             acquired = client.tryAcquireUninterruptibly(channel, name, terms);
             acquired.ifPresent(grant -> keepWhileOffline(grant, configuration));
+            if (acquired.isPresent() && acquired.get().validFor().isZero()) {
+                acquired.get().close();
+                return Optional.empty();
+            }
             return acquired.map(grant -> new HeldLock(configuration, new Task(grant)));
         } catch (LocksException e) {
             acquired.ifPresent(Grant::close);
@@ -116,15 +120,18 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         Task(Grant grant) {
             this.grant = grant;
             if (TASKS.get() == null) {
-                TASKS.set(new ArrayDeque<>());
+                TASKS.set(new ConcurrentLinkedDeque<>());
             }
             tasksOfThread = TASKS.get();
+            // Nobody unlocks a task whose extension has failed, or that is left to expire.
+            tasksOfThread.removeAll(tasksOfThread.stream().takeWhile(task -> task.grant.validFor().isZero()).toList());
             tasksOfThread.add(this);
         }
 
         void end() {
             tasksOfThread.remove(this);
-            if (tasksOfThread.isEmpty()) {
+            // Another thread may unlock the task, and have tasks of its own.
+            if (TASKS.get() == null || TASKS.get().isEmpty()) {
                 TASKS.remove();
             }
         }
@@ -132,17 +139,19 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
 
     private final class HeldLock extends AbstractSimpleLock {
         private final Task task;
-        private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+        /** Completes with whether to release the grant. Cancelling it would leave its timers behind. */
+        private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
         HeldLock(LockConfiguration configuration, Task task) {
             super(configuration);
             this.task = task;
-            var unused = end.thenCompose(nothing -> task.grant.releaseAsync());
+            var unused = end.thenCompose(releases -> releases ? task.grant.releaseAsync() : CompletableFuture.completedFuture(null));
             endAfter(configuration.getLockAtMostFor());
         }
 
         private void endAfter(Duration delay) {
-            end.completeOnTimeout(null, delay.toMillis(), TimeUnit.MILLISECONDS);
+            end.completeOnTimeout(true, delay.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         @Override
@@ -152,7 +161,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             // The clock of ShedLock counts whole milliseconds, the start of a task may not.
             if (left.toMillis() <= task.grant.keptFor().toMillis()) {
                 task.grant.close();
-                end.complete(null);
+                end.complete(true);
             } else {
                 // The service ends the lock in time if this process does not live so long.
                 var unused = task.grant.renewAsync(AcquireOptions.EXISTING.maxHold(left.plusSeconds(1)));
@@ -163,7 +172,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
             try {
-                boolean isExtended = !end.isDone() && task.grant.renewUninterruptibly(terms(configuration)) && end.cancel(false);
+                boolean isExtended = !end.isDone() && task.grant.renewUninterruptibly(terms(configuration)) && end.complete(false);
                 return isExtended ? Optional.of(new HeldLock(configuration, task)) : Optional.empty();
             } catch (LocksException e) {
                 throw new LockException("cannot extend " + configuration.getName() + ": " + e.getMessage(), e);

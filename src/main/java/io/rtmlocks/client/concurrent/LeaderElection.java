@@ -5,6 +5,7 @@ import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +56,10 @@ public final class LeaderElection implements AutoCloseable {
     private @Nullable Grant leadership;
 
     private LeaderElection(LocksClient client, String channel, String name, Leader leader) {
-        this.client = client;
-        this.channel = channel;
-        this.name = name;
-        this.leader = leader;
+        this.client = Objects.requireNonNull(client, "client");
+        this.channel = Objects.requireNonNull(channel, "channel");
+        this.name = Objects.requireNonNull(name, "name");
+        this.leader = Objects.requireNonNull(leader, "leader");
         this.thread = new Thread(this::run, "rtm-locks-election-" + name);
         thread.setDaemon(true);
     }
@@ -109,7 +110,9 @@ public final class LeaderElection implements AutoCloseable {
         begin(acquired);
         try {
             acquired.onLost(cause -> interrupt(acquired));
-            leader.lead(acquired);
+            if (grant().isPresent()) {
+                leader.lead(acquired);
+            }
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "the leader of " + this + " failed", e);
             hasFailed = true;

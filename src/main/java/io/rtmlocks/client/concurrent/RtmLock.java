@@ -8,6 +8,7 @@ import io.rtmlocks.client.LocksException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ConcurrentModificationException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -58,13 +59,14 @@ public class RtmLock implements Lock {
     /**
      * Uses the named lock with the given options.
      *
-     * @param options the options for each acquisition; their timeout is ignored
+     * @param options the options for each acquisition; their timeout is ignored. Null means {@link AcquireOptions#CREATE}
      */
-    public RtmLock(LocksClient client, String channel, String name, AcquireOptions options) {
+    public RtmLock(LocksClient client, String channel, String name, @Nullable AcquireOptions options) {
         this.client = client;
         this.channel = channel;
         this.name = name;
-        this.options = options.timeout(ChronoUnit.FOREVER.getDuration());
+        this.options =
+                Objects.requireNonNullElse(options, AcquireOptions.CREATE).timeout(ChronoUnit.FOREVER.getDuration());
     }
 
     /**
@@ -92,15 +94,16 @@ public class RtmLock implements Lock {
      *
      * @param ttl how long this process keeps the lock if it goes offline; rounded up to whole seconds
      */
-    public void lock(Duration ttl) {
-        lock(options.ttl(wholeSeconds(ttl)));
+    public void lock(@Nullable Duration ttl) {
+        lock(withTtl(options, ttl));
         extendOrUnlock(ttl);
     }
 
     private void lock(AcquireOptions wanted) {
         dropIfLost();
-        local.lock();
-        acquire(() -> Optional.of(client.acquireUninterruptibly(channel, name, forThisThread(wanted))));
+        do {
+            local.lock();
+        } while (!acquire(() -> Optional.of(client.acquireUninterruptibly(channel, name, forThisThread(wanted)))));
     }
 
     private static AcquireOptions forThisThread(AcquireOptions wanted) {
@@ -110,8 +113,9 @@ public class RtmLock implements Lock {
     @Override
     public void lockInterruptibly() throws InterruptedException {
         dropIfLost();
-        local.lockInterruptibly();
-        acquire(() -> Optional.of(client.acquire(channel, name, forThisThread(options))));
+        do {
+            local.lockInterruptibly();
+        } while (!acquire(() -> Optional.of(client.acquire(channel, name, forThisThread(options)))));
     }
 
     @Override
@@ -130,8 +134,8 @@ public class RtmLock implements Lock {
      *
      * @param ttl how long this process keeps the lock if it goes offline; rounded up to whole seconds
      */
-    public boolean tryLock(Duration time, Duration ttl) throws InterruptedException {
-        boolean isAcquired = tryLock(TimeUnit.NANOSECONDS.convert(time), options.ttl(wholeSeconds(ttl)));
+    public boolean tryLock(Duration time, @Nullable Duration ttl) throws InterruptedException {
+        boolean isAcquired = tryLock(TimeUnit.NANOSECONDS.convert(time), withTtl(options, ttl));
         if (isAcquired) {
             extendOrUnlock(ttl);
         }
@@ -150,9 +154,9 @@ public class RtmLock implements Lock {
     }
 
     /** A lock that existed before may have a shorter ttl. A caller that gets an exception does not unlock. */
-    private void extendOrUnlock(Duration ttl) {
+    private void extendOrUnlock(@Nullable Duration ttl) {
         try {
-            grant().filter(held -> held.ttl().compareTo(ttl) < 0).ifPresent(held -> renew(ttl));
+            grant().filter(held -> ttl != null && held.ttl().compareTo(ttl) < 0).ifPresent(held -> renew(ttl));
         } catch (LocksException e) {
             try {
                 unlock();
@@ -169,21 +173,24 @@ public class RtmLock implements Lock {
      * @param ttl how long this process keeps the lock if it goes offline; rounded up to whole seconds
      * @return false if the thread does not hold the lock or has lost it
      */
-    public boolean renew(Duration ttl) {
-        return grant().map(held -> held.renewUninterruptibly(AcquireOptions.EXISTING.ttl(wholeSeconds(ttl))))
+    public boolean renew(@Nullable Duration ttl) {
+        return grant().map(held -> held.renewUninterruptibly(withTtl(AcquireOptions.EXISTING, ttl)))
                 .orElse(false);
     }
 
-    private static Duration wholeSeconds(Duration ttl) {
+    private static AcquireOptions withTtl(AcquireOptions base, @Nullable Duration ttl) {
+        if (ttl == null) {
+            return base;
+        }
         long millis = Math.max(1, TimeUnit.MILLISECONDS.convert(ttl));
-        return Duration.ofSeconds(Duration.ofMillis(millis - 1).toSeconds() + 1);
+        return base.ttl(Duration.ofSeconds(Duration.ofMillis(millis - 1).toSeconds() + 1));
     }
 
     /** Acquires the lock of the service after the local one. Gives the local one back if that fails. */
     private <E extends Exception> boolean acquire(Attempt<E> attempt) throws E {
         try {
             if (grant == null) {
-                grant = attempt.run().orElse(null);
+                grant = attempt.run().filter(RtmLock::keepIfValid).orElse(null);
             }
             return grant != null;
         } finally {
@@ -191,6 +198,15 @@ public class RtmLock implements Lock {
                 local.unlock();
             }
         }
+    }
+
+    /** A grant may have been lost by the time it arrives. */
+    private static boolean keepIfValid(Grant acquired) {
+        boolean isValid = !acquired.validFor().isZero();
+        if (!isValid) {
+            var unused = acquired.releaseAsync();
+        }
+        return isValid;
     }
 
     /** Ends all holds of this thread if the lock was lost. Returns whether it was. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A semaphore whose permits are shared by the clients of all processes. A permit is a {@link Grant}; close it to release it.
@@ -22,7 +23,8 @@ import java.util.concurrent.ExecutionException;
  *
  * <p>A client holds at most one permit, so threads that share a client take turns. Create a separate client for each thread that needs its
  * own permit. Each instance sets the number of permits when it is first used. Lowering the number does not revoke permits that are already
- * held. This class is thread-safe.
+ * held. The service removes the lock a few minutes after its last use, and the next instance that acquires it creates it with its own
+ * number. This class is thread-safe.
  */
 public final class RtmSemaphore {
     private final LocksClient client;
@@ -58,11 +60,11 @@ public final class RtmSemaphore {
     /**
      * Acquires a permit if one becomes available within the given time.
      *
-     * @param time the maximum time to wait, or zero to not wait at all
+     * @param time the maximum time to wait, or zero or null to not wait at all
      * @return the permit, or empty if others hold all the permits
      * @throws LocksException if the service refuses the request or does not reply
      */
-    public Optional<Grant> tryAcquire(Duration time) throws InterruptedException {
+    public Optional<Grant> tryAcquire(@Nullable Duration time) throws InterruptedException {
         setNumber();
         return client.tryAcquire(channel, name, options.timeout(time));
     }
@@ -75,8 +77,8 @@ public final class RtmSemaphore {
         if (isNumberSet) {
             return;
         }
-        Map<String, Object> fields =
-                Map.of("channel", channel, "lockName", name, "ifExists", "update", "maxHolders", permits);
+        Map<String, Object> fields = Map.of(
+                "channel", channel, "lockName", name, "ifExists", "update", "maxHolders", permits, "temporary", true);
         try {
             var unused = client.request("setLock", fields).get();
             isNumberSet = true;

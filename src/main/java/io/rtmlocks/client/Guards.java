@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The optional fields without which a request overwrites, removes or loses more than its caller wants, and how they get misspelt. */
+final class Guards {
+    private static final int TYPOS_MAX = 2;
+
+    private static final Pattern WORD_BOUNDARY = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
+
+    private static final Set<String> OF_WRITE =
+            Set.of("channelType", "data", "lockName", "fencingToken", "ticket", "majorRevision", "revision");
+
+    private static final Map<String, Set<String>> BY_OPERATION = Map.of(
+            "setChannelMetadata",
+            OF_WRITE,
+            "updateChannelMetadata",
+            OF_WRITE,
+            "removeChannelMetadata",
+            OF_WRITE,
+            "commitLock",
+            Set.of("storage", "fencingToken", "majorRevision", "revision"),
+            "revokeLock",
+            Set.of("channelType", "owner"),
+            "removeLock",
+            Set.of("channelType", "onlyIfFree"));
+
+    /** The words by which another name suggests a guard. An item can have only a revision, so any guard in it is a mistake. */
+    private static final Map<String, List<String>> WORDS = Map.of(
+            "lockName", List.of("lock", "locks", "guard", "grant"),
+            "fencingToken", List.of("fencing", "fence", "token"),
+            "ticket", List.of("ticket"),
+            "majorRevision", List.of("major", "revision", "rev", "expected", "match"),
+            "revision", List.of("revision", "rev", "version", "lock", "fencing", "ticket"),
+            "storage", List.of("data", "metadata", "items", "values"),
+            "owner", List.of("owner", "user", "holder"),
+            "onlyIfFree", List.of("free"));
+
+    private Guards() {}
+
+    static boolean isGuard(String operation, String field) {
+        return BY_OPERATION.getOrDefault(operation, Set.of()).contains(field);
+    }
+
+    /** Whether the field is a guard, and the unknown name or one in its value looks like an attempt to give it. */
+    static boolean mayBeMeant(String operation, String field, String unknown, Object value) {
+        return isGuard(operation, field) && resembles(field, unknown, value);
+    }
+
+    private static boolean resembles(String guard, String name, Object value) {
+        return isWithin(TYPOS_MAX, lowerCase(guard), lowerCase(name))
+                || WORD_BOUNDARY
+                        .splitAsStream(name)
+                        .map(Guards::lowerCase)
+                        .anyMatch(WORDS.getOrDefault(guard, List.of())::contains)
+                || (value instanceof Map<?, ?> object
+                        && object.entrySet().stream()
+                                .anyMatch(member ->
+                                        resembles(guard, member.getKey().toString(), member.getValue())));
+    }
+
+    /** Whether at most so many insertions, deletions and replacements turn one text into the other. */
+    private static boolean isWithin(int edits, String one, String other) {
+        if (edits < 0 || one.isEmpty() || other.isEmpty()) {
+            return one.length() + other.length() <= edits;
+        }
+        if (one.charAt(0) == other.charAt(0)) {
+            return isWithin(edits, one.substring(1), other.substring(1));
+        }
+        return isWithin(edits - 1, one.substring(1), other)
+                || isWithin(edits - 1, one, other.substring(1))
+                || isWithin(edits - 1, one.substring(1), other.substring(1));
+    }
+
+    private static String lowerCase(String text) {
+        return text.toLowerCase(Locale.ROOT);
+    }
+}

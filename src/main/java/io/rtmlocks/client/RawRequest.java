@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the fields of a request out of arbitrary objects of the user: a deep copy that has only JSON values, and has passed the
+ * {@link RequestCheck}.
+ *
+ * <p>The service ignores a field that is null or that it does not know. Where that would remove all keys or drop one of the
+ * {@link Guards}, the request is refused. Any other unknown field is sent with a warning, because a later release may know it.
+ */
+final class RawRequest {
+    private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
+
+    // The limits of JSON in protocol/frames.md
+    private static final int DEPTH_MAX = 8;
+    private static final int FIELD_NAME_LENGTH_MAX = 128;
+    private static final int NUMBER_LENGTH_MAX = 32;
+
+    private static final int WARNINGS_MAX = 100;
+    private static final Set<String> WARNINGS = ConcurrentHashMap.newKeySet();
+
+    private static final String REMOVE_KEYS = "removeChannelMetadata";
+    private static final List<String> OF_ITEM = List.of("key", "value", "revision");
+    private static final List<String> OF_WRITE = inChannel("data lockName fencingToken mode ticket majorRevision");
+
+    /** The fields of each operation that {@link LocksClient#request} can send. */
+    static final Map<String, List<String>> FIELDS = Map.ofEntries(
+            Map.entry("setLock", inChannel("lockName ttl ifExists maxHoldSeconds maxHolders renewable temporary")),
+            Map.entry("askForLock", inChannel("lockName message")),
+            Map.entry("commitLock", inChannel("lockName lockNames fencingToken storage majorRevision then")),
+            Map.entry("revokeLock", inChannel("lockName owner reason")),
+            Map.entry("getLock", inChannel("withQueue only")),
+            Map.entry("getTicket", inChannel("lockName fencingToken")),
+            Map.entry("removeLock", inChannel("lockName onlyIfFree")),
+            Map.entry("getChannelMetadata", inChannel("")),
+            Map.entry("setChannelMetadata", OF_WRITE),
+            Map.entry("updateChannelMetadata", OF_WRITE),
+            Map.entry(REMOVE_KEYS, OF_WRITE));
+
+    private final String operation;
+
+    private RawRequest(String operation) {
+        this.operation = operation;
+    }
+
+    private static List<String> inChannel(String names) {
+        return List.of(("channel channelType " + names).strip().split(" ", -1));
+    }
+
+    /** @throws LocksException if the request must not be sent */
+    static Map<String, Object> fieldsOf(String operation, Map<String, ?> given) {
+        RawRequest request = new RawRequest(operation);
+        Map<String, Object> fields = request.copyOfObject(given, 1);
+        List<String> known = FIELDS.get(operation);
+        if (known != null) {
+            request.checkRemoval(given);
+            request.check(fields, known);
+        }
+        return fields;
+    }
+
+    private void checkRemoval(Map<String, ?> given) {
+        if (operation.equals(REMOVE_KEYS) && !given.containsKey("data")) {
+            for (String name : given.keySet()) {
+                if (!OF_WRITE.contains(String.valueOf(name))) {
+                    throw refusal("'" + name + "' is unknown, and without 'data' the request would remove all keys");
+                }
+            }
+        }
+    }
+
+    private void check(Map<String, Object> fields, List<String> known) {
+        checkObject(fields, known);
+        for (String list : List.of("data", "storage")) {
+            if (known.contains(list) && fields.get(list) instanceof List<?> items) {
+                items.forEach(item -> checkItem(list, item));
+            }
+        }
+    }
+
+    private void checkItem(String list, Object item) {
+        List<String> required = operation.equals(REMOVE_KEYS) ? List.of("key") : List.of("key", "value");
+        if (!(item instanceof Map<?, ?> members && members.keySet().containsAll(required))) {
+            throw refusal("an item of '" + list + "' must be a map with the fields " + required);
+        }
+        checkObject(members, OF_ITEM);
+    }
+
+    private void checkObject(Map<?, ?> object, List<String> known) {
+        Map<?, ?> understood = new LinkedHashMap<>(object);
+        understood.keySet().retainAll(known);
+        RequestCheck.check(operation, understood);
+        // The type of the channel may be only the default that the client has added.
+        List<String> absent = known.stream()
+                .filter(name -> !object.containsKey(name) || name.equals("channelType"))
+                .toList();
+        object.forEach((name, value) -> {
+            if (!understood.containsKey(name)) {
+                onUnknown(name.toString(), value, absent);
+            }
+        });
+    }
+
+    private void onUnknown(String name, Object value, List<String> absent) {
+        for (String field : absent) {
+            if (Guards.mayBeMeant(operation, field, name, value)) {
+                throw refusal("'" + name + "' is unknown and would be ignored: did you mean '" + field + "'?");
+            }
+        }
+        String warning = operation + " has no field '" + name + "', so the service may ignore it";
+        if (WARNINGS.size() < WARNINGS_MAX && WARNINGS.add(warning)) {
+            LOG.log(System.Logger.Level.WARNING, warning);
+        }
+    }
+
+    private Map<String, Object> copyOfObject(Map<?, ?> object, int depth) {
+        Map<String, Object> copy = new LinkedHashMap<>();
+        object.forEach((key, value) -> {
+            String name = String.valueOf(key);
+            if (name.length() > FIELD_NAME_LENGTH_MAX) {
+                throw refusal("the name of a field has more than " + FIELD_NAME_LENGTH_MAX + " characters");
+            }
+            if (value != null || Guards.isGuard(operation, name)) {
+                copy.put(name, copyOf(name, value, depth + 1));
+            }
+        });
+        return copy;
+    }
+
+    /** Any other object, such as a UUID or an enum, stands for its text. */
+    private Object copyOf(String name, @Nullable Object value, int depth) {
+        if (value == null) {
+            throw refusal("'" + name + "' must not be or contain null");
+        }
+        if (value instanceof Number) {
+            return numberOf(name, value.toString());
+        }
+        if (!(value instanceof Map
+                || value instanceof Collection
+                || value.getClass().isArray())) {
+            return value instanceof Boolean ? value : String.valueOf(value.toString());
+        }
+        if (depth > DEPTH_MAX) {
+            throw refusal("'" + name + "' is nested more than " + DEPTH_MAX + " levels deep");
+        }
+        if (value instanceof Map<?, ?> object) {
+            return copyOfObject(object, depth);
+        }
+        Object array = value instanceof Collection<?> items ? items.toArray() : value;
+        return IntStream.range(0, Array.getLength(array))
+                .mapToObj(index -> copyOf(name, Array.get(array, index), depth + 1))
+                .toList();
+    }
+
+    /** A {@code Long} or a {@code BigInteger} for what the service takes as an integer. */
+    private Number numberOf(String name, String text) {
+        if (text.length() > NUMBER_LENGTH_MAX || !Frame.NUMBER.matcher(text).matches()) {
+            throw refusal("'" + name + "' must be a finite number of at most " + NUMBER_LENGTH_MAX + " characters");
+        }
+        BigDecimal number = new BigDecimal(text);
+        if (Math.abs(number.doubleValue()) <= (double) RequestCheck.SAFE_INTEGER_MAX
+                && number.stripTrailingZeros().scale() <= 0) {
+            return number.longValue();
+        }
+        return text.matches("-?[0-9]+") ? new BigInteger(text) : number;
+    }
+
+    private LocksException refusal(String reason) {
+        return LocksException.invalid(operation, LocksException.MALFORMED, reason);
+    }
+}
