@@ -96,6 +96,7 @@ export class Options {
   set() {
     const limits = { maxHoldSeconds: this.maybe(0.4, 0, ...SECONDS), maxHolders: this.maybe(0.3, 0, 1, 2) };
     limits.renewable = this.maybe(0.3, false, false, true);
+    limits.temporary = this.maybe(0.3, true, false);
     return { ...this.lock(), ttl: this.maybe(0.8, ...TTLS), ifExists: this.maybe(0.8, "keep", "update", "update"), ...limits };
   }
 
