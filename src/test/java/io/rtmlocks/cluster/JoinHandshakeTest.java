@@ -170,7 +170,9 @@ class JoinHandshakeTest {
         }));
 
         assertThat(connect(CLUSTER, "secret"))
-                .contains("has format 14", "upgrade all nodes to that format first, or stop all nodes");
+                .contains(
+                        "has format " + (FormatVersion.PREVIOUS - 1),
+                        "upgrade all nodes to that format first, or stop all nodes");
         assertThat(requiredVersion.get())
                 .as("by which the other node refuses too")
                 .isEqualTo(FormatVersion.PREVIOUS);
