@@ -107,6 +107,9 @@ final class Requests {
     /** After so many replies -14009 in a row to a request, the client tries the next node. */
     private static final int UNAVAILABLE_REPLIES_MAX = 3;
 
+    /** A cluster with older nodes may refuse these fields. The request is then sent again without them. */
+    private static final Set<String> DROPPED_DURING_UPGRADE = Set.of(AcquireOptions.MIN_HOLD, "temporary");
+
     /** A longer round trip was a stall, and says nothing about the next one. */
     private static final long ROUND_TRIP_MILLIS_MAX = 1_000;
 
@@ -245,7 +248,7 @@ final class Requests {
             pace.onRefused(request);
             return;
         }
-        if (refusal.isUpgrading() && request.frame.remove(AcquireOptions.MIN_HOLD) != null) {
+        if (refusal.isUpgrading() && request.frame.keySet().removeAll(DROPPED_DURING_UPGRADE)) {
             request.text = Frame.write(request.frame);
         }
         scheduler.loop().schedule(backoffMillis(refusal), () -> transmit(request));

@@ -278,6 +278,17 @@ class LockTurnsTest {
     }
 
     @Test
+    void longerTtl_isAlsoSetDuringAnUpgrade() {
+        node.acquire(client, 7, 30).renewAsync(AcquireOptions.EXISTING.ttl(Duration.ofMinutes(1)));
+        JsonObject refused = node.expect("setLock");
+        node.refuse(refused, -14009, "UPGRADING");
+        node.loop.advance(750);
+
+        assertThat(refused.remove("temporary")).isEqualTo(true);
+        assertThat(node.expect("setLock")).isEqualTo(refused);
+    }
+
+    @Test
     void grantInAnotherMode_isReleased_andTheCallFails() {
         CompletableFuture<Grant> grant = acquire();
         node.reply(node.expect("acquireLock"), Map.of("fencingToken", 7, "ttl", 30, "mode", "shared"));
