@@ -94,10 +94,12 @@ export class World {
   server = new ScriptedServer();
 
   #fetch = globalThis.fetch;
+  #WebSocket = globalThis.WebSocket;
 
   constructor() {
     globalThis.localStorage = new TabStorage();
     globalThis.fetch = () => Promise.reject(new TypeError("no network"));
+    globalThis.WebSocket = undefined;
   }
 
   page(storage = new TabStorage()) {
@@ -111,6 +113,7 @@ export class World {
   end() {
     this.time.uninstall();
     globalThis.fetch = this.#fetch;
+    globalThis.WebSocket = this.#WebSocket;
     delete globalThis.addEventListener;
     delete globalThis.removeEventListener;
     for (const name of ["sessionStorage", "localStorage", "location", "document", "Zone"]) delete globalThis[name];

@@ -97,7 +97,7 @@ export class Lock {
   }
 
   /** A longer ttl applies at once, a shorter one from the next grant on. @param {any} request */
-  update({ ttl, maxHoldSeconds, maxHolders, renewable, temporary }) {
+  update({ ttl, maxHoldSeconds, maxHolders, renewable }) {
     if (ttl !== undefined) this.ttl = this.ttlInRange(ttl);
     this.maxHolders = maxHolders ?? this.maxHolders;
     this.maxHoldSeconds = maxHoldSeconds ?? this.maxHoldSeconds;
