@@ -106,7 +106,7 @@ export function reviewOptions(call, given, taken = []) {
   const missing = missingGuards(call, options);
   for (const name of Object.keys(given ?? {}).filter((each) => !taken.includes(each))) {
     const guard = missing.find((each) => isMeantAs(each, name, options));
-    if (guard) throw malformed(`unknown option '${name}': use '${guard}', or leave it out`);
+    if (guard) throw malformed(`unknown option '${name}': did you mean '${guard}'?`);
     if (name in options && !KNOWN.has(name)) warnOnce(`unknown option '${name}' of ${call}`);
   }
 }
