@@ -6,7 +6,9 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Reply;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The lock events of a channel are numbered without gaps, and every view of the channel has the last number
@@ -15,7 +17,7 @@ import java.util.Map;
 final class SeqWithoutGaps implements Invariant {
 
     private final Map<ChannelKey, Long> lastSeqs = new HashMap<>();
-    private final Map<ChannelKey, Integer> locks = new HashMap<>();
+    private final Map<ChannelKey, Set<String>> lockNames = new HashMap<>();
 
     @Override
     public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
@@ -23,7 +25,7 @@ final class SeqWithoutGaps implements Invariant {
             ChannelKey channel = published.event().channel();
             expect(channel, lastSeq(channel) + 1, published.event().seq());
             lastSeqs.put(channel, published.event().seq());
-            locks.merge(channel, lockCountChange(published.event().type()), Integer::sum);
+            trackLocks(published.event());
         } else if (effect instanceof Effect.SubscriptionStarted snapshot) {
             expect(snapshot.channel(), lastSeq(snapshot.channel()), snapshot.seq());
         } else if (effect instanceof Effect.ChannelRead read) {
@@ -37,12 +39,14 @@ final class SeqWithoutGaps implements Invariant {
         }
     }
 
-    private static int lockCountChange(LockEvent.Type type) {
-        return switch (type) {
-            case SET -> 1;
-            case REMOVED -> -1;
-            default -> 0;
-        };
+    /** By name, because a change of a lock that exists is a SET event too. */
+    private void trackLocks(LockEvent event) {
+        Set<String> names = lockNames.computeIfAbsent(event.channel(), channel -> new HashSet<>());
+        if (event.type() == LockEvent.Type.SET) {
+            names.add(event.lockName());
+        } else if (event.type() == LockEvent.Type.REMOVED) {
+            names.remove(event.lockName());
+        }
     }
 
     private long lastSeq(ChannelKey channel) {
@@ -50,7 +54,7 @@ final class SeqWithoutGaps implements Invariant {
     }
 
     private void expect(ChannelKey channel, long expected, long seq) {
-        boolean mayBeHigher = locks.getOrDefault(channel, 0) == 0;
+        boolean mayBeHigher = lockNames.getOrDefault(channel, Set.of()).isEmpty();
         if (mayBeHigher ? seq < expected : seq != expected) {
             fail("%s: seq %d where %d comes", channel, seq, expected);
         }
