@@ -74,6 +74,7 @@ declare global {
   }
   interface GlobalEventHandlersEventMap {
     "rtm-lock-change": CustomEvent<FormChange>;
+    "rtm-lock-fetch": CustomEvent<{ page: Document }>;
     "rtm-lock-reload": CustomEvent<null>;
   }
 }

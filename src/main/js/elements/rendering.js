@@ -43,6 +43,7 @@ const fetchPage = (url) => new Promise((resolve, reject) => {
 export async function latestRenderingOf(host) {
   const url = host.getAttribute("src") ?? location.href;
   const page = await fetchPage(url);
+  if (page) host.dispatchEvent(new CustomEvent("rtm-lock-fetch", { bubbles: true, detail: { page } }));
   /** @param {Element} other */
   const isTwin = (other) => ["channel", "name"].every((name) => other.getAttribute(name) === host.getAttribute(name));
   const indexAmongTwins = Math.max(0, [...document.querySelectorAll("rtm-lock")].filter(isTwin).indexOf(/** @type {never} */ (host)));
