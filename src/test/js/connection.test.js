@@ -281,18 +281,6 @@ test("ownerWithoutConnection_triesEachSecond_forAsLongAsItsLockCanLive", inWorld
   assert.ok(pauses.at(-1) > 3000, "nothing is urgent any more");
 }));
 
-test("nodeThatIsCutOffFromTheOthers_isLeftForTheNextOne", inWorld(async (world) => {
-  await (await world.page()).loggedIn({ url: ["ws://one/rtm", "ws://two/rtm"] });
-  await world.last.beat(1, 0, false);
-  await world.last.beat(2, 1, true);
-  await world.last.beat(3, 2, false);
-  assert.equal(world.last.closedWith, undefined, "a new leader takes a moment");
-  await world.last.beat(4, 3, false);
-  assert.equal(world.last.closedWith, 4000);
-  await world.time.advance(1000);
-  assert.equal(world.last.url, "ws://two/rtm");
-}));
-
 test("overloadedNode_1013_isGivenMoreTime", inWorld(async (world) => {
   await (await world.page()).loggedIn();
   await world.last.hangUp(1013);

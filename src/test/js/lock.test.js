@@ -401,7 +401,7 @@ test("withLock_leavesNothingOnALongLivedSignal_andNoTimer", inWorld(async (world
   }
   assert.deepEqual(await Promise.all(all), [1, 2, 3]);
   assert.equal(getEventListeners(signal, "abort").length, 0);
-  assert.equal(world.time.timers.size, 1, "the connection's own");
+  assert.equal(world.time.timers.size, 2, "the connection's own: for silence, and for failover");
 }));
 
 /** A `withLock` whose function never ends, and whose connection was away for as long as its lock is trusted. */

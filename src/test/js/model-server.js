@@ -9,6 +9,8 @@ const LATER_MS = 2000;
 const FAULTS = [-10002, -10006, -10008, -10014, -10017, -10019, -14005];
 const DRAINING = 1001;
 
+export const newNode = (name) => ({ name, isOpen: true, hasQuorum: true, isUnplugged: false, frozenUntil: 0 });
+
 /** A session of `ModelServer`. */
 class ModelSession extends Session {
   /** The operation of each request id. */
@@ -79,7 +81,7 @@ class ModelSession extends Session {
  * chance (`chance`, `between`, `pick`) and who hears of a broken promise (`broken`).
  */
 export class ModelServer extends Service {
-  nodes = [1, 2].map((n) => ({ name: `n${n}`, isOpen: true, hasQuorum: true }));
+  nodes = ["n1", "n2"].map(newNode);
   /** No refusal but those the caller earned. */
   isCalm = false;
   /** By fencing token: grants that others have ended, each with the end that its notice states, or `Infinity`. */

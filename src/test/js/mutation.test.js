@@ -6,7 +6,8 @@ import { TabStorage } from "./page.js";
 import {
   dropping, inBrowser, inClient, inFrames, inHandles, inOptions, receiving, scaledTimeouts, sending, without,
 } from "./planted-defects.js";
-import { RETURN_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./seeds.js";
+import { FAILOVER_SEEDS, RETURN_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./seeds.js";
+import { FailoverSimulation } from "./simulated-failover.js";
 import { ReturnSimulation } from "./simulated-returns.js";
 import { sdkOfPage } from "./simulated-tab.js";
 import { Simulation } from "./simulation.js";
@@ -132,6 +133,10 @@ const MUTATIONS = [
     aPageThatReturnsBeginsAnew: [sending(without("resumeToken")), RETURN],
     ownersRetryTooSeldom: [scaledTimeouts(60), "everybodyIsBack"],
     aRefusedTokenIsNotReplaced: [firstTokenOnly, "everybodyIsBack"],
+  }],
+  [FailoverSimulation, FAILOVER_SEEDS, {
+    ownersMoveTooLate: [scaledTimeouts(5), "aFailedNodeCostsNoGrant"],
+    waitersStayWithoutAQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), "aFailedNodeIsLeft"],
   }],
 ];
 

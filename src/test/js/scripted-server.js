@@ -114,15 +114,23 @@ export class ScriptedServer {
   /** @type {Connection[]} */
   connections = [];
 
-  WebSocket = ((connections) =>
-    class extends Connection {
+  /** Those that a client opened beside another one, because the script has sent no heartbeats. @type {Connection[]} */
+  spares = [];
+
+  /** For one client. */
+  get WebSocket() {
+    const { connections, spares } = this;
+    const own = [];
+    return class extends Connection {
       constructor(url, protocol) {
         super(url, protocol);
-        connections.push(this);
+        (own.some(({ readyState }) => readyState < 3) ? spares : connections).push(this);
+        own.push(this);
       }
-    })(this.connections);
+    };
+  }
 
-  /** The connection the client opened last. */
+  /** The connection the client opened last, spares aside. */
   get last() {
     return this.connections.at(-1);
   }

@@ -19,6 +19,7 @@ export const SEEDS_REACH_RARE_CASES = ARE_FIXED && SIZE === "full";
 /** The rarest defects of mutation.test.js show in about one run of forty. */
 export const SIMULATION_SEEDS = { quick: 5, full: 200 };
 export const RETURN_SEEDS = { quick: 7, full: 17, deep: 41 };
+export const FAILOVER_SEEDS = { quick: 5, full: 21, deep: 201 };
 
 /**
  * The seeds of the full run, among which a planted defect has to be found: 0, 1, -1, 2, -2 and so on.

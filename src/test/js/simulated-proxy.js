@@ -39,8 +39,8 @@ class Exchange {
   /** The end of the response has reached the page. */
   isOver = false;
 
-  constructor(page, connection) {
-    Object.assign(this, { page, connection });
+  constructor(page, connection, node) {
+    Object.assign(this, { page, connection, node });
     if (!connection) this.#arrivalAt = page.stalledUntil();
   }
 
@@ -84,9 +84,9 @@ class Exchange {
 
   /** One way over the line. */
   travel(arrive) {
-    const { page, connection } = this;
-    this.#arrivalAt = Math.max(this.#arrivalAt, page.world.now + page.delayMs(), connection?.stalledUntil ?? 0);
-    page.world.at(this.#arrivalAt, () => connection?.isHung || page.reach === "nobody" || arrive());
+    const { page, connection, node } = this;
+    this.#arrivalAt = Math.max(this.#arrivalAt, page.world.now + page.delayMs(), connection?.stalledUntil ?? 0, node.frozenUntil);
+    page.world.at(this.#arrivalAt, () => connection?.isHung || node.isUnplugged || page.reach === "nobody" || arrive());
   }
 }
 
@@ -201,13 +201,13 @@ export class SimulatedProxy {
     const envelope = JSON.parse(first);
     const known = this.#connections.get(envelope.connectionId);
     const isBad = !known && !("received" in envelope);
-    const exchange = new Exchange(page, known);
+    const exchange = new Exchange(page, known, known?.node ?? page.world.nodeAt(url));
     page.note(known ? "posts" : "connects", first);
     signal?.addEventListener("abort", () => exchange.abort());
     exchange.travel(() => {
       if (page.reach === "refused" || known?.isRefused) exchange.fail();
       else if (isBad) exchange.write([], true);
-      else (exchange.connection ??= this.#open(url)).onRequest(envelope, frames, exchange);
+      else (exchange.connection ??= this.#open(exchange.node)).onRequest(envelope, frames, exchange);
     });
     if (page.world.proxyKind === "cuts") page.world.after(CUT_MS, () => exchange.fail());
     return exchange.response(isBad ? BAD_REQUEST : 200);
@@ -215,9 +215,8 @@ export class SimulatedProxy {
 
   sendBeacon = (url, body) => void this.fetch(url, { body }).catch(() => {});
 
-  #open(url) {
+  #open(node) {
     const id = `connection ${this.#connections.size}`;
-    const node = this.page.world.server.nodes[url.includes("two") ? 1 : 0];
     return this.#connections.set(id, new HttpConnection(this.page, node, id)).get(id);
   }
 }

@@ -38,11 +38,11 @@ export class Connection {
     const { world } = page;
     this.page = page;
     this.world = world;
-    this.node = world.server.nodes[url.includes("two") ? 1 : 0];
+    this.node = world.nodeAt(url);
     page.connections.add(this);
     page.note("connects");
     const { isOpen } = this.node;
-    if (page.reach === "nobody") this.isHung = true;
+    if (page.reach === "nobody" || this.node.isUnplugged) this.isHung = true;
     else if (page.reach === "refused" || (!isOpen && world.chance(0.5))) this.#later("down", () => this.#fail());
     else this.#later("down", () => this.#opened());
     this.#up = page.stalledUntil();
@@ -50,7 +50,7 @@ export class Connection {
 
   #later(way, run) {
     const { now } = this.world;
-    const at = Math.max(way === "up" ? this.#up : this.#down, now + this.page.delayMs());
+    const at = Math.max(way === "up" ? this.#up : this.#down, Math.max(now, this.node.frozenUntil) + this.page.delayMs());
     if (way === "up") this.#up = at;
     else this.#down = at;
     this.world.at(at, () => this.isHung || run());

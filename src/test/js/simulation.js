@@ -163,6 +163,11 @@ export class Simulation {
     return app;
   }
 
+  /** The node that a new connection to this URL reaches. */
+  nodeAt(url) {
+    return this.server.nodes[url.includes("two") ? 1 : 0];
+  }
+
   newName() {
     return `p${this.#pages++}`;
   }
@@ -218,9 +223,9 @@ export class Simulation {
     return this.apps.every(isIdle) && this.server.locks.every(({ owners, waiters }) => !owners.length && !waiters.length);
   }
 
-  /** A client that is connected listens for silence, and over HTTP for two responses. */
+  /** A client that is connected has timers for silence and for failover, and over HTTP for two responses. */
   #timersAtRest() {
-    return this.isOverHttp ? 3 : 1;
+    return this.isOverHttp ? 4 : 2;
   }
 
   #end(promises) {

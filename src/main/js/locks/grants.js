@@ -186,13 +186,15 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     if (now() >= checkAt || latestJump().at > checkedJumpAt || !held.size) checkAll();
   };
 
+  const isTtlStopped = (/** @type {Grant} */ { lock, onlineAt }) => onlineAt > (unsubscribed.get(channelKeyOf(lock)) ?? -Infinity);
+
   /** The service has these locks for us at `base` or later. */
   const extend = (/** @type {StatedGrant[]} */ locks, /** @type {number} */ base) => {
     for (const lock of locks) {
       const grant = get(lock);
       if (grant?.lock.fencingToken !== lock.fencingToken) continue;
       if (lock.ownerOnline) grant.onlineAt = Math.max(grant.onlineAt, base);
-      if (!(lock.ownerOnline ?? grant.onlineAt > (unsubscribed.get(channelKeyOf(lock)) ?? -Infinity))) continue;
+      if (!(lock.ownerOnline ?? isTtlStopped(grant))) continue;
       grant.isDoubted = false;
       grant.base = Math.max(grant.base, base);
     }
@@ -391,6 +393,11 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       const neededUntil = now() + ENOUGH_HEARTBEATS * heartbeatMs();
       return locksOf((grant) => grant.isDoubted || provenUntilOf(grant) < Math.min(neededUntil, ends.endsAt(grant.lock)));
     },
+
+    /** When the first grant has only half of its validity left, among those that another node could extend. */
+    halfValidAt: () => [...held.values()]
+      .filter((grant) => !grant.isUnproven && isTtlStopped(grant))
+      .reduce((first, grant) => Math.min(first, provenUntilOf(grant) - grant.validMs / 2), Infinity),
 
     /** @returns {GrantRef[]} the locks that ended */
     loseAll(/** @type {string} */ cause) {

@@ -14,7 +14,6 @@ import { ignore } from "../base/promises.js";
 
 /** Answered heartbeats to remember; the service acknowledges the latest ones. */
 const HEARTBEATS_MAX = 64;
-const WITHOUT_QUORUM_MAX = 2;
 /** A client with more locks in a channel asks for all of the channel at once. */
 const NAMED_LOCKS_MAX = 8;
 
@@ -30,8 +29,6 @@ const NAMED_LOCKS_MAX = 8;
 export function createProofs({ connection, requests, start, grants, countIn, reportLost }) {
   /** When each heartbeat of this connection was answered. @type {Map<number, number>} */
   const heartbeats = new Map();
-  /** Heartbeats in a row without a majority of the nodes. */
-  let withoutQuorum = 0;
 
   /** Proves that the lock is ours, also to this client. @param {GrantRef} lock @returns {Promise<string>} */
   const getTicket = async (lock) => {
@@ -71,7 +68,6 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
     onLogin(sentAt) {
       heartbeats.clear();
       heartbeats.set(0, sentAt);
-      withoutQuorum = 0;
     },
 
     /** Answers at once: the acknowledgement in a later heartbeat extends the validity of the grants. @param {Heartbeat} heartbeat */
@@ -84,9 +80,6 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       if (quorum && acknowledgedAt !== undefined) grants.onProof(acknowledgedAt);
       if (returnMs && acknowledgedAt !== undefined) grants.onReconnectWindow(acknowledgedAt + VALID_PART * returnMs);
       heartbeats.delete(n - HEARTBEATS_MAX);
-      withoutQuorum = quorum ? 0 : withoutQuorum + 1;
-      // The node may be cut off from the others, while another one serves.
-      if (withoutQuorum >= WITHOUT_QUORUM_MAX) return connection.drop("the node has no quorum");
       for (const lock of grants.needingProof()) askShard(lock).catch(ignore);
     },
   };

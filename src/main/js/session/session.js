@@ -78,7 +78,10 @@ export function createSession(options, emit) {
   });
   const isLoginPartial = () => !!loginReply?.partial;
   const prepareLogin = async () => void (await adopting, await token.prepare());
-  const connection = createConnection(options, { prepareLogin, loginFrame, onLogin, token, isUrgent, isLoginPartial, onMessage, onState });
+  /** @type {import("../transport/failover.js").Stakes} */
+  const stakes = { hasLocks, halfValidAt: () => grants.halfValidAt(), roundTripMs: () => requests.roundTripMs() };
+  const hooks = { prepareLogin, loginFrame, onLogin, token, isUrgent, stakes, isLoginPartial, onMessage, onState };
+  const connection = createConnection(options, hooks);
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
   const name = options.isStandIn ? undefined : `rtm-locks:${[...urls].sort()}:${userId}`;

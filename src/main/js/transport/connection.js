@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One WebSocket at a time, kept up.
+ * The WebSocket of a client, kept up. failover.js decides when a spare one opens beside it.
  *
  * | state                   | what happens                                             | next state                        |
  * |-------------------------|----------------------------------------------------------|-----------------------------------|
  * | IDLE, FAILED            | `open`                                                   | CONNECTING                        |
  * | CONNECTING              | the service answers the login                            | CONNECTED                         |
  * | CONNECTING, CONNECTED   | the socket closes, or is silent for `offlineAfterMs`     | DISCONNECTED                      |
+ * | CONNECTED               | the service answers the login of the spare               | DISCONNECTED, and on to CONNECTED |
  * | CONNECTING              | no WebSocket gets through, but HTTP                      | DISCONNECTED, then over HTTP      |
  * | CONNECTING, CONNECTED   | `pause`                                                  | DISCONNECTED, until `open`        |
  * | DISCONNECTED, SUSPENDED | the delay is over, or `open`                             | CONNECTING, at another URL        |
@@ -27,12 +28,16 @@ import {
 import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
 import { toHttp } from "../base/urls.js";
+import { createFailover } from "./failover.js";
 import { toForm } from "./http-form.js";
 import { unpack } from "./packed.js";
 /** @import { Json, Settings, Socket, SocketClass, Timer, WireLoginReply } from "../base/internal.js" */
 
 /** The `readyState` of a socket. */
 const OPEN = 1;
+
+const PROTOCOL = "rtm-locks.v1";
+const MOVING = "moving to another node";
 
 const FINAL = [BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER];
 
@@ -71,6 +76,7 @@ let SubstituteSocket;
  * @property {(reply: WireLoginReply, sentAt: number) => void} onLogin
  * @property {{ discard: () => boolean, isFresh: () => boolean }} token after a fresh one, another one would hardly be better at once
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
+ * @property {import("./failover.js").Stakes} stakes
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
  * @property {(message: Json) => void} onMessage every later frame
  * @property {(current: State, previous: State, reason: string, cause?: Cause) => void} onState
@@ -86,9 +92,10 @@ export function createConnection(options, hooks) {
   const isChosen = "WebSocket" in options;
   /** @type {State} */
   let state = "IDLE";
-  let yieldMs = YIELD_MS;
   /** @type {Socket | undefined} */
   let socket;
+  /** @type {{ socket: Socket, hasSentLogin?: boolean } | undefined} */
+  let spare;
   /** @type {Timer} */
   let timer;
   let isLoggedIn = false;
@@ -119,9 +126,11 @@ export function createConnection(options, hooks) {
     timer = startTimer(run, delayMs);
   };
 
-  const transmit = (/** @type {string} */ text) => {
+  const failover = createFailover(hooks.stakes, { urls, isLoggedIn: () => isLoggedIn, openSpare, closeSpare });
+
+  const transmit = (/** @type {string} */ text, over = socket) => {
     try {
-      socket?.send(text);
+      over?.send(text);
     } catch (error) {
       if (!/different request/.test(`${error}`)) throw error;
       throw refusal("send", FAILED, "Cloudflare Workers cannot share a connection between requests: create a client for each request");
@@ -145,19 +154,25 @@ export function createConnection(options, hooks) {
     timer = undefined;
     isLoggedIn = isYielding = false;
     previousSocket?.close(code);
+    closeSpare(code);
+    failover.stop();
     setState(next, reason, cause);
   };
 
   /** @param {number} code @param {string} reason @param {Cause} [cause] */
   const lose = (code, reason, cause = code) => {
+    // This client's own login has taken the session.
+    if (code === TAKEN_OVER && failover.isCommitted()) [code, reason, cause] = [BROKEN, MOVING, BROKEN];
+    if (spare?.hasSentLogin && !FINAL.includes(code)) return switchToSpare(reason || MOVING, cause);
     if (isLoggedIn) disconnectedAt = now();
     failingSince = Math.min(failingSince, now());
     const hasLostNode = isLoggedIn && code === BROKEN && since(loggedInAt) > STEADY_MS;
     const yields = hasLostNode && !hooks.isUrgent();
     const isShardBack = isLoggedIn && code === OVERLOADED && hooks.isLoginPartial();
+    const yieldMs = Math.max(YIELD_MS, failover.spreadMs());
     const delayMs = yields ? yieldMs * (1 + Math.random()) / 2 : hasLostNode || isShardBack ? 0 : retryMs(code);
     attempts++;
-    if (!isShardBack) urlIndex = isLoggedIn ? otherUrlIndex() : (urlIndex + 1) % urls.length;
+    urlIndex = isShardBack ? Math.max(0, urls.indexOf(latestUrl)) : isLoggedIn ? otherUrlIndex() : (urlIndex + 1) % urls.length;
     const away = since(disconnectedAt) < suspendAfterMs ? "DISCONNECTED" : "SUSPENDED";
     stop(delayMs === Infinity ? "FAILED" : away, reason || `closed: ${code}`, cause);
     // A listener may have called login meanwhile.
@@ -184,9 +199,11 @@ export function createConnection(options, hooks) {
     return since(failingSince) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;
   };
 
+  const socketClass = () => /** @type {SocketClass} */ (isChosen ? options.WebSocket : (SubstituteSocket ?? globalThis.WebSocket));
+
   const connect = () => {
     const url = urls[urlIndex];
-    const WebSocket = /** @type {SocketClass} */ (isChosen ? options.WebSocket : (SubstituteSocket ?? globalThis.WebSocket));
+    const WebSocket = socketClass();
     isYielding = false;
     const silentMs = offlineAfterMs === Infinity ? Math.min(SILENT_MS, attemptMs) : attemptMs;
     setTimer(silentMs, () => {
@@ -194,12 +211,50 @@ export function createConnection(options, hooks) {
       setTimer(attemptMs - silentMs, () => lose(COMES_BACK, "no answer"));
     });
     try {
-      socket = new WebSocket(url, "rtm-locks.v1");
+      socket = new WebSocket(url, PROTOCOL);
     } catch (error) {
       const reason = WebSocket ? `cannot connect to ${url}: ${error}` : "this runtime has no WebSocket: pass one in the WebSocket option";
       return lose(BAD_FRAMES, reason, refusal("login", FAILED, reason));
     }
+    failover.onAttempt();
     listen(socket, now(), url);
+    setState("CONNECTING", "connecting");
+  };
+
+  /** One at a time: a browser does not open a WebSocket while another one to the same address is still opening. */
+  function openSpare() {
+    closeSpare();
+    urlIndex = urls[urlIndex] === latestUrl ? otherUrlIndex() : (urlIndex + 1) % urls.length;
+    failover.onAttempt();
+    try {
+      spare = { socket: new (socketClass())(urls[urlIndex], PROTOCOL) };
+    } catch {
+      return failover.onSpareFailed();
+    }
+    listen(spare.socket, now(), urls[urlIndex]);
+  }
+
+  function closeSpare(code = COMES_BACK) {
+    const previous = spare;
+    spare = undefined;
+    previous?.socket.close(code);
+  }
+
+  const loseSpare = () => {
+    closeSpare();
+    failover.onSpareFailed();
+  };
+
+  /** @param {string} reason @param {Cause} [cause] */
+  const switchToSpare = (reason, cause) => {
+    const [previous, next] = [socket, spare?.socket];
+    if (isLoggedIn) disconnectedAt = now();
+    [socket, spare, isLoggedIn] = [next, undefined, false];
+    previous?.close(COMES_BACK);
+    setTimer(attemptMs, () => lose(COMES_BACK, "no answer"));
+    setState("DISCONNECTED", reason, cause);
+    // A listener may have closed the connection meanwhile.
+    if (socket === next) setState("CONNECTING", "connecting");
   };
 
   /** Finds out why no WebSocket gets through, and whether HTTP does. */
@@ -223,20 +278,38 @@ export function createConnection(options, hooks) {
     return JSON.stringify(frame);
   };
 
+  const sendLogin = () => {
+    closeSpare();
+    failover.onLoginSent();
+    transmit(loginText());
+  };
+
+  const sendSpareLogin = () => {
+    if (!spare) return;
+    spare.hasSentLogin = true;
+    failover.onLoginSent();
+    transmit(loginText(), spare.socket);
+    // Only the reply to the latest login counts.
+    if (!isLoggedIn) switchToSpare("no answer");
+  };
+
   const listen = (/** @type {Socket} */ mine, /** @type {number} */ sentAt, /** @type {string} */ url) => {
     let isOpen = false;
     mine.canWait = () => !hooks.isUrgent();
     /** @template Event @param {(event: Event) => void} run */
     const ifCurrent = (run) => (/** @type {Event} */ event) => {
-      if (mine === socket) run(event);
+      if (mine === socket || mine === spare?.socket) run(event);
     };
-    const sendLogin = ifCurrent(() => transmit(loginText()));
-    const onTokenError = ifCurrent((error) => lose(COMES_BACK, `could not get a login token: ${error}`));
-    mine.onopen = () => {
+    const onToken = ifCurrent(() => (mine === socket ? sendLogin() : failover.onSpareReady(sendSpareLogin)));
+    const onTokenError = ifCurrent((error) => (mine === socket ? lose(COMES_BACK, `could not get a login token: ${error}`) : loseSpare()));
+    mine.onopen = ifCurrent(() => {
       isOpen = true;
-      hooks.prepareLogin().then(sendLogin, onTokenError);
-    };
+      if (mine === socket) closeSpare();
+      failover.onOpen();
+      hooks.prepareLogin().then(onToken, onTokenError);
+    });
     const onClose = ifCurrent((/** @type {{ code?: number, reason?: string }} */ { code = BROKEN, reason = "" }) => {
+      if (mine !== socket) return loseSpare();
       if (!isOpen) {
         reason = `cannot connect to ${url}${knownCause}`;
         if (attempts % ATTEMPTS_PER_CAUSE === 0) explore(url);
@@ -250,12 +323,21 @@ export function createConnection(options, hooks) {
     mine.onmessage = ifCurrent(({ data }) => {
       onFrame?.("in", data);
       const frame = JSON.parse(data);
+      if (mine !== socket) onSpareReply(frame);
+      if (mine !== socket) return;
       if (!isLoggedIn) return onLoginReply(frame, sentAt, url);
       listenForSilence();
-      if (frame.event === "heartbeat") yieldMs = Math.max(YIELD_MS, frame.spreadMs ?? 0);
+      failover.onFrame(frame);
+      // This node may not know that the other login has taken the session, so its heartbeats promise nothing.
+      if (frame.event === "heartbeat" && failover.isCommitted()) return hooks.onMessage({ event: frame.event, n: frame.n });
       for (const message of unpack(frame)) if (mine === socket) hooks.onMessage(message);
     });
-    setState("CONNECTING", "connecting");
+  };
+
+  const onSpareReply = (/** @type {Json} */ { errorCode }) => {
+    if (TOKEN_REFUSED.includes(errorCode)) hooks.token.discard();
+    if (errorCode) loseSpare();
+    else switchToSpare(MOVING);
   };
 
   const loseSilent = () => lose(COMES_BACK, "silent");
@@ -269,6 +351,9 @@ export function createConnection(options, hooks) {
     if (reply.errorCode) return onLoginRefused(new RtmError(reply));
     offlineAfterMs = reply.offlineAfterMs;
     latestUrl = url;
+    urlIndex = Math.max(0, urls.indexOf(url));
+    closeSpare();
+    failover.onLogin(reply, sentAt);
     loggedInAt = now();
     listenForSilence();
     isLoggedIn = true;
@@ -307,7 +392,10 @@ export function createConnection(options, hooks) {
     },
 
     /** A caller waits now. */
-    hurry: () => void (isYielding && connect()),
+    hurry() {
+      if (isYielding) connect();
+      if (isLoggedIn) failover.reviewSoon();
+    },
 
     /** Whether the frame left. Nothing leaves before the login is answered. */
     send: (/** @type {string} */ text) => isLoggedIn && transmit(text),

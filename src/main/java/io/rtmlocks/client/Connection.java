@@ -5,12 +5,14 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The WebSocket of a client. Opens another one whenever it ends.
+ * The WebSocket of a client. Opens another one whenever it ends, and a spare one beside it when {@link Failover} says so.
  *
  * <pre>
  * state                 | input                                       | next state
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * DISCONNECTED          | open, or the delay is over                  | CONNECTING, at the next URL
  * CONNECTING            | the service accepts the login               | CONNECTED
  * CONNECTING, CONNECTED | the socket closes, or the service is silent | DISCONNECTED
+ * CONNECTED             | the service accepts the login of the spare  | DISCONNECTED, on to CONNECTED
  * CONNECTING, CONNECTED | a refusal that another try does not change  | FAILED
  * any                   | close                                       | CLOSED
  * ----------------------+---------------------------------------------+-----------------------------
@@ -68,17 +71,20 @@ final class Connection {
     private static final long LOGIN_MILLIS = 6_000;
 
     private static final int DOUBLINGS_MAX = 8;
+    private static final String MOVING = "moving to another node";
 
     private final ClientBuilder.Settings settings;
     private final Scheduler scheduler;
     private final Transport transport;
     private final SessionProtocol session;
+    private final Failover failover;
 
     /** The URLs of the settings and those that the service has named, in the order in which they are tried. */
     private List<URI> urls;
 
     private LinkState state = LinkState.DISCONNECTED;
     private @Nullable Attempt current;
+    private @Nullable Attempt spare;
     private Runnable cancelTimer = () -> {};
     private long offlineAfterMillis;
 
@@ -93,10 +99,11 @@ final class Connection {
         this.scheduler = scheduler;
         this.transport = transport;
         this.session = session;
+        this.failover = new Failover(scheduler.loop(), session, this);
         this.urls = settings.urls();
     }
 
-    private boolean isLoggedIn() {
+    boolean isLoggedIn() {
         return state == LinkState.CONNECTED;
     }
 
@@ -108,6 +115,7 @@ final class Connection {
     boolean send(String text) {
         if (isLoggedIn() && current != null && current.socket != null) {
             current.socket.send(text);
+            failover.reviewSoon();
             return true;
         }
         return false;
@@ -122,7 +130,39 @@ final class Connection {
         current = attempt;
         attempt.limitTo(attemptMillis());
         become(LinkState.CONNECTING, "connecting", 0);
-        transport.open(url, attempt);
+        attempt.open();
+    }
+
+    /** Replaces the spare, if there is one. */
+    void openSpare() {
+        closeSpare();
+        if (isLoggedIn() && current != null && current.url.equals(urls.get(attempts % urls.size()))) {
+            shuffleOtherUrls();
+        } else {
+            attempts++;
+        }
+        spare = new Attempt(urls.get(attempts % urls.size()));
+        spare.open();
+    }
+
+    void closeSpare() {
+        closeSocket(spare, COMES_BACK);
+        spare = null;
+    }
+
+    private static void closeSocket(@Nullable Attempt attempt, int code) {
+        if (attempt != null && attempt.socket != null) {
+            attempt.socket.close(code);
+        }
+    }
+
+    private void switchTo(Attempt next, String reason, int receivedCode) {
+        closeSocket(current, COMES_BACK);
+        current = next;
+        spare = null;
+        next.limitTo(next.passedMillis() + LOGIN_MILLIS);
+        become(LinkState.DISCONNECTED, reason, receivedCode);
+        become(LinkState.CONNECTING, "connecting", 0);
     }
 
     /**
@@ -158,12 +198,12 @@ final class Connection {
     }
 
     private void stop(LinkState next, String reason, int receivedCode, int sentCode) {
-        Attempt previous = current;
         cancelTimer.run();
+        failover.stop();
+        closeSocket(current, sentCode);
+        closeSocket(spare, sentCode);
         current = null;
-        if (previous != null && previous.socket != null) {
-            previous.socket.close(sentCode);
-        }
+        spare = null;
         become(next, reason, receivedCode);
     }
 
@@ -179,6 +219,20 @@ final class Connection {
     }
 
     private void lose(int code, String reason) {
+        if (code == TAKEN_OVER && failover.isCommitted()) {
+            // This client's own login has taken the session.
+            lose(COMES_BACK, MOVING);
+        } else if (spare != null && spare.hasSentLogin && !FINAL_CODES.contains(code)) {
+            switchTo(spare, reason, code);
+        } else {
+            disconnect(code, reason);
+        }
+    }
+
+    private void disconnect(int code, String reason) {
+        if (isLoggedIn() && current != null && urls.contains(current.url)) {
+            attempts = urls.indexOf(current.url);
+        }
         LoginToken.Refusal refusal = code == TOKEN_REFUSED ? session.onTokenRefused() : LoginToken.Refusal.TRY_LATER;
         boolean isFinal = FINAL_CODES.contains(code) || refusal == LoginToken.Refusal.IS_FINAL;
         boolean isShardBack = code == OVERLOADED && isLoggedIn() && isLoginPartial;
@@ -208,36 +262,53 @@ final class Connection {
         attempts = 0;
     }
 
-    private void onText(String text, long sentMillis) {
+    private void onText(Attempt attempt, String text) {
         Frame frame;
         try {
             frame = Frame.parse(text);
         } catch (IllegalArgumentException e) {
-            lose(COMES_BACK, "the service sent " + e.getMessage());
+            attempt.fail(COMES_BACK, "the service sent " + e.getMessage());
             return;
         }
-        if (isLoggedIn()) {
-            restartIdleTimer();
-            session.onFrame(frame);
+        if (attempt == current && isLoggedIn()) {
+            onFrame(frame);
         } else if (frame.number("errorCode") == 0) {
-            offlineAfterMillis = frame.number("offlineAfterMs");
-            isLoginPartial = frame.flag("partial");
-            failures = 0;
-            // The session sends its pending requests before the listeners learn of the new state.
-            state = LinkState.CONNECTED;
-            restartIdleTimer();
-            session.onLogin(frame, sentMillis);
-            become(LinkState.CONNECTED, "logged in", 0);
+            onLogin(attempt, frame);
         } else {
-            onLoginRefused(LocksException.of("login", frame));
+            onLoginRefused(attempt, LocksException.of("login", frame));
         }
     }
 
-    private void onLoginRefused(LocksException refusal) {
+    private void onFrame(Frame frame) {
+        restartIdleTimer();
+        failover.onFrame(frame);
+        // This node may not know that the other login has taken the session, so its heartbeats promise nothing.
+        boolean isVoid = failover.isCommitted() && frame.text("event").equals("heartbeat");
+        session.onFrame(isVoid ? new Frame(Map.of("event", "heartbeat", "n", frame.number("n"))) : frame);
+    }
+
+    private void onLogin(Attempt attempt, Frame reply) {
+        if (attempt == spare) {
+            switchTo(attempt, MOVING, COMES_BACK);
+        }
+        closeSpare();
+        attempts = Math.max(0, urls.indexOf(attempt.url));
+        offlineAfterMillis = reply.number("offlineAfterMs");
+        isLoginPartial = reply.flag("partial");
+        failures = 0;
+        // The session sends its pending requests before the listeners learn of the new state.
+        state = LinkState.CONNECTED;
+        restartIdleTimer();
+        failover.onLogin(reply, attempt.startedMillis);
+        session.onLogin(reply, attempt.startedMillis);
+        become(LinkState.CONNECTED, "logged in", 0);
+    }
+
+    private void onLoginRefused(Attempt attempt, LocksException refusal) {
         boolean isToken =
                 refusal.code() == LocksException.TOKEN_INVALID || refusal.code() == LocksException.TOKEN_EXPIRED;
         int code = isToken ? TOKEN_REFUSED : refusal.isUndecided() ? COMES_BACK : TOO_MANY_BAD_FRAMES;
-        lose(code, String.valueOf(refusal.getMessage()));
+        attempt.fail(code, String.valueOf(refusal.getMessage()));
     }
 
     private void restartIdleTimer() {
@@ -276,9 +347,27 @@ final class Connection {
         private final long startedMillis = scheduler.loop().nowMillis();
         private Transport.@Nullable Socket socket;
         private long limitMillis;
+        private boolean hasSentLogin;
 
         Attempt(URI url) {
             this.url = url;
+        }
+
+        void open() {
+            failover.onAttempt(urls.size());
+            transport.open(url, this);
+        }
+
+        void fail(int code, String reason) {
+            if (this == current) {
+                lose(code, reason);
+                return;
+            }
+            if (code == TOKEN_REFUSED) {
+                session.onTokenRefused();
+            }
+            closeSpare();
+            failover.onSpareFailed();
         }
 
         /** @param millis counted from the start of the attempt */
@@ -293,7 +382,7 @@ final class Connection {
 
         private void ifCurrent(Runnable task) {
             scheduler.loop().execute(() -> {
-                if (current == this) {
+                if (this == current || this == spare) {
                     task.run();
                 }
             });
@@ -302,31 +391,49 @@ final class Connection {
         @Override
         public void onOpen(Transport.Socket opened) {
             scheduler.loop().execute(() -> {
-                if (current != this) {
+                if (this != current && this != spare) {
                     opened.close(COMES_BACK);
                     return;
                 }
                 socket = opened;
-                limitTo(Math.max(limitMillis, passedMillis() + LOGIN_MILLIS));
-                session.loginFrame()
-                        .whenComplete((frame, failure) -> ifCurrent(() -> {
-                            if (failure == null) {
-                                opened.send(Frame.write(frame));
+                if (this == current) {
+                    closeSpare();
+                    limitTo(Math.max(limitMillis, passedMillis() + LOGIN_MILLIS));
+                }
+                failover.onOpen();
+                session.loginToken()
+                        .whenComplete((token, failure) -> ifCurrent(() -> {
+                            if (failure != null) {
+                                fail(COMES_BACK, "could not get a login token: " + failure.getMessage());
+                            } else if (this == current) {
+                                logIn(opened, token);
                             } else {
-                                lose(COMES_BACK, "could not get a login token: " + failure.getMessage());
+                                failover.onSpareReady(() -> logIn(opened, token));
                             }
                         }));
             });
         }
 
+        /** Ends the other attempt, if there is one: only the reply to the latest login counts. */
+        private void logIn(Transport.Socket opened, Optional<String> token) {
+            if (this == current) {
+                closeSpare();
+            } else if (!isLoggedIn()) {
+                switchTo(this, MOVING, COMES_BACK);
+            }
+            hasSentLogin = true;
+            failover.onLoginSent();
+            opened.send(session.loginFrame(token));
+        }
+
         @Override
         public void onText(String text) {
-            ifCurrent(() -> Connection.this.onText(text, startedMillis));
+            ifCurrent(() -> Connection.this.onText(this, text));
         }
 
         @Override
         public void onClose(int code, String reason) {
-            ifCurrent(() -> lose(code, reason.isEmpty() ? "the connection ended with " + code : reason));
+            ifCurrent(() -> fail(code, reason.isEmpty() ? "the connection ended with " + code : reason));
         }
     }
 }

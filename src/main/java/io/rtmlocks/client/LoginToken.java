@@ -48,7 +48,6 @@ final class LoginToken {
 
     /** The token for a login: nothing if the client has none. Fails as the supplier does. */
     CompletableFuture<Optional<String>> forLogin() {
-        generation++;
         if (supplier == null || !isOutdated) {
             return CompletableFuture.completedFuture(Optional.ofNullable(current));
         }
@@ -70,6 +69,7 @@ final class LoginToken {
     }
 
     void onAccepted() {
+        generation++;
         isFresh = false;
     }
 

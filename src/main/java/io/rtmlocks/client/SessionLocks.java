@@ -274,6 +274,15 @@ final class SessionLocks {
         return locks.values().stream().flatMap(lock -> lock.heldValidity().stream());
     }
 
+    /** When the first grant has only half of its validity left. */
+    long halfValidMillis() {
+        return heldValidities()
+                .filter(validity -> validity.leftMillis() > 0)
+                .mapToLong(Validity::halfValidMillis)
+                .min()
+                .orElse(Failover.NEVER);
+    }
+
     /** The validity of a grant whose request was sent at this time. */
     Validity newValidity(Frame grant, long sentMillis, LatestEnd latestEnd) {
         Validity validity = new Validity(scheduler.loop(), grant, sentMillis, latestEnd);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,6 @@ final class SessionProtocol {
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
     private static final long LOGOUT_MILLIS = 5_000;
 
-    /** After so many heartbeats in a row with {@code quorum:false}, the client tries the next node. */
-    private static final int HEARTBEATS_WITHOUT_QUORUM_MAX = 2;
-
     /** The highest {@code attempt} of a login. */
     private static final int ATTEMPT_MAX = 1_000;
 
@@ -42,8 +40,6 @@ final class SessionProtocol {
 
     /** The logins with this resume token. By their number the service refuses one that arrives after a later one. */
     private int loginAttempts;
-
-    private int heartbeatsWithoutQuorum;
 
     /** Why there is no login yet. A retry does not replace the reason of the failure before it. */
     private String lastReason = "connecting";
@@ -81,7 +77,11 @@ final class SessionProtocol {
 
     // Login
 
-    CompletionStage<Map<String, Object>> loginFrame() {
+    CompletionStage<Optional<String>> loginToken() {
+        return token.forLogin();
+    }
+
+    String loginFrame(Optional<String> loginToken) {
         Map<String, Object> frame = new LinkedHashMap<>();
         frame.put("id", requests.nextId());
         frame.put("op", "login");
@@ -96,10 +96,8 @@ final class SessionProtocol {
                 frame.put("urgent", true);
             }
         }
-        return token.forLogin().thenApply(present -> {
-            present.ifPresent(text -> frame.put("token", text));
-            return frame;
-        });
+        loginToken.ifPresent(text -> frame.put("token", text));
+        return Frame.write(frame);
     }
 
     LoginToken.Refusal onTokenRefused() {
@@ -116,7 +114,6 @@ final class SessionProtocol {
         token.onAccepted();
         resumeToken = reply.text("resumeToken");
         loginAttempts = 0;
-        heartbeatsWithoutQuorum = 0;
         locks.onLogin(reply, sentMillis);
         listeners.renewAll();
         requests.onConnected();
@@ -162,10 +159,6 @@ final class SessionProtocol {
         long repliedMillis = scheduler.loop().nowMillis();
         connection.send(Frame.write(Map.of("op", "heartbeat", "n", heartbeat.number("n"))));
         locks.onHeartbeat(heartbeat, repliedMillis);
-        heartbeatsWithoutQuorum = heartbeat.flag("quorum") ? 0 : heartbeatsWithoutQuorum + 1;
-        if (heartbeatsWithoutQuorum >= HEARTBEATS_WITHOUT_QUORUM_MAX) {
-            connection.leaveNode("the node has no quorum");
-        }
     }
 
     private void onSessionEvent(Frame event) {

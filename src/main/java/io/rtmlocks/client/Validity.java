@@ -127,6 +127,11 @@ final class Validity {
         return leftUntil(ttlEndMillis());
     }
 
+    /** When only half of the ttl is left. */
+    synchronized long halfValidMillis() {
+        return ttlEndMillis() - validMillis() / 2;
+    }
+
     /** The time until the latest end, if there is one. */
     Optional<Duration> endsIn() {
         long endMillis = latestEnd.millis();

@@ -241,24 +241,11 @@ class ConnectionTest {
     }
 
     @Test
-    void nodeWithoutQuorum_isLeftAfterTwoHeartbeats() {
-        node.loggedIn();
-        node.heartbeat(1, 0, false);
-        node.heartbeat(2, 1, true);
-        node.heartbeat(3, 2, false);
-        assertThat(node.last().closedWith).isZero();
-        ScriptedNode.Connected left = node.last();
-        node.heartbeat(4, 3, false);
-        assertThat(left.closedWith).isEqualTo(4000);
-        node.loop.advance(500);
-        assertThat(node.last().url).hasToString("ws://b/rtm");
-    }
-
-    @Test
     void onlyNode_isNotLeft() {
         node.open(LocksClient.builder("ws://a", "alice"));
         node.welcome(false);
         for (int n = 1; n < 5; n++) {
+            node.loop.advance(5_000);
             node.heartbeat(n, n - 1, false);
         }
         assertThat(node.last().closedWith).isZero();

@@ -57,6 +57,9 @@ final class ScriptedNode implements Transport {
     final VirtualLoop loop = new VirtualLoop();
     private final List<Connected> connections = new ArrayList<>();
 
+    /** The connections that {@link Failover} has opened. The script ignores them, unless it {@linkplain #turnTo turns to} one. */
+    final List<Connected> spares = new ArrayList<>();
+
     /** What the last heartbeat before a close with 1001 says; 0 for nothing. */
     int returnMillis;
 
@@ -64,7 +67,15 @@ final class ScriptedNode implements Transport {
 
     @Override
     public void open(URI url, Listener listener) {
-        connections.add(new Connected(url, listener));
+        boolean isSpare = StackWalker.getInstance()
+                .walk(calls -> calls.anyMatch(call -> call.getClassName().equals(Failover.class.getName())));
+        (isSpare ? spares : connections).add(new Connected(url, listener));
+    }
+
+    /** Makes this connection the {@link #last} one. */
+    void turnTo(Connected connection) {
+        connections.remove(connection);
+        connections.add(connection);
     }
 
     ClientBuilder settings() {
@@ -112,7 +123,10 @@ final class ScriptedNode implements Transport {
 
     /** Accepts the connection and its login, and returns the frame of the login. */
     JsonObject welcome(boolean isResumed, JsonObject... held) {
-        JsonObject login = accept();
+        return welcome(accept(), isResumed, held);
+    }
+
+    JsonObject welcome(JsonObject login, boolean isResumed, JsonObject... held) {
         JsonObject fields = new JsonObject()
                 .put("resumeToken", "r" + connections.size())
                 .put("resumed", isResumed)

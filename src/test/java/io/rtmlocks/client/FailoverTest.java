@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.client.ScriptedNode.Connected;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a client tries another node. {@code failover.test.js} has the same cases for the browser SDK. */
+class FailoverTest {
+    private static final JsonObject HELD = ScriptedNode.LOCK.copy().put("fencingToken", 7);
+
+    private final ScriptedNode node = new ScriptedNode();
+
+    private Grant owner() {
+        return node.acquire(node.loggedIn(), 7, 10);
+    }
+
+    private void ownerWithOneUrl() {
+        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
+        node.welcome(false);
+        node.acquire(client, 7, 10);
+    }
+
+    /** The spare that opens after exactly this time. */
+    private Connected spareAfter(long millis) {
+        int count = node.spares.size();
+        node.loop.advance(millis - 1);
+        assertThat(node.spares).hasSize(count);
+        node.loop.advance(1);
+        assertThat(node.spares).hasSize(count + 1);
+        return node.spares.get(count);
+    }
+
+    private JsonObject loginOf(Connected spare) {
+        node.turnTo(spare);
+        spare.open();
+        node.loop.advance(250);
+        return node.expect("login");
+    }
+
+    @Test
+    void ownerAtASilentNode_movesAtHalfOfItsValidity() {
+        Grant grant = owner();
+        Connected old = node.last();
+        JsonObject login = loginOf(spareAfter(4_900));
+        assertThat(node.last().url).hasHost("b");
+        assertThat(old.closedWith).isZero();
+        node.welcome(login, true, HELD);
+        assertThat(old.closedWith).isEqualTo(4000);
+        assertThat(grant.validFor()).hasMillis(9_550);
+    }
+
+    @Test
+    void nodeThatCatchesUp_getsNoLogin() {
+        ownerWithOneUrl();
+        Connected spare = spareAfter(4_900);
+        spare.open();
+        node.heartbeat(1, 0, true);
+        node.expect("getLock");
+        node.heartbeat(2, 1, true);
+        node.loop.advance(250);
+        assertThat(node.last().closedWith).isZero();
+        assertThat(spare.closedWith).isEqualTo(4000);
+        node.turnTo(spare);
+        node.expectNothing();
+    }
+
+    @Test
+    void behindOneUrl_attemptsThatHangAreReplaced() {
+        ownerWithOneUrl();
+        Connected old = node.last();
+        spareAfter(4_900);
+        Connected unanswered = spareAfter(500);
+        assertThat(loginOf(unanswered).getInteger("attempt")).isEqualTo(1);
+        assertThat(loginOf(spareAfter(2_000)).getInteger("attempt")).isEqualTo(2);
+        assertThat(unanswered.closedWith).isEqualTo(4000);
+        assertThat(old.closedWith).isZero();
+    }
+
+    @Test
+    void clientsOfACrowdedNode_giveEachAttemptLonger() {
+        ownerWithOneUrl();
+        node.say(new JsonObject(Map.of("event", "heartbeat", "n", 1, "quorum", true, "spreadMs", 4_000)));
+        spareAfter(4_900);
+        spareAfter(2_000);
+    }
+
+    @Test
+    void ownLoginThatClosesTheOldConnection_endsNoGrant() {
+        Grant grant = owner();
+        Connected old = node.last();
+        Connected spare = spareAfter(4_900);
+        JsonObject login = loginOf(spare);
+        node.turnTo(old);
+        node.hangUp(4409);
+        node.turnTo(spare);
+        node.welcome(login, true, HELD);
+        assertThat(grant.validFor()).hasMillis(9_550);
+        node.hangUp(4409);
+        assertThat(grant.validFor()).as("this one was another client's").isZero();
+    }
+
+    @Test
+    void afterALoginWithoutAReply_oldHeartbeatsProveNothing_andTheMoveGoesOn() {
+        Grant grant = owner();
+        Connected old = node.last();
+        loginOf(spareAfter(4_900));
+        node.hangUp(1006);
+        node.turnTo(old);
+        node.heartbeat(1, 0, true);
+        node.expect("getLock");
+        node.heartbeat(2, 1, true);
+        assertThat(grant.validFor()).hasMillis(4_650);
+        spareAfter(250);
+        node.hangUp(4409);
+        node.loop.advance(250);
+        node.welcome(true, HELD);
+        assertThat(grant.validFor()).hasMillis(9_800);
+    }
+
+    @Test
+    void reconnectOnASlowLine_isNotCutShortByItsSpares() {
+        Grant grant = owner();
+        node.hangUp(1006);
+        spareAfter(4_900);
+        node.loop.advance(3_000);
+        node.welcome(true, HELD);
+        assertThat(grant.validFor()).hasMillis(2_150);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 7500", "false, 15000"})
+    void otherClientsAtANodeWithoutQuorum_moveAfterTheOwners(boolean isWaiter, long millis) {
+        LocksClient client = node.loggedIn();
+        if (isWaiter) {
+            client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+            node.expect("acquireLock");
+        }
+        node.heartbeat(1, 0, false);
+        node.loop.advance(5_000);
+        node.heartbeat(2, 1, true);
+        node.loop.advance(5_000);
+        node.heartbeat(3, 2, false);
+        assertThat(spareAfter(millis - 5_000).url).hasHost("b");
+    }
+}

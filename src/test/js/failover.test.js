@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { inWorld } from "./page.js";
+import { LOCK, turn } from "./scripted-server.js";
+import { FAILOVER_SEEDS, forEachSeed } from "./seeds.js";
+import { FailoverSimulation } from "./simulated-failover.js";
+import { sdkOfPage } from "./simulated-tab.js";
+
+/** When a client tries another node. FailoverTest has the same cases for the Java client. RTM_TRACE=1 prints a simulation's events. */
+
+const URLS = ["ws://one/rtm", "ws://two/rtm"];
+const HELD = { held: [{ ...LOCK, fencingToken: 7 }] };
+
+test("anyOneNodeFails_noGrantEnds_andNoPlaceIsLost", () =>
+  forEachSeed(FAILOVER_SEEDS, (seed) => new FailoverSimulation(seed, sdkOfPage, process.env.RTM_TRACE && console.log).run()));
+
+async function owner(world, url = URLS) {
+  const rtm = await (await world.page()).loggedIn({ url });
+  const acquired = rtm.lock.acquireLock(LOCK);
+  await turn();
+  await world.last.grant(world.last.expect("acquireLock"), 7, { ttl: 10 });
+  return { rtm, grant: await acquired };
+}
+
+/** The spare that opens after exactly this time. */
+async function spareAfter({ time, server: { spares } }, ms) {
+  const { length } = spares;
+  await time.advance(ms - 1);
+  assert.equal(spares.length, length);
+  await time.advance(1);
+  assert.equal(spares.length, length + 1);
+  return spares.at(-1);
+}
+
+async function loginOf(world, spare) {
+  await spare.accept();
+  await world.time.advance(250);
+  return spare.expect("login", { resumeToken: "r1" });
+}
+
+const resume = (spare, login) =>
+  spare.reply(login, { resumed: true, resumeToken: "r2", heartbeatMs: 5000, offlineAfterMs: 15_000, waiting: [], ...HELD });
+
+test("ownerAtASilentNode_movesAtHalfOfItsValidity", inWorld(async (world) => {
+  const { rtm, grant } = await owner(world);
+  const spare = await spareAfter(world, 4900);
+  const login = await loginOf(world, spare);
+  assert.deepEqual([spare.url, world.last.closedWith], [URLS[1], undefined]);
+  await resume(spare, login);
+  assert.deepEqual([rtm.linkState, world.last.closedWith, grant.validForMs()], ["CONNECTED", 4000, 9550]);
+}));
+
+test("nodeThatCatchesUp_getsNoLogin", inWorld(async (world) => {
+  await owner(world, URLS[0]);
+  const spare = await spareAfter(world, 4900);
+  await spare.accept();
+  await world.last.beat(1, 0);
+  await world.last.beat(2, 1);
+  await world.time.advance(250);
+  assert.deepEqual([spare.received, spare.closedWith, world.last.closedWith], [[], 4000, undefined]);
+}));
+
+test("behindOneUrl_attemptsThatHangAreReplaced", inWorld(async (world) => {
+  await owner(world, URLS[0]);
+  const unopened = await spareAfter(world, 4900);
+  const unanswered = await spareAfter(world, 500);
+  assert.equal((await loginOf(world, unanswered)).attempt, 1);
+  assert.equal((await loginOf(world, await spareAfter(world, 2000))).attempt, 2);
+  assert.deepEqual([unopened.closedWith, unanswered.closedWith, world.last.closedWith], [4000, 4000, undefined]);
+}));
+
+test("clientsOfACrowdedNode_giveEachAttemptLonger", inWorld(async (world) => {
+  await owner(world, URLS[0]);
+  await world.last.say({ event: "heartbeat", n: 1, acked: 0, quorum: true, spreadMs: 4000 });
+  await spareAfter(world, 4900);
+  await spareAfter(world, 2000);
+}));
+
+test("ownLoginThatClosesTheOldConnection_endsNoGrant", inWorld(async (world) => {
+  const { rtm, grant } = await owner(world);
+  const spare = await spareAfter(world, 4900);
+  const login = await loginOf(world, spare);
+  await world.last.hangUp(4409);
+  await resume(spare, login);
+  assert.deepEqual([rtm.linkState, grant.signal.aborted], ["CONNECTED", false]);
+  await spare.hangUp(4409);
+  assert.equal(rtm.linkState, "FAILED", "this one was another client's");
+}));
+
+test("afterALoginWithoutAReply_oldHeartbeatsProveNothing_andTheMoveGoesOn", inWorld(async (world) => {
+  const { grant } = await owner(world);
+  const spare = await spareAfter(world, 4900);
+  await loginOf(world, spare);
+  await spare.hangUp(1006);
+  await world.last.beat(1, 0);
+  await world.last.beat(2, 1);
+  assert.equal(grant.validForMs(), 4650);
+  await spareAfter(world, 250);
+  await world.last.hangUp(4409);
+  await world.time.advance(0);
+  await world.last.comeBack(HELD);
+  assert.equal(grant.validForMs(), 9800);
+}));
+
+test("reconnectOnASlowLine_isNotCutShortByItsSpares", inWorld(async (world) => {
+  const { grant } = await owner(world);
+  await world.last.hangUp(1001);
+  await spareAfter(world, 4900);
+  await world.time.advance(4000);
+  await world.last.comeBack(HELD);
+  assert.equal(grant.signal.aborted, false);
+  assert.ok(world.server.spares.every(({ closedWith }) => closedWith));
+}));
+
+for (const [who, ms] of [["waiter", 7500], ["idleClient", 15_000]])
+  test(`${who}_atANodeWithoutQuorum_movesAfterTheOwners`, inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn({ url: URLS });
+    if (who === "waiter") rtm.lock.acquireLock({ ...LOCK, retry: true });
+    await world.last.beat(1, 0, false);
+    await world.time.advance(5000);
+    await world.last.beat(2, 1, true);
+    await world.time.advance(5000);
+    await world.last.beat(3, 2, false);
+    assert.equal((await spareAfter(world, ms - 5000)).url, URLS[1]);
+  }));

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+import { RETURN_MS } from "../../main/js/testing/service.js";
+import { newNode } from "./model-server.js";
+import { SimulatedPage } from "./simulated-tab.js";
+import { Simulation } from "./simulation.js";
+
+const LOCKS = 3;
+const PAGES_PER_LOCK = 3;
+const FAULTS = 5;
+const SETTLE_MS = 10_000;
+const BRIEF_MS_MAX = 8000;
+const LONG_MS = 45_000;
+/** By then the cluster counts the sessions of a failed node as offline, and passes their waits over. */
+const LEFT_WITHIN_MS = 14_000;
+const BROKEN = 1006;
+
+/** A page that asks for a lock once. It has the URLs of all nodes, or that of a balancer that never notices a failure. */
+class Contender {
+  /** @type {{ signal: AbortSignal } | undefined} */
+  grant;
+
+  constructor(world, lockName) {
+    const userId = world.newName();
+    const page = new SimulatedPage(world, userId, world.Sdk);
+    page.slowness = world.pick([5, 20, 100]);
+    page.note = (what, text = "") => world.trace(`${userId} ${what} ${text}`);
+    const hosts = world.chance(0.5) ? [`balancer-of-${userId}`] : world.server.nodes.map(({ name }) => name);
+    const network = world.isOverHttp ? {} : { WebSocket: page.WebSocket };
+    const rtm = new page.RTM({ url: hosts.map((host) => `ws://${host}/rtm`), userId, ...network });
+    Object.assign(this, { userId, rtm, lock: { channel: "c", lockName } });
+    rtm.lock.acquireLock({ ...this.lock, create: true, retry: true })
+      .then((grant) => (this.grant = grant), (error) => world.broken("aFailedNodeCostsNoPlace", `${userId}: ${error}`));
+  }
+}
+
+/** One run in which one node of three fails at a time, in any way, under owners and waiters with the default settings. */
+export class FailoverSimulation extends Simulation {
+  /** By host: the nodes of its latest two connections. */
+  #turns = new Map();
+
+  constructor(seed, Sdk, tell) {
+    super(seed, Sdk, tell);
+    this.server.nodes.push(newNode("n3"));
+    this.isCalm = this.server.isCalm = true;
+  }
+
+  /** A balancer picks any node, but the same one at most twice in a row. */
+  nodeAt(url) {
+    const { nodes } = this.server;
+    const { host } = new URL(url);
+    const [last, before] = this.#turns.get(host) ?? [];
+    const node = nodes.find(({ name }) => name === host) ?? this.pick(nodes.filter((each) => each !== last || each !== before));
+    this.#turns.set(host, [node, last]);
+    return node;
+  }
+
+  async run() {
+    const queues = Array.from({ length: LOCKS }, () => []);
+    for (let i = 0; i < PAGES_PER_LOCK; i++) {
+      queues.forEach((queue, lock) => queue.push(new Contender(this, `lock${lock}`)));
+      await this.advance(SETTLE_MS);
+    }
+    for (let i = 0; i < FAULTS; i++) {
+      const { node } = this.pick(this.#connections());
+      const fault = this.pick(["kill", "suspend", "unplug", "isolate"]);
+      const ms = this.chance(0.5) ? LONG_MS : this.between(0, BRIEF_MS_MAX);
+      this.trace(`${fault} ${node.name} for ${ms} ms`);
+      for (const connection of this.#connections(node)) this.server.awaitReturn(connection, RETURN_MS);
+      this[fault](node, ms);
+      await this.advance(LEFT_WITHIN_MS);
+      this.#checkGrants(queues);
+      if (ms === LONG_MS && this.#connections(node).length) this.broken("aFailedNodeIsLeft", `${node.name} still has sessions`);
+      await this.advance(ms + this.between(0, SETTLE_MS));
+    }
+    for (let i = 0; i < PAGES_PER_LOCK; i++) {
+      this.#checkGrants(queues);
+      for (const { rtm, lock } of queues.map((queue) => queue.shift())) rtm.lock.releaseLock(lock);
+      await this.advance(SETTLE_MS);
+    }
+  }
+
+  #checkGrants(queues) {
+    for (const [{ userId, grant }] of queues) {
+      if (!grant) this.broken("aFailedNodeCostsNoPlace", `it is the turn of ${userId}`);
+      else if (grant.signal.aborted) this.broken("aFailedNodeCostsNoGrant", `${userId}: ${grant.signal.reason?.detail.cause}`);
+    }
+    if (this.failure) throw this.failure;
+  }
+
+  /** Those that have a session, at one node or at all. */
+  #connections(node) {
+    return [...this.server.connections].filter((each) => each.session?.connection === each && each.node === (node ?? each.node));
+  }
+
+  kill(node, ms) {
+    node.isOpen = false;
+    for (const connection of this.#connections(node)) this.server.close(connection, BROKEN);
+    this.after(ms, () => (node.isOpen = true));
+  }
+
+  /** What was sent meanwhile arrives afterwards, logins too. */
+  suspend(node, ms) {
+    node.frozenUntil = this.now + ms;
+  }
+
+  unplug(node, ms) {
+    node.isUnplugged = true;
+    for (const connection of this.#connections(node)) connection.isHung = true;
+    this.after(ms, () => (node.isUnplugged = false));
+  }
+
+  isolate(node, ms) {
+    this.server.setQuorum(node, false);
+    this.after(ms, () => this.server.setQuorum(node, true));
+  }
+}
