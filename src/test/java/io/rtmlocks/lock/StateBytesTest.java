@@ -241,6 +241,7 @@ class StateBytesTest {
                 long heapBytes = withTable - liveBytes();
                 Reference.reachabilityFence(parts);
                 System.out.printf(
+                        Locale.ROOT,
                         "%d%%: %s, estimate %d, heap %d, encoded %d%n",
                         (long) (100 * estimate / (heapBytes + ENCODED_COPIES * encodedBytes)),
                         workload.getKey(),
