@@ -453,7 +453,10 @@ components:
         incarnation: { type: string, description: "Unique for each start of the node." }
         address: { type: string, description: "The address on the event bus." }
         answers: { type: boolean }
-        ready: { type: boolean, description: "Whether the node serves clients. It may still grant no locks: see `status`." }
+        ready: { type: boolean, description: "As /health/ready answers. The node may still grant no locks: see `status`." }
+        serving: { type: boolean, description: "Whether a load balancer should send clients to the node, as /health/serving answers." }
+        stoppable: { type: boolean, description: "Whether every shard goes on if the node stops now, as /health/stoppable answers." }
+        whyNeeded: { type: string, description: "Why the node is not stoppable; empty if it is." }
         status: { type: string, enum: [ready, limited, not ready], description: As in /health/ready. Omitted if the node does not answer. }
         problems:
           type: array

@@ -100,6 +100,20 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return differences;
     }
 
+    /** A node of the previous release does not report these. */
+    private static JsonObject healthOf(JsonObject reply) {
+        String whyNeeded = reply.getString("whyNeeded");
+        return whyNeeded == null
+                ? JsonObject.of()
+                : JsonObject.of(
+                        "serving",
+                        reply.getBoolean("serving"),
+                        "stoppable",
+                        whyNeeded.isEmpty(),
+                        "whyNeeded",
+                        whyNeeded);
+    }
+
     private static JsonObject respondingNode(String address, JsonObject reply) {
         JsonObject service = reply.getJsonObject("service");
         String notReadyReason = reply.getString("whyNotReady");
@@ -109,6 +123,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                 .put("answers", true)
                 .put("ready", notReadyReason.isEmpty())
                 .put("why", notReadyReason)
+                .mergeIn(healthOf(reply))
                 .put("status", service.getString("status"))
                 .put("problems", service.getJsonArray("problems", new JsonArray()))
                 .mergeIn(select(reply, "release", "clientsUrl", "managementUrl"))

@@ -96,9 +96,11 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                         .put("managementUrl", status.managementUrl())
                         .put(
                                 "whyNotReady",
-                                status.service().isServing()
+                                status.service().isReady()
                                         ? ""
                                         : status.service().reason())
+                        .put("serving", status.service().isServing())
+                        .put("whyNeeded", status.service().stopProblem())
                         .put("service", json(status.service()))
                         .put("settings", new JsonObject(ConfigKey.agreedSettings(shards.limits())))
                         .put("shards", replicas.result()));

@@ -65,8 +65,18 @@ public record CommandBatch(
         return new Refused(shard, stream, sequenceNumber);
     }
 
-    /** The gateway has no subscriber of this channel any more. */
-    public record NoSubscribers(int shard, String gateway, ChannelKey channel) implements ShardMessage {
+    /**
+     * The gateway has no subscriber of this channel any more. The leader ignores this if a later batch has overtaken it.
+     *
+     * @param stream 0 from the previous release
+     * @param sentMessages how many batches of the stream the gateway had sent
+     */
+    public record NoSubscribers(
+            int shard,
+            String gateway,
+            ChannelKey channel,
+            @Since(17) long stream,
+            @Since(17) long sentMessages) implements ShardMessage {
 
         @Override
         public void deliverTo(ShardEndpoint endpoint) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends messages to nodes by their addresses, and delivers the messages for this node to the endpoints that are registered for them.
  *
- * <p>Messages from one sender to one receiver arrive in the order in which they were sent, or are lost. Any context can send.
+ * <p>Messages from one sender to one receiver arrive in the order in which they were sent, or are lost. Only those that were under
+ * way when a link broke or recovered can arrive after later ones. Any context can send.
  *
  * <p>The first gateway of a node has the address of the node. Each other one has an address and a {@link #ofGateway bus} of its own, which
  * share all that concerns the node.
@@ -77,6 +78,7 @@ public final class NodeBus {
                 vertx.eventBus(),
                 busContext,
                 receiver -> liveNodes().versionFor(receiver),
+                receiver -> pulses.relayTo(nodeOf(receiver)),
                 receiver -> pulses.onRefused(nodeOf(receiver)));
         node.gateways.put(address, this);
     }
@@ -181,6 +183,13 @@ public final class NodeBus {
         liveNodes().addresses().forEach(each -> send(each, message));
     }
 
+    void forward(RelayedBundle bundle) {
+        String target = nodeOf(bundle.receiver());
+        if (pulses.canForwardTo(target)) {
+            Outbox.send(vertx.eventBus(), bundle.receiver(), bundle.body(), () -> pulses.onRefused(target));
+        }
+    }
+
     void deliverToGateway(GatewayMessage message) {
         Registration<GatewayEndpoint> registration = gateway;
         if (registration != null) {
@@ -279,6 +288,12 @@ public final class NodeBus {
 
     public LiveNodes liveNodes() {
         return node.liveNodes;
+    }
+
+    /** Whether messages get through to a majority of the nodes and back. This changes seconds before {@link #liveNodes} does. */
+    public boolean reachesQuorum() {
+        LiveNodes nodes = liveNodes();
+        return nodes.addresses().stream().filter(pulses::isReachable).count() >= nodes.quorumSize();
     }
 
     /** How many received messages were dropped, by all nodes in this process. */

@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a node that is busy from one that is dead, paused or cut off. Every node sends all others a {@link Pulse}, from a thread that does
- * no other work and over a connection that carries nothing else, so no load delays it.
+ * no other work and over a connection that carries nothing else, so no load delays it. The pulses also show which {@link Links} work.
  *
  * <p>Pulses are read by the event loop of the bus, which can be busy itself. Silence is therefore measured on a clock that runs only while
  * that loop keeps reading.
@@ -31,7 +32,10 @@ public final class NodePulses {
     public static final long NEVER_HEARD = Long.MAX_VALUE;
 
     /** A node counts as silent when three pulses in a row are missing. */
-    private static final long SILENT_MILLIS = 3 * PERIOD_MILLIS;
+    static final long SILENT_MILLIS = 3 * PERIOD_MILLIS;
+
+    /** The silence after which a node no longer belongs to the present members. */
+    public static final long ABSENT_MILLIS = 5_000;
 
     /** The most that the clock advances between two calls of {@link #onListening}. */
     private static final long STEP_MILLIS_MAX = LISTENING_PERIOD_MILLIS + 25;
@@ -43,6 +47,7 @@ public final class NodePulses {
 
     private final EventBus eventBus;
     private final NodeBus bus;
+    private final Links links = new Links();
     private final Map<String, Long> heardMillisByNode = new ConcurrentHashMap<>();
     private final Set<String> goneNodes = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> distrustEndsByNode = new ConcurrentHashMap<>();
@@ -85,22 +90,42 @@ public final class NodePulses {
         heardMillisByNode.keySet().retainAll(live);
         distrustEndsByNode.keySet().retainAll(live);
         goneNodes.retainAll(live);
+        links.retainAll(live);
     }
 
     /** Sends a pulse to every other node that is up. Call it on a thread that no load reaches. */
     public void send() {
         LiveNodes nodes = bus.liveNodes();
-        List<NodeMessage> pulse = List.of(new Pulse(bus.nodeAddress()));
+        long nowMillis = lastStep.listenedMillisNow();
         for (String node : nodes.addresses()) {
-            int version = nodes.versionFor(node);
             if (!bus.isLocal(node)) {
-                Outbox.send(eventBus, addressOf(node), NodeMessageCodec.encode(pulse, version), () -> onRefused(node));
+                Pulse pulse = new Pulse(bus.nodeAddress(), !links.hears(node, nowMillis), "");
+                send(node, NodeMessageCodec.encode(List.of(pulse), nodes.versionFor(node)));
+                if (!links.works(node, nowMillis) || links.relayTo(node, nowMillis) != null) {
+                    sendThroughOthers(node, nodes, nowMillis);
+                }
             }
         }
     }
 
-    void onPulse(String node) {
+    private void sendThroughOthers(String node, LiveNodes nodes, long nowMillis) {
+        for (String relay : nodes.addresses()) {
+            int version = Math.min(nodes.versionFor(node), nodes.versionFor(relay));
+            if (!relay.equals(node) && version >= RelayedBundle.SINCE && links.canCarryDetour(relay, nowMillis)) {
+                byte[] pulse = NodeMessageCodec.encode(List.of(new Pulse(bus.nodeAddress(), false, relay)), version);
+                send(relay, new RelayedBundle(addressOf(node), pulse).encode());
+            }
+        }
+    }
+
+    private void send(String node, byte[] body) {
+        Outbox.send(eventBus, addressOf(node), body, () -> onRefused(node));
+    }
+
+    void onPulse(Pulse pulse) {
+        String node = pulse.node();
         long nowMillis = lastStep.listenedMillisNow();
+        links.onPulse(pulse, nowMillis);
         heardMillisByNode.put(node, nowMillis);
         if (goneNodes.remove(node)) {
             distrustEndsByNode.put(node, nowMillis + DISTRUST_MILLIS);
@@ -110,6 +135,7 @@ public final class NodePulses {
     /** A node that has never sent a pulse could not disprove it, and may still be starting. */
     void onRefused(String node) {
         boolean isCredible = heardMillisByNode.containsKey(node)
+                && relayTo(node) == null
                 && lastStep.listenedMillisNow() >= distrustEndsByNode.getOrDefault(node, 0L);
         if (isCredible && goneNodes.add(node)) {
             bus.deliverNodeGone(node);
@@ -136,5 +162,35 @@ public final class NodePulses {
     /** Whether the node is this one, or its pulses arrive. */
     public boolean isRunning(String node) {
         return bus.isLocal(node) || silentMillis(node) < SILENT_MILLIS;
+    }
+
+    /** Whether the node stays a member even if the cluster manager has dropped it. */
+    public boolean isPresent(String node) {
+        return silentMillis(node) < ABSENT_MILLIS;
+    }
+
+    /** The node through which messages go to this one, or null if they go directly. */
+    @Nullable
+    String relayTo(String node) {
+        return links.relayTo(node, lastStep.listenedMillisNow());
+    }
+
+    boolean canForwardTo(String node) {
+        return links.canCarryDetour(node, lastStep.listenedMillisNow());
+    }
+
+    /** Whether the node is this one, or messages get through in both directions, if only through a third node. */
+    public boolean isReachable(String node) {
+        return bus.isLocal(node) || links.works(node, lastStep.listenedMillisNow()) || relayTo(node) != null;
+    }
+
+    /** Whether the node runs, but says that it cannot hear this one, and there is no other route to it. */
+    public boolean isDeaf(String node) {
+        return links.hears(node, lastStep.listenedMillisNow()) && !isReachable(node);
+    }
+
+    /** Whether the node can be reached only through a third one. */
+    public boolean needsRelay(String node) {
+        return relayTo(node) != null && !links.works(node, lastStep.listenedMillisNow());
     }
 }

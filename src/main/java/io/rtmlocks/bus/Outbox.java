@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.EventBus;
@@ -13,7 +14,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Messages for other nodes. All messages for one node in one turn of the event loop are sent together, which costs as much as one small
  * message.
  *
- * <p>Any context can post. The messages of one context to one node stay in order.
+ * <p>Any context can post. The messages of one context to one node are sent in order.
  */
 final class Outbox {
 
@@ -40,6 +43,7 @@ final class Outbox {
     private final Consumer<String> onRefused;
     private final Context context;
     private final ToIntFunction<String> versions;
+    private final Function<String, @Nullable String> relays;
     private final Queue<QueuedMessage> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
 
@@ -54,9 +58,16 @@ final class Outbox {
     /**
      * @param context the context that sends
      * @param versions the version in which a receiver gets its messages
+     * @param relays the node through which a receiver gets them, or null
      * @param onRefused is given a receiver whose node has refused the connection
      */
-    Outbox(EventBus bus, Context context, ToIntFunction<String> versions, Consumer<String> onRefused) {
+    Outbox(
+            EventBus bus,
+            Context context,
+            ToIntFunction<String> versions,
+            Function<String, @Nullable String> relays,
+            Consumer<String> onRefused) {
+        this.relays = relays;
         this.onRefused = onRefused;
         this.bus = bus;
         this.context = context;
@@ -98,14 +109,19 @@ final class Outbox {
 
     private void send(String receiver, List<NodeMessage> messages) {
         byte[] body = NodeMessageCodec.encode(messages, versions.applyAsInt(receiver));
-        send(bus, receiver, body, () -> onRefused.accept(receiver));
+        String relay = relays.apply(receiver);
+        if (relay == null) {
+            send(bus, receiver, body, () -> onRefused.accept(receiver));
+        } else {
+            send(bus, relay, new RelayedBundle(receiver, body).encode(), () -> onRefused.accept(relay));
+        }
     }
 
     /** Vert.x can throw when the connection to a node ends. Then only the messages for this node are lost. */
     static void send(EventBus bus, String receiver, byte[] body, Runnable onRefused) {
         try {
             bus.sender(receiver).write(body).onFailure(failure -> {
-                if (failure instanceof ConnectException) {
+                if (failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException)) {
                     onRefused.run();
                 }
             });

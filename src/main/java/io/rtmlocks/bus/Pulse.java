@@ -7,12 +7,17 @@ import io.rtmlocks.version.Since;
  * A sign that the process of a node runs, see {@link NodePulses}.
  *
  * @param node the address of the sender
+ * @param isReceiverUnheard whether the pulses of the receiver fail to reach the sender directly
+ * @param relay the node through which this pulse travels; empty for none
  */
 @Since(15)
-public record Pulse(String node) implements NodeMessage {
+public record Pulse(
+        String node,
+        @Since(17) boolean isReceiverUnheard,
+        @Since(17) String relay) implements NodeMessage {
 
     @Override
     public void deliver(NodeBus bus) {
-        bus.pulses().onPulse(node);
+        bus.pulses().onPulse(this);
     }
 }

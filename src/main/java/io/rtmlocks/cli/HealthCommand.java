@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "health",
         description = {
             "Prints the state of a node: ready, limited or not ready, with the reasons.",
-            "The exit status is 0 if the node serves clients, and 1 otherwise."
+            "The exit status is 0 if the node is ready or limited, and 1 otherwise."
         })
 final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int TIMEOUT_MS = 3_000;
@@ -34,9 +34,15 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
                             + "checks. Default: the address in the configuration.")
     private @Nullable URI url;
 
+    @Option(
+            names = "--stoppable",
+            description = "Ask instead whether every shard goes on if the node stops now. The exit status is 0 if so.")
+    private boolean asksStoppable;
+
     @Override
     public Integer call() throws FailedException {
-        URI healthUrl = url == null ? configuredHealthUrl() : withPath(requireHttp(url));
+        URI given = url == null ? configuredHealthUrl() : withPath(requireHttp(url));
+        URI healthUrl = asksStoppable ? given.resolve("stoppable") : given;
         try {
             return checkHealth(healthUrl);
         } catch (IOException | ClassCastException | IllegalArgumentException e) {

@@ -32,7 +32,8 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = "Prints the nodes of the cluster, including those that are down.",
+            description =
+                    "Prints the nodes of the cluster, including those that are down, and warns of those that must not stop now.",
             footer = {"", "Example: rtm-locks nodes list"})
     void list(
             @Mixin AdminApiOptions admin,
@@ -44,10 +45,19 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
         } else {
             List<String> heads = List.of("NODE", "RELEASE", "ZONE", "REPLICAS", "LEADS", "BEHIND", "STATE");
             printTable(heads, objects(listing, "nodes"), NodesCommand::tableRow);
+            warnOfNeededNodes(objects(listing, "nodes"));
         }
         List<Integer> unplaced = Gaps.of(listing).missingShards();
         if (!unplaced.isEmpty()) {
             err().println("Incomplete: this node does not know yet where the replicas of shards " + unplaced + " are.");
+        }
+    }
+
+    private void warnOfNeededNodes(List<JsonObject> nodes) {
+        for (JsonObject node : nodes) {
+            if (nodes.size() > 1 && !node.getBoolean("stoppable", true)) {
+                err().println("Do not stop " + node.getString("node") + " now: " + node.getString("whyNeeded") + ".");
+            }
         }
     }
 
@@ -69,6 +79,9 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
             state = problems.stream()
                     .map(each -> each.getString("reason") + " (for " + each.getLong("forMs") / 1_000 + " s so far)")
                     .collect(Collectors.joining("; ", node.getString("status") + ": ", ""));
+        }
+        if (!node.getBoolean("ready") && node.getBoolean("serving", false)) {
+            state += "; still serving clients";
         }
         return node.getBoolean("leaving", false) ? "leaving, " + state : state;
     }

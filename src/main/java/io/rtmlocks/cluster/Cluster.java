@@ -58,6 +58,7 @@ public final class Cluster extends VerticleBase {
     private final ClusterState state;
     private volatile Map<String, Member> membersByName = Map.of();
     private volatile ClusterMap map = ClusterMap.EMPTY;
+    private volatile ClusterHealth health = ClusterHealth.UNKNOWN;
     private volatile int size = 1;
     private final AtomicLong droppedReports = new AtomicLong();
     private final Map<Integer, ShardBootstrap> hostedBootstraps = new HashMap<>();
@@ -105,7 +106,7 @@ public final class Cluster extends VerticleBase {
     @Override
     public Future<?> start() {
         bus.registerMember(context, this::onReport);
-        membership.listen(context, this::onMembers);
+        membership.listen(context, each -> bus.pulses().isPresent(NodeBus.addressOf(each.id())), this::onMembers);
         new AlignedTimers(vertx, BootClock.SYSTEM).schedulePeriodic(REPORT_PERIOD_MILLIS, this::tick);
         return Future.succeededFuture();
     }
@@ -113,6 +114,24 @@ public final class Cluster extends VerticleBase {
     /** Where the shards are, as this node knew it at the last tick. */
     public ClusterMap map() {
         return map;
+    }
+
+    /** What the other nodes had confirmed at the last tick. */
+    public ClusterHealth health() {
+        return health;
+    }
+
+    /** See {@link ClusterState#setService}. */
+    public void setService(boolean isReady, int servedShards) {
+        context.runOnContext(v -> state.setService(isReady, servedShards));
+    }
+
+    /** The names of the nodes that this one reaches only through a third. */
+    public Set<String> relayedNodes() {
+        return membersByName.values().stream()
+                .filter(each -> bus.pulses().needsRelay(NodeBus.addressOf(each.id())))
+                .map(Member::name)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** The number of nodes that belong to the cluster, present or not; before it begins, as many as begin it. */
@@ -295,6 +314,7 @@ public final class Cluster extends VerticleBase {
     private void updateBootstraps() {
         Set<Integer> previousShards = map.bootstraps().keySet();
         map = state.onTick(TimeUnit.NANOSECONDS.toMillis(BootClock.SYSTEM.getAsLong()), replicas.get(), mayBegin());
+        health = state.health();
         updateLiveNodes();
         logLostShards(previousShards);
         Map<ShardBootstrap, BitSet> startedShards = new HashMap<>();

@@ -38,6 +38,7 @@ public final class ClusterState {
 
     private final Roster roster;
     private final StatusExchange statusExchange = new StatusExchange();
+    private final HealthExchange healthExchange = new HealthExchange();
     private final Set<Member> drainingMembers = new HashSet<>();
     private final Map<Member, Integer> beginSizes = new HashMap<>();
     private int memberCount;
@@ -46,6 +47,7 @@ public final class ClusterState {
     private @Nullable String newId;
 
     private ClusterMap map = ClusterMap.EMPTY;
+    private ClusterHealth health = ClusterHealth.UNKNOWN;
     private @Nullable PlanInput planInput;
     private SortedMap<Integer, Set<String>> plan = new TreeMap<>();
 
@@ -93,6 +95,7 @@ public final class ClusterState {
         protocols.forEach(each -> each.onMembers(members));
         roster.onMembers(members);
         statusExchange.onMembers(members);
+        healthExchange.onMembers(members);
     }
 
     /** Takes the report of another node. */
@@ -111,6 +114,10 @@ public final class ClusterState {
             }
         }
         roster.onReport(report);
+        boolean hearsThisNode = changes.received() > 0;
+        if (hearsThisNode) {
+            healthExchange.onReport(report);
+        }
         if (report.isDraining()) {
             drainingMembers.add(report.member());
         } else {
@@ -139,7 +146,8 @@ public final class ClusterState {
                         beginSize,
                         zone,
                         roster.leaving(),
-                        statusExchange.changesFor(receiver, statuses))
+                        statusExchange.changesFor(receiver, statuses),
+                        healthExchange.own())
                 .encode(version);
     }
 
@@ -174,6 +182,7 @@ public final class ClusterState {
         roster.onTick(nowMillis, replicaNodes);
         updatePlan(new PlanInput(roster.nodes(), groups, stopped, roster.hasQuorum()));
         map = new ClusterMap(roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes());
+        health = healthExchange.onTick(nowMillis, self.name(), map, replicas.values());
         return map;
     }
 
@@ -204,6 +213,15 @@ public final class ClusterState {
 
     public ClusterMap map() {
         return map;
+    }
+
+    public ClusterHealth health() {
+        return health;
+    }
+
+    /** Sets what the next reports say about this node's service to clients. */
+    public void setService(boolean isReady, int servedShards) {
+        healthExchange.setService(isReady, servedShards);
     }
 
     /** The number of nodes that belong to the cluster, present or not; before it begins, as many as begin it. */

@@ -43,6 +43,7 @@ final class MemberDirectory extends HazelcastClusterManager {
     private volatile @Nullable Context pulseContext;
     private @Nullable NodeInfo ownInfo;
     private volatile @Nullable RegistrationListener registrations;
+    private volatile List<com.hazelcast.cluster.Member> present = List.of();
 
     MemberDirectory(HazelcastInstance hazelcast) {
         super(hazelcast);
@@ -126,9 +127,37 @@ final class MemberDirectory extends HazelcastClusterManager {
     }
 
     private Optional<com.hazelcast.cluster.Member> find(Predicate<com.hazelcast.cluster.Member> filter) {
-        return getHazelcastInstance().getCluster().getMembers().stream()
+        return present.stream()
                 .filter(filter)
+                .findAny()
+                .or(() -> getHazelcastInstance().getCluster().getMembers().stream()
+                        .filter(filter)
+                        .findAny());
+    }
+
+    Optional<com.hazelcast.cluster.Member> entryOf(Member member) {
+        return present.stream()
+                .filter(each -> HazelcastConfig.memberOf(each).equals(member))
                 .findAny();
+    }
+
+    /** These members get messages even if Hazelcast no longer lists them. */
+    void setPresent(List<com.hazelcast.cluster.Member> members) {
+        List<com.hazelcast.cluster.Member> previous = present;
+        present = members;
+        previous.stream()
+                .filter(each -> entryOf(HazelcastConfig.memberOf(each)).isEmpty())
+                .forEach(this::unregister);
+    }
+
+    /** Makes Vert.x look the member up again for its next message. */
+    private void unregister(com.hazelcast.cluster.Member member) {
+        RegistrationListener listener = registrations;
+        if (listener != null) {
+            String address = addressOf(member);
+            listener.registrationsUpdated(new RegistrationUpdateEvent(address, List.of()));
+            listener.registrationsUpdated(new RegistrationUpdateEvent(NodePulses.addressOf(address), List.of()));
+        }
     }
 
     private static String addressOf(com.hazelcast.cluster.Member member) {
@@ -141,13 +170,8 @@ final class MemberDirectory extends HazelcastClusterManager {
     }
 
     @Override
-    public synchronized void memberRemoved(MembershipEvent event) {
-        RegistrationListener listener = registrations;
-        if (listener != null) {
-            String address = addressOf(event.getMember());
-            listener.registrationsUpdated(new RegistrationUpdateEvent(address, List.of()));
-            listener.registrationsUpdated(new RegistrationUpdateEvent(NodePulses.addressOf(address), List.of()));
-        }
+    public void memberRemoved(MembershipEvent event) {
+        unregister(event.getMember());
     }
 
     @Override

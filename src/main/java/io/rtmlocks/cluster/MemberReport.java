@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are to give away their replicas
  * @param changes null only in a format before 15
+ * @param health null from the previous release
  */
 record MemberReport(
         Member member,
@@ -27,7 +28,8 @@ record MemberReport(
         int beginSize,
         String zone,
         List<Member> leaving,
-        @Since(15) @Nullable Changes changes) {
+        @Since(15) @Nullable Changes changes,
+        @Since(17) @Nullable Health health) {
 
     private static final BinaryCodec<MemberReport> CODEC = BinaryCodec.of(MemberReport.class);
     private static final int KIND = 6;
@@ -36,6 +38,15 @@ record MemberReport(
         shardStatuses = List.copyOf(shardStatuses);
         leaving = List.copyOf(leaving);
     }
+
+    /**
+     * What the other members need for their health checks, see {@link ClusterHealth}.
+     *
+     * @param servedShards for how many shards the member can serve clients
+     * @param laggingVoters the nodes that lag in any shard that the member leads
+     */
+    @Since(17)
+    record Health(boolean isReady, int servedShards, List<String> laggingVoters) {}
 
     /**
      * The status of one shard on a member.

@@ -7,9 +7,12 @@ import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.HostAddress;
 import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.time.AlignedTimers;
+import io.rtmlocks.time.BootClock;
 import io.rtmlocks.tls.UnusablePemException;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
@@ -24,12 +27,14 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,11 +54,15 @@ public final class Membership {
 
     private final HazelcastInstance hazelcast;
     private final JoinAuthenticator authenticator;
+    private final MemberDirectory directory;
 
-    /** The members that the listener got last. Hazelcast cannot be asked while the node stops. */
-    private volatile Set<com.hazelcast.cluster.Member> present = Set.of();
+    /** The members that Hazelcast has named last, the oldest first. It cannot be asked while the node stops. */
+    private Map<Member, com.hazelcast.cluster.Member> listed = Map.of();
 
-    private Membership(HazelcastInstance hazelcast, JoinAuthenticator authenticator) {
+    private List<Member> present = List.of();
+
+    private Membership(HazelcastInstance hazelcast, JoinAuthenticator authenticator, MemberDirectory directory) {
+        this.directory = directory;
         this.hazelcast = hazelcast;
         this.authenticator = authenticator;
     }
@@ -93,7 +102,7 @@ public final class Membership {
     private static Future<JoinedNode> startBus(
             HazelcastInstance hazelcast, JoinAuthenticator authenticator, VertxOptions options) {
         MemberDirectory directory = new MemberDirectory(hazelcast);
-        Membership membership = new Membership(hazelcast, authenticator);
+        Membership membership = new Membership(hazelcast, authenticator, directory);
         return Vertx.builder()
                 .with(options)
                 .withClusterManager(directory)
@@ -201,7 +210,8 @@ public final class Membership {
 
     /** The host and port of a member, for the log. */
     String addressOf(Member member) {
-        return find(member)
+        return directory
+                .entryOf(member)
                 .map(each -> HostAddress.withPort(
                         each.getAddress().getHost(), each.getAddress().getPort()))
                 .orElse("gone");
@@ -209,21 +219,22 @@ public final class Membership {
 
     /** The {@link FormatVersion} that a member knows. */
     int versionOf(Member member) {
-        return find(member).map(HazelcastConfig::versionOf).orElse(FormatVersion.PREVIOUS);
+        return directory.entryOf(member).map(HazelcastConfig::versionOf).orElse(FormatVersion.PREVIOUS);
     }
 
     JoinAuthenticator authenticator() {
         return authenticator;
     }
 
-    private Optional<com.hazelcast.cluster.Member> find(Member member) {
-        return present.stream()
-                .filter(each -> HazelcastConfig.memberOf(each).equals(member))
-                .findAny();
-    }
-
-    /** @param listener called on the context with all members, the oldest first: now, and whenever a member joins or leaves */
-    public void listen(Context context, Consumer<List<Member>> listener) {
+    /**
+     * Starts to follow the members. Call it once.
+     *
+     * @param hasPulse see {@link PresentMembers}
+     * @param listener called on the context with all members, the oldest first: now, and whenever a member joins or leaves
+     */
+    public void listen(Context context, Predicate<Member> hasPulse, Consumer<List<Member>> listener) {
+        AlignedTimers timers = new AlignedTimers(context.owner(), BootClock.SYSTEM);
+        context.runOnContext(v -> timers.schedulePeriodic(NodePulses.PERIOD_MILLIS, () -> update(hasPulse, listener)));
         hazelcast.getCluster().addMembershipListener(new InitialMembershipListener() {
             @Override
             public void init(InitialMembershipEvent event) {
@@ -241,11 +252,24 @@ public final class Membership {
             }
 
             private void notifyListener(Set<com.hazelcast.cluster.Member> members) {
-                present = members;
-                List<Member> known =
-                        members.stream().map(HazelcastConfig::memberOf).toList();
-                context.runOnContext(v -> listener.accept(known));
+                Map<Member, com.hazelcast.cluster.Member> entries = new LinkedHashMap<>();
+                members.forEach(each -> entries.put(HazelcastConfig.memberOf(each), each));
+                context.runOnContext(v -> {
+                    listed = entries;
+                    update(hasPulse, listener);
+                });
             }
         });
+    }
+
+    private void update(Predicate<Member> hasPulse, Consumer<List<Member>> listener) {
+        List<Member> next = PresentMembers.next(present, List.copyOf(listed.keySet()), hasPulse);
+        if (!next.equals(present)) {
+            present = next;
+            directory.setPresent(next.stream()
+                    .map(each -> directory.entryOf(each).orElseGet(() -> listed.get(each)))
+                    .toList());
+            listener.accept(next);
+        }
     }
 }

@@ -287,7 +287,8 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     public Future<ShardHealth> shardHealth() {
-        return onContext(() -> Future.succeededFuture(gateway.shardSender().health()));
+        return onContext(() -> Future.succeededFuture(
+                gateway.shardSender().health(gateway.timers().millis())));
     }
 
     /** To be called before the verticle starts. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.log;
 
+import java.util.List;
+
 /**
  * The state of the replica of a shard on one node.
  *
@@ -9,9 +11,16 @@ package io.rtmlocks.log;
  * @param isStopped whether it cannot load or apply its log. It keeps its files, and counts as the voter that it was
  * @param term the term in which it leads, 0 if it does not
  * @param group the committed group, as far as it has applied the log
+ * @param laggingVoters see {@link ShardLog#laggingVoters}
  */
-public record ReplicaStatus(String bootstrapId, boolean isVoter, boolean isStopped, int term, ReplicaGroup group) {
+public record ReplicaStatus(
+        String bootstrapId,
+        boolean isVoter,
+        boolean isStopped,
+        int term,
+        ReplicaGroup group,
+        List<String> laggingVoters) {
 
     /** A node without a replica. */
-    public static final ReplicaStatus NONE = new ReplicaStatus("", false, false, 0, ReplicaGroup.NONE);
+    public static final ReplicaStatus NONE = new ReplicaStatus("", false, false, 0, ReplicaGroup.NONE, List.of());
 }

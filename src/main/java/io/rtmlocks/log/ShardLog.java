@@ -91,6 +91,11 @@ public interface ShardLog {
         return ReplicaGroup.NONE;
     }
 
+    /** The nodes whose voting replica does not respond to this leader, or has not caught up with it. Empty on a follower. */
+    default List<String> laggingVoters() {
+        return List.of();
+    }
+
     /**
      * Sets which nodes are to have a replica. The leader changes the group to match.
      *

@@ -176,7 +176,9 @@ final class ClusterTasks {
                 !cluster.map().bootstraps().isEmpty(),
                 isVoting(),
                 cluster.networkProblem(),
-                cluster.olderFormat());
+                cluster.olderFormat(),
+                cluster.relayedNodes(),
+                cluster.health());
     }
 
     /** Whether every replica on this node votes. */

@@ -41,7 +41,7 @@ final class NodeGauges {
     NodeGauges(NodeParts node, @Nullable Cluster cluster, Supplier<ServiceState> service) {
         this.node = node;
         this.meters = new Meters(node.metrics());
-        flag(Metric.READY, () -> service.get().isServing());
+        flag(Metric.READY, () -> service.get().isReady());
         for (ServiceState.Condition condition : ServiceState.Condition.values()) {
             meters.observe(
                     Metric.CONDITION, () -> service.get().has(condition) ? 1 : 0, Label.lowerCaseName(condition));

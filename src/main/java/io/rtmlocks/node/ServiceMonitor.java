@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.telemetry.ServiceState;
@@ -38,6 +39,7 @@ final class ServiceMonitor {
     private final ServiceRules rules;
     private final Promise<Void> served = Promise.promise();
     private @Nullable ServiceState observed;
+    private int servedShards;
     private boolean isDraining;
     private boolean isObserving;
 
@@ -55,7 +57,7 @@ final class ServiceMonitor {
         return NodeClocks.SYSTEM.monotonicMillis();
     }
 
-    /** @return completes when the node serves clients for the first time */
+    /** @return completes when the node is ready for the first time */
     Future<Void> start() {
         node.every(INTERVAL_MILLIS, this::observe);
         if (cluster == null) {
@@ -84,8 +86,11 @@ final class ServiceMonitor {
                 : lasting(Condition.UNRESPONSIVE, "an event loop is blocked", forMillis);
     }
 
-    private static ServiceState lasting(Condition condition, String reason, long forMillis) {
-        return new ServiceState(List.of(new ServiceState.Problem(condition, reason, forMillis, 0)));
+    private ServiceState lasting(Condition condition, String reason, long forMillis) {
+        ClusterHealth health =
+                cluster == null ? ClusterHealth.SINGLE_NODE : cluster.cluster().health();
+        return new ServiceState(
+                List.of(new ServiceState.Problem(condition, reason, forMillis, 0)), false, health.stopProblem());
     }
 
     private synchronized boolean beginObservation() {
@@ -94,7 +99,15 @@ final class ServiceMonitor {
         return mayBegin;
     }
 
+    private synchronized void reportToCluster() {
+        if (cluster != null) {
+            ServiceState state = state();
+            cluster.cluster().setService(state.isReady(), state.isServing() ? servedShards : 0);
+        }
+    }
+
     private void observe() {
+        reportToCluster();
         if (!beginObservation()) {
             return;
         }
@@ -123,7 +136,7 @@ final class ServiceMonitor {
 
     /**
      * @param observation null if it failed
-     * @return whether the node serves clients
+     * @return whether the node is ready
      */
     private synchronized boolean endObservation(ServiceRules.@Nullable Observation observation) {
         isObserving = false;
@@ -132,6 +145,7 @@ final class ServiceMonitor {
         }
         changedMillis = nowMillis();
         observed = rules.evaluate(observation, changedMillis);
-        return observed.isServing();
+        servedShards = observation.servedShards();
+        return observed.isReady();
     }
 }

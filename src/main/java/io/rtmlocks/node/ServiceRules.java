@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.ServiceState;
@@ -26,15 +27,20 @@ final class ServiceRules {
     static final long LOG_INTERVAL_MILLIS = 10_000;
     static final long MISSING_LOG_MILLIS = 60_000;
 
+    /** Nodes notice the same change at slightly different times, so a difference between them counts only when it has lasted. */
+    static final long SETTLE_MILLIS = 2_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRules.class);
 
     private final Map<Condition, Long> sinceMillis = new EnumMap<>(Condition.class);
     private Set<String> missingNodes = Set.of();
     private Set<String> loggedMissingNodes = Set.of();
     private long missingSinceMillis;
-    private long servedAtMillis;
+    private long readyAtMillis;
     private long nextLogMillis = FIRST_LOG_AFTER_MILLIS;
-    private boolean hasServed;
+    private boolean hasBeenReady;
+    private long keptUpAtMillis;
+    private long linkedAtMillis;
 
     /**
      * The node as it sees itself.
@@ -51,7 +57,13 @@ final class ServiceRules {
             boolean lacksKeys,
             ShardHealth shards,
             long grantPauseMillis,
-            Peers peers) {}
+            Peers peers) {
+
+        /** For how many shards the node can serve clients. Its own replicas do not matter, because any node can lead. */
+        int servedShards() {
+            return lacksKeys || peers.isDuplicateName || !peers.olderFormat.isEmpty() ? 0 : shards.served();
+        }
+    }
 
     /**
      * The cluster as this node sees it.
@@ -62,6 +74,7 @@ final class ServiceRules {
      * @param isVoting whether all replicas on this node vote
      * @param networkProblem a likely reason why messages between the nodes fail; empty for none
      * @param olderFormat which nodes or shards are too old for this node; empty for none
+     * @param relayedNodes those that this node reaches only through a third
      */
     record Peers(
             boolean hasQuorum,
@@ -71,20 +84,25 @@ final class ServiceRules {
             boolean hasBegun,
             boolean isVoting,
             String networkProblem,
-            String olderFormat) {
+            String olderFormat,
+            Set<String> relayedNodes,
+            ClusterHealth health) {
 
         /** For a single node. */
-        static final Peers NONE = new Peers(true, false, Set.of(), Set.of(), true, true, "", "");
+        static final Peers NONE =
+                new Peers(true, false, Set.of(), Set.of(), true, true, "", "", Set.of(), ClusterHealth.SINGLE_NODE);
     }
 
     /** @param startMillis on the clock of {@link #evaluate} */
     ServiceRules(long startMillis) {
-        servedAtMillis = startMillis;
+        readyAtMillis = startMillis;
+        keptUpAtMillis = startMillis - SETTLE_MILLIS;
     }
 
     ServiceState evaluate(Observation node, long nowMillis) {
         Map<Condition, String> reasons = new EnumMap<>(Condition.class);
         addOutages(node, reasons);
+        addBrokenLinks(node.peers.relayedNodes, reasons, nowMillis);
         addLimitations(node, reasons);
         sinceMillis.keySet().retainAll(reasons.keySet());
         List<Problem> problems = new ArrayList<>();
@@ -93,13 +111,35 @@ final class ServiceRules {
                 reason,
                 nowMillis - sinceMillis.computeIfAbsent(condition, any -> nowMillis),
                 condition == Condition.GRANTS_HELD ? node.grantPauseMillis : 0)));
-        ServiceState state = new ServiceState(problems);
+        ServiceState state = new ServiceState(problems, isServing(node, nowMillis), node.peers.health.stopProblem());
         logMissingNodes(node.peers.missingNodes, nowMillis);
         logOutage(state, nowMillis);
         return state;
     }
 
-    /** A replica of a busy shard often lags for a moment, so a table counts as loading only until the node has served. */
+    /** The node that serves the most shards always says yes, so a load balancer never turns a partial outage into a total one. */
+    private boolean isServing(Observation node, long nowMillis) {
+        if (node.servedShards() == 0) {
+            return false;
+        }
+        if (node.servedShards() >= node.peers.health.mostServedShards()) {
+            keptUpAtMillis = nowMillis;
+        }
+        return nowMillis - keptUpAtMillis < SETTLE_MILLIS;
+    }
+
+    private void addBrokenLinks(Set<String> relayedNodes, Map<Condition, String> reasons, long nowMillis) {
+        if (relayedNodes.isEmpty()) {
+            linkedAtMillis = nowMillis;
+        } else if (!hasBeenReady || nowMillis - linkedAtMillis >= SETTLE_MILLIS) {
+            reasons.put(
+                    Condition.LINK_BROKEN,
+                    "messages to and from " + new TreeSet<>(relayedNodes)
+                            + " get through only by way of another node: check the network and the firewalls for cluster.busPort");
+        }
+    }
+
+    /** A replica of a busy shard often lags for a moment, so that counts only until the node has been ready for the first time. */
     private void addOutages(Observation node, Map<Condition, String> reasons) {
         Peers peers = node.peers;
         String hint = peers.networkProblem.isEmpty() ? "" : "; " + peers.networkProblem;
@@ -130,11 +170,14 @@ final class ServiceRules {
         } else if (!peers.hasBegun) {
             String present = "waiting for the other nodes; present so far: " + new TreeSet<>(peers.presentNodes);
             reasons.put(Condition.WAITING_FOR_NODES, present + hint);
-        } else if (node.stoppedShards.isEmpty() && (!peers.isVoting || (node.isLoading && !hasServed))) {
+        } else if (node.stoppedShards.isEmpty() && (!peers.isVoting || (node.isLoading && !hasBeenReady))) {
             reasons.put(Condition.CATCHING_UP, "catching up with the other nodes");
         } else if (node.shards.withoutLeader() > 0) {
             String count = node.shards.withoutLeader() + " shards have no leader";
             reasons.put(Condition.NO_LEADER, count + remedy(peers.missingNodes) + hint);
+        } else if (!hasBeenReady && node.stoppedShards.isEmpty() && !peers.health.isConfirmed()) {
+            reasons.put(
+                    Condition.CATCHING_UP, "catching up: the other nodes have not confirmed its replicas yet" + hint);
         }
     }
 
@@ -185,13 +228,13 @@ final class ServiceRules {
     }
 
     private void logOutage(ServiceState state, long nowMillis) {
-        long outageMillis = nowMillis - servedAtMillis;
-        if (state.isServing()) {
-            if (hasServed && nextLogMillis > FIRST_LOG_AFTER_MILLIS) {
+        long outageMillis = nowMillis - readyAtMillis;
+        if (state.isReady()) {
+            if (hasBeenReady && nextLogMillis > FIRST_LOG_AFTER_MILLIS) {
                 LogEvent.NODE_SERVES_AGAIN.log(LOG, "afterMs", outageMillis);
             }
-            hasServed = true;
-            servedAtMillis = nowMillis;
+            hasBeenReady = true;
+            readyAtMillis = nowMillis;
             nextLogMillis = FIRST_LOG_AFTER_MILLIS;
         } else if (outageMillis >= nextLogMillis) {
             nextLogMillis = outageMillis + LOG_INTERVAL_MILLIS;

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +39,12 @@ import org.jspecify.annotations.Nullable;
  * The HTTP server of the management port.
  *
  * <pre>
- * GET /health/live     200, or 503 if an event loop is blocked: restart the process
- * GET /health/started  200 once the node has been ready, else 503
- * GET /health/ready    200 if the node serves clients, else 503; with its {@link ServiceState}
- * GET /metrics         all metrics in the text format of Prometheus
+ * GET /health/live       200, or 503 if an event loop is blocked: restart the process
+ * GET /health/started    200 once the node has been ready, else 503
+ * GET /health/ready      200 if the node is ready or limited, else 503; with its {@link ServiceState}
+ * GET /health/serving    200 if a load balancer should send it clients, else 503; with the same body
+ * GET /health/stoppable  200 if every shard goes on without it, else 503
+ * GET /metrics           all metrics in the text format of Prometheus
  * </pre>
  *
  * Requests below {@code /admin} go to their own handler. Deployment fails with a {@link java.net.BindException} if the port cannot be used.
@@ -187,10 +190,17 @@ public final class ManagementVerticle extends VerticleBase {
         }
         switch (request.path()) {
             case "/health/live" -> respondLiveness(request);
-            case "/health/ready" -> respondReadiness(request);
+            case "/health/ready" -> respondState(request, ServiceState::isReady);
+            case "/health/serving" -> respondState(request, ServiceState::isServing);
+            case "/health/stoppable" -> respondStoppable(request);
             case "/health/started" -> respondStarted(request);
             case "/metrics" -> scrape(request);
-            default -> respond(request, 404, "unknown", "use /health/live, /health/started, /health/ready or /metrics");
+            default ->
+                respond(
+                        request,
+                        404,
+                        "unknown",
+                        "use /health/live, /health/started, /health/ready, /health/serving, /health/stoppable or /metrics");
         }
     }
 
@@ -202,9 +212,18 @@ public final class ManagementVerticle extends VerticleBase {
         }
     }
 
-    private void respondReadiness(HttpServerRequest request) {
+    private void respondState(HttpServerRequest request, Predicate<ServiceState> check) {
         ServiceState state = state();
-        send(request, state.isServing() ? 200 : 503, "application/json", FrameWriter.event(state));
+        send(request, check.test(state) ? 200 : 503, "application/json", FrameWriter.event(state));
+    }
+
+    private void respondStoppable(HttpServerRequest request) {
+        String problem = state().stopProblem();
+        if (problem.isEmpty()) {
+            respond(request, 200, "stoppable", "");
+        } else {
+            respond(request, 503, "needed", problem);
+        }
     }
 
     private void respondStarted(HttpServerRequest request) {
@@ -218,7 +237,7 @@ public final class ManagementVerticle extends VerticleBase {
 
     private ServiceState state() {
         ServiceState state = service.get();
-        hasBeenReady |= state.isServing();
+        hasBeenReady |= state.isReady();
         return state;
     }
 

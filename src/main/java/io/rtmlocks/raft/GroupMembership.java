@@ -14,12 +14,14 @@ final class GroupMembership {
 
     private final RaftInternals raft;
     private final MembershipRepair repair;
+    private final int lagEntriesMax;
 
     /** The latest committed group that any node has reported. */
     private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
 
     GroupMembership(RaftInternals raft, int learnerLagEntriesMax) {
         this.raft = raft;
+        this.lagEntriesMax = learnerLagEntriesMax;
         this.repair = new MembershipRepair(raft, learnerLagEntriesMax);
     }
 
@@ -46,6 +48,20 @@ final class GroupMembership {
     /** @return the voting members */
     List<ReplicaEndpoint> voters() {
         return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getVotingMembers());
+    }
+
+    List<String> laggingVoters() {
+        return voters().stream()
+                .filter(this::isLagging)
+                .map(ReplicaEndpoint::node)
+                .toList();
+    }
+
+    private boolean isLagging(ReplicaEndpoint voter) {
+        RaftInternals.Follower follower = raft.follower(voter);
+        return follower != null
+                && (follower.matchIndex() < Math.max(1, raft.commitIndex() - lagEntriesMax)
+                        || !QuorumCheck.isResponding(raft, voter));
     }
 
     /**

@@ -332,6 +332,11 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         return log == null ? ReplicaGroup.NONE : log.membership().group();
     }
 
+    @Override
+    public List<String> laggingVoters() {
+        return log == null ? List.of() : log.membership().laggingVoters();
+    }
+
     ReplicaGroup effectiveGroup() {
         return log == null ? ReplicaGroup.NONE : log.membership().effectiveGroup();
     }

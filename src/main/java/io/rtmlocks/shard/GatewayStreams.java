@@ -50,6 +50,14 @@ final class GatewayStreams {
         return true;
     }
 
+    /** Whether a batch has arrived that the gateway sent afterwards, and that may have subscribed again. */
+    boolean isOvertaken(CommandBatch.NoSubscribers message) {
+        GatewayStream stream = byGateway.get(message.gateway());
+        return stream != null
+                && message.stream() > 0
+                && (stream.id != message.stream() || stream.receivedMessages > message.sentMessages());
+    }
+
     /**
      * Checks the rights of a session again, in case its gateway misses a check. A session without known rights is allowed nothing. The
      * rights of a call cannot change, and its gateway alone checks them.

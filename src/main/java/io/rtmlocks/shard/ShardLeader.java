@@ -297,7 +297,9 @@ final class ShardLeader {
     }
 
     void onNoSubscribers(CommandBatch.NoSubscribers noSubscribers) {
-        effectRouter.subscribedGateways().remove(noSubscribers.channel(), noSubscribers.gateway());
+        if (!gatewayStreams.isOvertaken(noSubscribers)) {
+            effectRouter.subscribedGateways().remove(noSubscribers.channel(), noSubscribers.gateway());
+        }
     }
 
     void sendBlocks(String gateway) {

@@ -109,7 +109,12 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     private void refresh() {
         clock.millis();
         replica = new ReplicaStatus(
-                log.bootstrapId(), log.isVoter(), replicaTable.isStopped(), leadingTerm(), log.group());
+                log.bootstrapId(),
+                log.isVoter(),
+                replicaTable.isStopped(),
+                leadingTerm(),
+                log.group(),
+                log.laggingVoters());
         replicaTable.poll();
         usage.report(table(), log.isMember());
     }

@@ -9,14 +9,16 @@ import java.util.List;
  * What a node can do for its clients now. Health checks, metrics, the operators' page and the command line all show this one value.
  *
  * @param problems the worst first
+ * @param isServing whether a load balancer should send clients to the node. It may be not ready, if no other node does better
+ * @param stopProblem why the service would be interrupted if the node stopped now; empty if it may stop
  */
-public record ServiceState(List<Problem> problems) implements Described {
+public record ServiceState(List<Problem> problems, boolean isServing, String stopProblem) implements Described {
 
-    public static final ServiceState READY = new ServiceState(List.of());
+    public static final ServiceState READY = new ServiceState(List.of(), true, "");
 
     /** The worst first. */
     public enum Status {
-        /** Clients are better off at another node. */
+        /** The node cannot serve every channel, or the cluster cannot rely on it. */
         NOT_READY("not ready"),
         /** The node serves clients, who keep their locks and can release them, but some or all acquires do not succeed. */
         LIMITED("limited"),
@@ -46,6 +48,7 @@ public record ServiceState(List<Problem> problems) implements Described {
         CATCHING_UP(Status.NOT_READY),
         NO_LEADER(Status.NOT_READY),
         NO_KEYS(Status.NOT_READY),
+        LINK_BROKEN(Status.NOT_READY),
         GRANTS_HELD(Status.LIMITED),
         DISK_FULL(Status.LIMITED),
         STATE_FULL(Status.LIMITED),
@@ -85,15 +88,16 @@ public record ServiceState(List<Problem> problems) implements Described {
 
     /** A state with one problem that has just begun. */
     public static ServiceState of(Condition condition, String reason) {
-        return new ServiceState(List.of(new Problem(condition, reason, 0, 0)));
+        return new ServiceState(
+                List.of(new Problem(condition, reason, 0, 0)), condition.status != Status.NOT_READY, "");
     }
 
     public Status status() {
         return problems.isEmpty() ? Status.READY : problems.get(0).condition.status;
     }
 
-    /** Whether a load balancer should send clients to the node. */
-    public boolean isServing() {
+    /** A limited node counts as ready. */
+    public boolean isReady() {
         return status() != Status.NOT_READY;
     }
 

@@ -77,6 +77,7 @@ class InvalidMessagesTest {
         joined.membership()
                 .listen(
                         senderVertx.getOrCreateContext(),
+                        any -> false,
                         members -> members.stream()
                                 .filter(each -> !each.name().equals("stranger"))
                                 .forEach(each -> nodeAddress.complete(NodeBus.addressOf(each.id()))));

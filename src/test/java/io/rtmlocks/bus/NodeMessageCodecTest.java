@@ -45,7 +45,7 @@ class NodeMessageCodecTest {
                         List.of(new Command.ClientRequest(CALLER, new Request.GetLock(CHANNEL, true, "", 0))),
                         TableLimits.STANDARD,
                         0),
-                new CommandBatch.NoSubscribers(3, "node.a", CHANNEL),
+                new CommandBatch.NoSubscribers(3, "node.a", CHANNEL, 4, 5),
                 new CommandBatch.Refused(3, 4, 5),
                 new EffectBatch(3, 4, 5, effects(), EffectBatch.UNKNOWN_COMMIT_TIME),
                 new EffectBatch.LockLostAck(3, "node.a", 4, 5),
@@ -57,7 +57,7 @@ class NodeMessageCodecTest {
                         "node.b",
                         List.of(new LeaderAnnouncement.StreamPosition("node.a", 1, 2, 3)),
                         11),
-                new Pulse("node.b"),
+                new Pulse("node.b", true, "node.c"),
                 new NodeUrl("node.b", "b", "wss://b.example.com/rtm"),
                 new SessionTakeover("s", 2, "node.b", 3, 4),
                 new SessionTakeover.Confirmed(

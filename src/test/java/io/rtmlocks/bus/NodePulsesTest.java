@@ -3,6 +3,7 @@ package io.rtmlocks.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.sim.Stub;
 import io.vertx.core.Future;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class NodePulsesTest {
 
     private static final String OTHER = "node.other";
+    private static final Pulse PULSE = new Pulse(OTHER, false, "");
 
     private final Vertx vertx = Vertx.vertx();
     private final NodeBus bus = new NodeBus(vertx, "self");
@@ -64,7 +66,7 @@ class NodePulsesTest {
     @Test
     void threePulsesAreMissing_nodeDoesNotRun() {
         assertThat(pulses.isRunning(OTHER)).isFalse();
-        pulses.onPulse(OTHER);
+        pulses.onPulse(PULSE);
         listenFor(2 * NodePulses.PERIOD_MILLIS);
         assertThat(pulses.isRunning(OTHER)).isTrue();
 
@@ -78,11 +80,11 @@ class NodePulsesTest {
     void refusal_countsAsSilence_unlessAPulseHasDisprovedOneLately() {
         written = Future.failedFuture(new ConnectException("Connection refused"));
         assertThat(isGoneAfterSending()).as("before its first pulse").isFalse();
-        pulses.onPulse(OTHER);
+        pulses.onPulse(PULSE);
         assertThat(isGoneAfterSending()).isTrue();
         assertThat(pulses.hasFallenSilent(OTHER)).isTrue();
 
-        pulses.onPulse(OTHER);
+        pulses.onPulse(PULSE);
         listenFor(NodePulses.DISTRUST_MILLIS - NodePulses.PERIOD_MILLIS);
         assertThat(isGoneAfterSending()).isFalse();
         listenFor(NodePulses.PERIOD_MILLIS);
@@ -92,7 +94,15 @@ class NodePulsesTest {
     @Test
     void connectionThatCloses_isNoRefusal() {
         written = Future.failedFuture(new ClosedChannelException());
-        pulses.onPulse(OTHER);
+        pulses.onPulse(PULSE);
+
+        assertThat(isGoneAfterSending()).isFalse();
+    }
+
+    @Test
+    void connectionThatTimesOut_isNoRefusal() {
+        written = Future.failedFuture(new ConnectTimeoutException());
+        pulses.onPulse(PULSE);
 
         assertThat(isGoneAfterSending()).isFalse();
     }
@@ -105,7 +115,7 @@ class NodePulsesTest {
     /** Pulses may wait in its connections, also when its timer has run first. */
     @Test
     void ownEventLoopStandsStill_isNoSilenceOfOthers() {
-        pulses.onPulse(OTHER);
+        pulses.onPulse(PULSE);
         listenFor(NodePulses.PERIOD_MILLIS);
 
         nowMillis += 2_000;

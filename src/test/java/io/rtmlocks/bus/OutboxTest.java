@@ -28,6 +28,7 @@ class OutboxTest {
                     .run("runOnContext", given -> scheduledTasks.add((Handler<?>) given[0]))
                     .as(Context.class),
             receiver -> FormatVersion.CURRENT,
+            receiver -> null,
             refused::add);
 
     private Future<Void> send(String receiver) {

@@ -133,7 +133,9 @@ class ClusterStateTest {
             boolean isStopped = stoppedNodes.contains(member(node).name());
             int term = member(node).name().equals(leader) ? 1 : 0;
             replicas.put(
-                    shard, new ReplicaStatus(bootstrap.id(), isVoter(node, shard, bootstrap), isStopped, term, group));
+                    shard,
+                    new ReplicaStatus(
+                            bootstrap.id(), isVoter(node, shard, bootstrap), isStopped, term, group, List.of()));
         });
         return replicas;
     }

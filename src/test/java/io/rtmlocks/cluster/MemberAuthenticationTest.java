@@ -361,7 +361,7 @@ class MemberAuthenticationTest {
             settings = MemberAuthenticationTest.this.settings(number, special);
             joined = join(Membership.join(new Member("n" + number, "1"), settings, new VertxOptions()));
             cleanups.add(() -> join(joined.vertx().close()));
-            joined.membership().listen(joined.vertx().getOrCreateContext(), seen -> members = seen);
+            joined.membership().listen(joined.vertx().getOrCreateContext(), member -> false, seen -> members = seen);
             if (number == 0) {
                 join(joined.vertx()
                         .eventBus()

@@ -123,7 +123,7 @@ class MemberDirectoryTest {
     void nodeStops_itStillKnowsItsMembers() {
         Membership membership = nodes.get(0).membership();
         List<Member> members = new CopyOnWriteArrayList<>();
-        membership.listen(nodes.get(0).vertx().getOrCreateContext(), members::addAll);
+        membership.listen(nodes.get(0).vertx().getOrCreateContext(), member -> false, members::addAll);
         await().atMost(TIMEOUT).until(() -> members.size() == 2);
 
         join(nodes.remove(0).vertx().close());

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.node.ServiceRules.Observation;
 import io.rtmlocks.node.ServiceRules.Peers;
@@ -26,8 +27,9 @@ import org.slf4j.LoggerFactory;
 class ServiceRulesTest {
 
     private static final long INTERVAL_MILLIS = 250;
-    private static final ShardHealth GOOD = new ShardHealth(0, 0, 0);
-    private static final ShardHealth FULL = new ShardHealth(0, 0, 1);
+    private static final ShardHealth GOOD = new ShardHealth(4, 0, 0, 0);
+    private static final ShardHealth FULL = new ShardHealth(4, 0, 0, 1);
+    private static final ClusterHealth CONFIRMED = new ClusterHealth(4, true, "");
     private static final Observation HEALTHY = member(true, true, true, Set.of());
     private static final Observation WITHOUT_QUORUM = member(false, true, true, Set.of());
     private static final Observation LOADING = new Observation(false, true, Set.of(), false, GOOD, 0, HEALTHY.peers());
@@ -39,7 +41,8 @@ class ServiceRulesTest {
     private long nowMillis;
 
     private static Observation member(boolean hasQuorum, boolean hasBegun, boolean isVoting, Set<String> missing) {
-        Peers peers = new Peers(hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "", "");
+        Peers peers =
+                new Peers(hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "", "", Set.of(), CONFIRMED);
         return new Observation(false, false, Set.of(), false, GOOD, 0, peers);
     }
 
@@ -70,13 +73,14 @@ class ServiceRulesTest {
                 member(true, false, true, Set.of()),
                 Status.NOT_READY,
                 "waiting for the other nodes; present so far: [a, b]");
-        Peers withOlderNode = new Peers(false, false, Set.of("a"), Set.of("b"), true, true, "", "the nodes [b]");
+        Peers withOlderNode =
+                new Peers(false, false, Set.of("a"), Set.of("b"), true, true, "", "the nodes [b]", Set.of(), CONFIRMED);
         expect(
                 new Observation(false, false, Set.of(), false, GOOD, 0, withOlderNode),
                 Status.NOT_READY,
                 "the nodes [b] are too old; a rolling upgrade starts from format 16");
         expect(member(true, true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
-        expect(alone(false, new ShardHealth(3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
+        expect(alone(false, new ShardHealth(4, 3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
         expect(alone(true, FULL, 1), Status.NOT_READY, "the disk with data.dir is not responding");
         expect(new Observation(false, false, Set.of(), true, GOOD, 0, Peers.NONE), Status.NOT_READY, "auth.keysUrl");
         expect(
@@ -89,7 +93,7 @@ class ServiceRulesTest {
     @Test
     void nodeThatServesButDoesNotGrant_isLimited() {
         expect(alone(false, GOOD, 299_500), Status.LIMITED, "granting no locks for another 300 s");
-        expect(alone(false, new ShardHealth(0, 2, 0), 0), Status.LIMITED, "the disk of their leader is full");
+        expect(alone(false, new ShardHealth(4, 0, 2, 0), 0), Status.LIMITED, "the disk of their leader is full");
         expect(alone(false, FULL, 0), Status.LIMITED, "memory");
     }
 
@@ -112,6 +116,64 @@ class ServiceRulesTest {
         expect(LOADING, Status.NOT_READY, "catching up");
         expect(HEALTHY, Status.READY, "");
         expect(LOADING, Status.READY, "");
+    }
+
+    private static Observation serving(int shards, ClusterHealth health, String... relayedNodes) {
+        Peers peers =
+                new Peers(true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(relayedNodes), health);
+        return new Observation(false, false, Set.of(), false, new ShardHealth(shards, 4 - shards, 0, 0), 0, peers);
+    }
+
+    @Test
+    void startingNode_isReadyOnlyWhenItsPeersConfirmIt() {
+        Observation unconfirmed = serving(4, new ClusterHealth(4, false, ""));
+
+        expect(unconfirmed, Status.NOT_READY, "have not confirmed");
+        expect(serving(4, CONFIRMED, "b"), Status.NOT_READY, "to and from [b]");
+        expect(HEALTHY, Status.READY, "");
+        expect(unconfirmed, Status.READY, "");
+    }
+
+    @Test
+    void shardIsDownForAllNodes_nodeTakesTraffic() {
+        ServiceState state = evaluateFor(serving(3, new ClusterHealth(3, true, "")), 60_000);
+
+        assertThat(state.isReady()).isFalse();
+        assertThat(state.isServing()).isTrue();
+    }
+
+    @Test
+    void anotherNodeKeepsServingMoreShards_nodeTakesNoTraffic() {
+        Observation worse = serving(3, CONFIRMED);
+        assertThat(evaluateFor(worse, INTERVAL_MILLIS).isServing())
+                .as("while it starts")
+                .isFalse();
+        evaluateFor(HEALTHY, INTERVAL_MILLIS);
+
+        assertThat(evaluateFor(worse, ServiceRules.SETTLE_MILLIS - INTERVAL_MILLIS)
+                        .isServing())
+                .isTrue();
+        assertThat(evaluateFor(worse, INTERVAL_MILLIS).isServing()).isFalse();
+    }
+
+    @Test
+    void nodeThatServesNothing_takesNoTrafficAtOnce() {
+        evaluateFor(HEALTHY, INTERVAL_MILLIS);
+
+        assertThat(evaluateFor(serving(0, ClusterHealth.SINGLE_NODE), INTERVAL_MILLIS)
+                        .isServing())
+                .isFalse();
+    }
+
+    @Test
+    void linkStaysBroken_nodeIsNotReadyButTakesTraffic() {
+        expect(HEALTHY, Status.READY, "");
+        expect(serving(4, CONFIRMED, "b"), Status.READY, "");
+
+        ServiceState state = evaluateFor(serving(4, CONFIRMED, "b"), ServiceRules.SETTLE_MILLIS);
+        assertThat(state.has(Condition.LINK_BROKEN)).isTrue();
+        assertThat(state.isReady()).isFalse();
+        assertThat(state.isServing()).isTrue();
     }
 
     @Test

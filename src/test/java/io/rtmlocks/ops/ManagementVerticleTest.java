@@ -68,6 +68,18 @@ class ManagementVerticleTest {
     }
 
     @Test
+    void trafficAndStopping_areQuestionsOfTheirOwn() throws Exception {
+        String notReady = body("not ready", "no_leader", "no shard has a leader yet");
+        expectReply("/health/serving", 503, notReady);
+        expectReply("/health/stoppable", 200, "{\"status\":\"stoppable\"}");
+
+        state = new ServiceState(state.problems(), true, "no quorum");
+        expectReply("/health/ready", 503, notReady);
+        expectReply("/health/serving", 200, notReady);
+        expectReply("/health/stoppable", 503, "{\"status\":\"needed\",\"reason\":\"no quorum\"}");
+    }
+
+    @Test
     void blockedEventLoop_failsLiveness() throws Exception {
         management = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics, 1_000);
         await(vertx.deployVerticle(management));

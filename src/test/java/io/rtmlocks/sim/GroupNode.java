@@ -45,6 +45,7 @@ final class GroupNode {
                 1,
                 storage == null ? Map.of() : Map.of(ReplicaNode.SHARD, storage),
                 node -> FormatVersion.CURRENT);
+        membership.listen(platform.asVertx().getOrCreateContext());
         NodeClocks clocks = new NodeClocks(process::utcMillis, process::nanos, random);
         ReplicatedLogFactory logFactory = new ReplicatedLogFactory(
                 Simulation.BOOTSTRAP.id(),
@@ -81,7 +82,8 @@ final class GroupNode {
                             log().isVoter(),
                             replica.isStopped(),
                             replica.isServing() ? 1 : 0,
-                            group())));
+                            group(),
+                            log().laggingVoters())));
             log().onMembershipChange(membership.stateIds());
             ClusterMap map = membership.cluster().map();
             Set<String> planned = simulation.defect().plan(map.nextNodesOf(ReplicaNode.SHARD));
@@ -90,10 +92,8 @@ final class GroupNode {
     }
 
     private void sendHeartbeats() {
-        simulation.sendToOthers(process(), other -> {
-            byte[] report = membership.report(other, false);
-            return node -> node.membership.onHeartbeat(self, report);
-        });
+        simulation.sendToOthers(process(), node -> node.membership.onHeartbeat(self));
+        membership.sendReports(false);
     }
 
     /** How many replicas the group is to have, as far as this node knows. */

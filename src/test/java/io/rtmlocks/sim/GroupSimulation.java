@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -378,10 +377,9 @@ final class GroupSimulation {
         }
     }
 
-    void sendToOthers(SimulatedProcess sender, Function<String, Consumer<GroupNode>> messageFor) {
+    void sendToOthers(SimulatedProcess sender, Consumer<GroupNode> message) {
         for (String name : List.copyOf(nodes.keySet())) {
             if (!name.equals(sender.name())) {
-                Consumer<GroupNode> message = messageFor.apply(name);
                 shard.network().sendInOrder(sender.name(), name, () -> {
                     GroupNode node = nodes.get(name);
                     if (node != null) {

@@ -3,6 +3,7 @@ package io.rtmlocks.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.ClusterState;
 import io.rtmlocks.cluster.Member;
@@ -74,14 +75,17 @@ final class ScriptedNode {
         updateShards();
         platform.startPulses(core.bus().pulses());
         core.start();
+        membership.listen(platform.asVertx().getOrCreateContext());
         process().every(SimulatedMembership.CHECK_MILLIS, this::updateShards);
-        process().every(SimulatedMembership.HEARTBEAT_MILLIS, () -> nodes.forEach(each -> report(network, each)));
+        process().every(SimulatedMembership.HEARTBEAT_MILLIS, () -> {
+            nodes.forEach(each -> sendHeartbeat(network, each));
+            membership.sendReports(core.isDraining());
+        });
     }
 
-    private void report(Network network, ScriptedNode receiver) {
+    private void sendHeartbeat(Network network, ScriptedNode receiver) {
         if (receiver != this) {
-            byte[] report = membership.report(receiver.self.name(), core.isDraining());
-            Runnable arrival = () -> receiver.membership.onHeartbeat(self, report);
+            Runnable arrival = () -> receiver.membership.onHeartbeat(self);
             network.sendInOrder(
                     self.name(), receiver.self.name(), () -> receiver.process().run(arrival));
         }
@@ -89,6 +93,7 @@ final class ScriptedNode {
 
     private void updateShards() {
         membership.update(core.shards().replicas());
+        membership.cluster().setService(true, hostedBootstraps.size());
         ClusterMap map = membership.cluster().map();
         new TreeMap<>(map.bootstraps()).forEach((shard, bootstrap) -> {
             if (!bootstrap.equals(hostedBootstraps.put(shard, bootstrap))) {
@@ -125,6 +130,10 @@ final class ScriptedNode {
         return map.leaders().keySet().equals(hostedBootstraps.keySet())
                 && map.leaderTransfers(node -> !map.unfitNodes().contains(node)).isEmpty()
                 && core.shards().replicas().values().stream().allMatch(ReplicaStatus::isVoter);
+    }
+
+    ClusterHealth health() {
+        return membership.cluster().health();
     }
 
     void stopVerticles() {

@@ -134,6 +134,15 @@ public final class SimulatedCluster {
                 "n" + number, nodes.keySet().stream().map(each -> "n" + each).toList(), true, true, millis);
     }
 
+    /** Drops what one node sends to another for a while. */
+    void breakLink(int from, int to, long millis) {
+        network.partition("n" + from, "n" + to, millis);
+    }
+
+    ScriptedNode node(int number) {
+        return nodes.get(number);
+    }
+
     /** Holds a node up until what this action sends has arrived, so that the node reads all of it in one turn. */
     void sendInOneTurn(int number, Runnable sending) {
         nodes.get(number).process().pause();

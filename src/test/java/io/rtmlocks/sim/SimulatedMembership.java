@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.rtmlocks.bus.LiveNodes;
+import io.rtmlocks.bus.MemberMessage;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.cluster.ClusterState;
 import io.rtmlocks.cluster.Member;
+import io.rtmlocks.cluster.PresentMembers;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.BadMessageException;
+import io.vertx.core.Context;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.ToIntFunction;
@@ -26,7 +30,6 @@ final class SimulatedMembership {
 
     static final int HEARTBEAT_MILLIS = 500;
     static final int CHECK_MILLIS = 500;
-    private static final int FAILURE_DETECTION_MILLIS = 5_000;
     private static final long REPLACE_AFTER_MILLIS = 15_000;
 
     private final SimulatedProcess process;
@@ -40,7 +43,10 @@ final class SimulatedMembership {
     /** The last heartbeat of each other node. */
     private final Map<String, Heartbeat> heartbeatsByNode = new TreeMap<>();
 
-    private record Heartbeat(String incarnation, long receivedMillis) {}
+    /** Without this node. */
+    private List<Member> present = List.of();
+
+    private record Heartbeat(Member member, long receivedMillis) {}
 
     /**
      * @param replicas what is on the disk of this node, empty for a node that keeps everything in memory
@@ -101,33 +107,45 @@ final class SimulatedMembership {
         return cluster;
     }
 
-    /** The heartbeat of this node for another one. */
-    byte[] report(String receiver, boolean isDraining) {
-        return cluster.report(
-                receiver, isDraining, Math.min(versions.applyAsInt(self.name()), versions.applyAsInt(receiver)));
+    void listen(Context context) {
+        bus.registerMember(context, report -> assertDoesNotThrow(() -> cluster.onReport(report)));
     }
 
-    void onHeartbeat(Member other, byte[] report) {
-        heartbeatsByNode.put(other.name(), new Heartbeat(other.incarnation(), process.monotonicMillis()));
-        try {
-            cluster.onMembers(liveMembers());
-            cluster.onReport(report);
-        } catch (BadMessageException e) {
-            throw new IllegalStateException(e);
+    void sendReports(boolean isDraining) {
+        for (Member other : present) {
+            int version = Math.min(versions.applyAsInt(self.name()), versions.applyAsInt(other.name()));
+            bus.send(addressOf(other), new MemberMessage(cluster.report(other.name(), isDraining, version)));
         }
+    }
+
+    /** Like those of Hazelcast, heartbeats never take a detour. */
+    void onHeartbeat(Member other) {
+        heartbeatsByNode.put(other.name(), new Heartbeat(other, process.monotonicMillis()));
+        updatePresent();
+    }
+
+    private void updatePresent() {
+        List<Member> listed =
+                heartbeatsByNode.values().stream().map(Heartbeat::member).toList();
+        present = PresentMembers.next(present, listed, each -> bus.pulses().isPresent(addressOf(each)));
+        cluster.onMembers(liveMembers());
+    }
+
+    private String addressOf(Member member) {
+        return NodeBus.addressOf(nodeIds.apply(member.name(), member.incarnation()));
     }
 
     /** Updates the nodes that this node considers up, and where the replicas are to be. */
     void update(Map<Integer, ReplicaStatus> replicas) {
         heartbeatsByNode
                 .values()
-                .removeIf(each -> process.monotonicMillis() - each.receivedMillis > FAILURE_DETECTION_MILLIS);
+                .removeIf(each -> process.monotonicMillis() - each.receivedMillis > NodePulses.ABSENT_MILLIS);
+        updatePresent();
         Map<String, Integer> versionsByAddress = new TreeMap<>();
         liveIncarnations()
                 .forEach((node, incarnation) -> versionsByAddress.put(
                         NodeBus.addressOf(nodeIds.apply(node, incarnation)),
                         Math.min(versions.applyAsInt(self.name()), versions.applyAsInt(node))));
-        cluster.onMembers(liveMembers());
         cluster.onTick(process.monotonicMillis(), replicas, true);
         bus.setLiveNodes(
                 new LiveNodes(versionsByAddress, cluster.size() / 2 + 1, versionsByAddress.size() >= cluster.size()));
@@ -136,8 +154,8 @@ final class SimulatedMembership {
         }
     }
 
-    Set<String> others() {
-        return heartbeatsByNode.keySet();
+    List<String> others() {
+        return present.stream().map(Member::name).toList();
     }
 
     private List<Member> liveMembers() {
@@ -148,7 +166,7 @@ final class SimulatedMembership {
 
     private Map<String, String> liveIncarnations() {
         Map<String, String> incarnations = new TreeMap<>();
-        heartbeatsByNode.forEach((node, each) -> incarnations.put(node, each.incarnation));
+        present.forEach(each -> incarnations.put(each.name(), each.incarnation()));
         incarnations.put(self.name(), self.incarnation());
         return incarnations;
     }

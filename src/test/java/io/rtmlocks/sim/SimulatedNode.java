@@ -201,6 +201,7 @@ final class SimulatedNode {
         shards.forEach(platform::deploy);
         gateways.get(0).listen(0, () -> ServiceState.READY);
         gateways.stream().skip(1).forEach(this::listenWhenConnected);
+        membership.listen(platform.asVertx().getOrCreateContext());
         process.every(SimulatedMembership.HEARTBEAT_MILLIS, this::sendHeartbeats);
         process.every(SimulatedMembership.CHECK_MILLIS, () -> {
             updateMembership();
@@ -251,10 +252,10 @@ final class SimulatedNode {
     }
 
     private void sendHeartbeats() {
+        membership.sendReports(isDraining);
         for (String other : simulation.nodeNames()) {
             if (!other.equals(process.name())) {
-                byte[] report = membership.report(other, isDraining);
-                simulation.sendToNode(process, other, node -> node.membership.onHeartbeat(self, report));
+                simulation.sendToNode(process, other, node -> node.membership.onHeartbeat(self));
             }
         }
     }
@@ -268,7 +269,7 @@ final class SimulatedNode {
     /** Hands over its shards, then disconnects its clients. */
     void drain() {
         isDraining = true;
-        forEachShard(shard -> shard.transferLeadershipTo(List.copyOf(membership.others())));
+        forEachShard(shard -> shard.transferLeadershipTo(membership.others()));
         process.after(LEADERSHIP_TRANSFER_MILLIS, () -> gateways.forEach(GatewayVerticle::drain));
     }
 

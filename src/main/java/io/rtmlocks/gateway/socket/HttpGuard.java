@@ -19,6 +19,9 @@ final class HttpGuard implements ConnectionGuard {
     /** That of the latest request: a proxy sends those of many clients on one connection. */
     private String client;
 
+    /** A trusted proxy's own health check is free. If clients could make it wait, the proxy would take the node out for everybody. */
+    private boolean isProxyCheck;
+
     HttpGuard(String peer, NodeLimits limits, LimitReports reports, LongSupplier monotonicMillis) {
         this.peer = peer;
         this.limits = limits;
@@ -31,7 +34,11 @@ final class HttpGuard implements ConnectionGuard {
     @Override
     public long delayMillis(HttpRequest head) {
         client = limits.proxies().clientOf(peer, head.headers()::getAll);
-        long delayMillis = brake.delayMillis(limits.accounts().junkOf(client), monotonicMillis.getAsLong());
+        isProxyCheck = head.uri().startsWith("/health/")
+                && client.equals(peer)
+                && limits.proxies().contains(peer);
+        long delayMillis =
+                isProxyCheck ? 0 : brake.delayMillis(limits.accounts().junkOf(client), monotonicMillis.getAsLong());
         if (delayMillis > 0) {
             reports.delayed(Limit.WORK_PER_ADDRESS, null, client);
         }
@@ -40,7 +47,9 @@ final class HttpGuard implements ConnectionGuard {
 
     @Override
     public void onJunk(int cost) {
-        brake.charge(cost, limits.accounts().junkOf(client), monotonicMillis.getAsLong());
+        if (!isProxyCheck) {
+            brake.charge(cost, limits.accounts().junkOf(client), monotonicMillis.getAsLong());
+        }
     }
 
     @Override

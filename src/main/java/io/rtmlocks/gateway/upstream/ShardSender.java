@@ -260,8 +260,10 @@ public final class ShardSender {
         return streams.stream().anyMatch(stream -> stream.isLeaderLost(nowMillis));
     }
 
-    public ShardHealth health() {
-        return new ShardHealth(unreachableCount(), count(ShardStream::isDiskFull), count(ShardStream::isStateFull));
+    public ShardHealth health(long nowMillis) {
+        int served = bus.reachesQuorum() ? count(stream -> !stream.isDown(nowMillis)) : 0;
+        return new ShardHealth(
+                served, unreachableCount(), count(ShardStream::isDiskFull), count(ShardStream::isStateFull));
     }
 
     private int count(Predicate<ShardStream> condition) {

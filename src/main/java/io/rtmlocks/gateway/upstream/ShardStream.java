@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message that is merely late never starts a new stream. That would add a resync and new snapshots to the load that made it late.
  *
- * <p>Ignores leaders of another bootstrap than this node belongs to: terms are comparable within one bootstrap only.
+ * <p>Ignores leaders that cannot hear this node, and those of another bootstrap: terms are comparable within one bootstrap only.
  */
 public final class ShardStream {
 
@@ -154,7 +154,7 @@ public final class ShardStream {
     /** May overtake a read of the channel that is not sent yet. The gateway then repeats this when it gets the answer. */
     void announceNoSubscribers(ChannelKey channel) {
         if (leader != null) {
-            bus.send(leader, new CommandBatch.NoSubscribers(shard, bus.address(), channel));
+            bus.send(leader, new CommandBatch.NoSubscribers(shard, bus.address(), channel, stream, sentMessages));
         }
     }
 
@@ -253,7 +253,9 @@ public final class ShardStream {
     void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
         boolean isSameBootstrap = announcement.bootstrapId().equals(bootstrapId);
         boolean isOutdated = isSameBootstrap && announcement.term() < term;
-        if (isOutdated || !announcement.bootstrapId().equals(bus.bootstrapIdOf(shard))) {
+        if (isOutdated
+                || !announcement.bootstrapId().equals(bus.bootstrapIdOf(shard))
+                || bus.pulses().isDeaf(announcement.leader())) {
             return;
         }
         lastAnnouncementMillis = nowMillis;
@@ -362,7 +364,7 @@ public final class ShardStream {
 
     /** Gives up a leader that has not announced itself for too long. One whose node runs may be busy, and has more time. */
     void onTick(long nowMillis) {
-        boolean isBusy = leader != null && bus.pulses().isRunning(leader);
+        boolean isBusy = leader != null && bus.pulses().isReachable(leader);
         if (isLeaderTimedOut(nowMillis - (isBusy ? Times.BUSY_REPLICA_MILLIS : 0))) {
             leader = null;
         }

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
@@ -45,6 +46,7 @@ public final class StaticFiles {
 
     private static final String TICKET_KEYS = "/.well-known/jwks.json";
     private static final String READINESS = "/health/ready";
+    private static final String SERVING = "/health/serving";
 
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
@@ -96,7 +98,10 @@ public final class StaticFiles {
             routing.response().putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"));
             new StaticFile(ticketKeys.get().toBuffer()).send(routing.request());
         });
-        readRoute(router, READINESS).handler(routing -> sendReadiness(routing.response(), service.get()));
+        readRoute(router, READINESS)
+                .handler(routing -> sendHealth(routing.response(), service.get(), ServiceState::isReady));
+        readRoute(router, SERVING)
+                .handler(routing -> sendHealth(routing.response(), service.get(), ServiceState::isServing));
         readRoute(router, "/*").handler(routing -> files.serve(routing, DEMO_ROOT));
         return router;
     }
@@ -120,8 +125,8 @@ public final class StaticFiles {
     }
 
     /** Without the reason, which names other nodes: the management port has it. */
-    private static void sendReadiness(HttpServerResponse response, ServiceState state) {
-        response.setStatusCode(state.isServing() ? OK : UNAVAILABLE)
+    private static void sendHealth(HttpServerResponse response, ServiceState state, Predicate<ServiceState> check) {
+        response.setStatusCode(check.test(state) ? OK : UNAVAILABLE)
                 .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"))
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
                 .end(new JsonObject().put("status", state.status().text()).toBuffer());

@@ -219,7 +219,7 @@ class ShardStreamTest {
         bus.setBootstrapId(SHARD, "first");
         for (String leader : List.of("node.dead", "node.busy")) {
             announceLeader("first", 1, leader);
-            new Pulse("node.busy").deliver(bus);
+            new Pulse("node.busy", false, "").deliver(bus);
 
             nowMillis += Times.LEADER_LOST_MILLIS + 1;
             stream.onTick(nowMillis);

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.bus;
+
+import io.rtmlocks.version.Since;
+import java.util.List;
+
+/**
+ * Messages that a node passes on unread, because the link between their sender and their receiver is broken; see {@link Links}.
+ *
+ * @param receiver an address on the event bus
+ */
+@Since(RelayedBundle.SINCE)
+@SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+public record RelayedBundle(String receiver, byte[] body) implements NodeMessage {
+
+    static final int SINCE = 17;
+
+    byte[] encode() {
+        return NodeMessageCodec.encode(List.of(this), SINCE);
+    }
+
+    @Override
+    public void deliver(NodeBus bus) {
+        bus.forward(this);
+    }
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+/**
+ * What the other nodes contribute to the health checks of this one.
+ *
+ * @param mostServedShards the most shards that any other node serves
+ * @param isConfirmed whether each replica on this node is in sync, and in contact with the others that are, so that they could elect a
+ *     new leader
+ * @param stopProblem why the cluster cannot do without this node now; empty if it can
+ */
+public record ClusterHealth(int mostServedShards, boolean isConfirmed, String stopProblem) {
+
+    public static final ClusterHealth SINGLE_NODE = new ClusterHealth(0, true, "this is the only node");
+
+    static final ClusterHealth UNKNOWN =
+            new ClusterHealth(0, false, "this node does not know yet where the replicas are");
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+import io.rtmlocks.cluster.MemberReport.Health;
+import io.rtmlocks.log.ReplicaStatus;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Keeps the {@link Health} that this node reports, and the recent one of each other node. Pure; confined to one context. */
+final class HealthExchange {
+
+    /** Three periods of the reports. */
+    private static final long RECENT_MILLIS = 1_500;
+
+    private final Map<Member, Received> byMember = new HashMap<>();
+    private Health own = new Health(false, 0, List.of());
+    private long tickMillis;
+
+    private record Received(Health health, long atMillis) {}
+
+    Health own() {
+        return own;
+    }
+
+    void setService(boolean isReady, int servedShards) {
+        own = new Health(isReady, servedShards, own.laggingVoters());
+    }
+
+    void onMembers(List<Member> members) {
+        byMember.keySet().retainAll(members);
+    }
+
+    /** A node of the previous release counts as ready. No node does while it drains, or has trouble with its disk. */
+    void onReport(MemberReport report) {
+        Health reported = Objects.requireNonNullElse(report.health(), new Health(true, 0, List.of()));
+        Health health = new Health(
+                reported.isReady() && !report.isDraining(), reported.servedShards(), reported.laggingVoters());
+        byMember.put(report.member(), new Received(health, tickMillis));
+    }
+
+    ClusterHealth onTick(long nowMillis, String self, ClusterMap map, Collection<ReplicaStatus> replicas) {
+        tickMillis = nowMillis;
+        List<String> lagging = replicas.stream()
+                .flatMap(each -> each.laggingVoters().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        own = new Health(own.isReady(), own.servedShards(), lagging);
+        byMember.values().removeIf(each -> nowMillis - each.atMillis > RECENT_MILLIS);
+        Map<String, Health> byNode = new HashMap<>();
+        byMember.forEach((member, each) -> byNode.put(member.name(), each.health));
+        byNode.put(self, own);
+        return new HealthRules(self, map, byNode).evaluate();
+    }
+}
