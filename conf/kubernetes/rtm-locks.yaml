@@ -50,7 +50,7 @@ data:
   # clients connect directly.
   RTM_HTTP_TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7
 ---
-# Clients connect here. It includes only nodes that are ready.
+# Clients connect here. It includes only nodes that serve as well as any other.
 apiVersion: v1
 kind: Service
 metadata:
@@ -123,8 +123,8 @@ spec:
     metadata:
       labels: {app: rtm-locks}
     spec:
-      # A node drains within 15 s of SIGTERM.
-      terminationGracePeriodSeconds: 30
+      # Up to 125 s for the preStop hook, and 15 s in which the node drains.
+      terminationGracePeriodSeconds: 150
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -163,15 +163,16 @@ spec:
             - {name: management, containerPort: 9080}
             - {name: cluster, containerPort: 5701}
           # Allows ten minutes for the node to become ready for the first time, because the other nodes may start late.
+          # This probe paces a rolling update: it passes when the other nodes have confirmed the replicas of this one.
           startupProbe:
             httpGet: {path: /health/started, port: management}
             periodSeconds: 2
             failureThreshold: 300
           readinessProbe:
-            httpGet: {path: /health/ready, port: management}
-            periodSeconds: 2
-            # A leader change makes all nodes unready for a second or two, which must not remove them from the Service.
-            failureThreshold: 3
+            httpGet: {path: /health/serving, port: management}
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 2
           # Fails only if a restart would help. Do not use /health/ready here: a node without a quorum must wait, not restart.
           livenessProbe:
             httpGet: {path: /health/live, port: management}
@@ -179,9 +180,10 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 3
           lifecycle:
-            # Gives the Service time to remove the pod before the node drains.
+            # Gives the Service time to remove the pod before the node drains, and waits until the other nodes can do without it.
+            # To stop the whole cluster without that wait, delete the pods with --grace-period=10.
             preStop:
-              exec: {command: [sleep, "5"]}
+              exec: {command: [timeout, "125", sh, -c, "sleep 5; until rtm-locks health --stoppable; do sleep 2; done"]}
           # Java takes the number of processors from a limit, not from a request. Without a limit it counts those of the machine, and starts a
           # thread for each: then set the variable JAVA_OPTS to -XX:ActiveProcessorCount=2.
           resources:

@@ -236,7 +236,7 @@ final class DeploymentExamples {
     }
 
     private void checkProbes(YamlNode container) {
-        Map.of("startupProbe", "/health/started", "readinessProbe", "/health/ready", "livenessProbe", "/health/live")
+        Map.of("startupProbe", "/health/started", "readinessProbe", "/health/serving", "livenessProbe", "/health/live")
                 .forEach((probe, path) -> {
                     YamlNode http = container.get(probe, "httpGet");
                     expect(

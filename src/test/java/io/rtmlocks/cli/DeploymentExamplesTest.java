@@ -83,7 +83,7 @@ class DeploymentExamplesTest {
         "docker/compose.yaml, data-b:/var, data-b:/opt, on no volume",
         "kubernetes/rtm-locks.yaml, replicas: 3, replicas: 4, does not contain",
         "kubernetes/rtm-locks.yaml, containerPort: 9080, containerPort: 9081, the port management",
-        "kubernetes/rtm-locks.yaml, /health/ready, /ready, readinessProbe",
+        "kubernetes/rtm-locks.yaml, /health/serving, /ready, readinessProbe",
         "kubernetes/rtm-locks.yaml, secrets/cluster, secrets/other, the secret does not contain",
         "kubernetes/rtm-locks.yaml, mountPath: /var/lib/rtm-locks, mountPath: /data, on no volume",
         "kubernetes/rtm-locks.yaml, Parallel, OrderedReady, waits",
