@@ -7,10 +7,14 @@ from django.apps import AppConfig
 from django.conf import settings
 from django.core import checks
 
+from .service import is_enabled
+
 SECRET_BYTES_MIN = 32
 
 
 def check_settings(**_: object) -> list[checks.Error]:
+    if not is_enabled():
+        return []
     errors = []
     if not getattr(settings, "RTM_LOCKS_URL", "").startswith(("http://", "https://")):
         errors.append(
@@ -22,8 +26,14 @@ def check_settings(**_: object) -> list[checks.Error]:
     return errors
 
 
+def check_enabled(**_: object) -> list[checks.Warning]:
+    message = "No write is guarded, because RTM_LOCKS_ENABLED is false. Use that setting only in tests."
+    return [] if is_enabled() else [checks.Warning(message, id="rtm_locks.W001")]
+
+
 class RtmLocksConfig(AppConfig):
     name = "rtm_locks"
 
     def ready(self) -> None:
         checks.register(check_settings)
+        checks.register(check_enabled, deploy=True)

@@ -11,7 +11,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext
 
 from .records import channel_of, lock_name_of
-from .service import ServiceError, other_owners
+from .service import ServiceError, is_enabled, other_owners
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -21,6 +21,9 @@ if TYPE_CHECKING:
 
 VERSION_FIELD = "lock_version"
 NAMED_RECORDS_MAX = 5
+TIMEOUT_SECONDS = 5
+FAIL_OPEN_TIMEOUT_SECONDS = 2
+ADVICE_FOR_TESTS = "To run tests without locks, set RTM_LOCKS_ENABLED = False."
 
 logger = logging.getLogger("rtm_locks")
 
@@ -29,8 +32,12 @@ class Refused(PermissionDenied):
     """A write must not happen. The message is meant for the user. Django answers with 403 unless the view catches it."""
 
 
-def check_version(submitted: str | None, stored: str | None) -> None:
-    if submitted is None or submitted != stored:
+def check_version(request: HttpRequest, submitted: str | None, stored: str | None) -> None:
+    if submitted is None:
+        advice = "Render {{ media }} in a template of the admin, and {{ lock.version_field }} in any other."
+        logger.warning("The form of %s has submitted no version. %s %s", request.path, advice, ADVICE_FOR_TESTS)
+        raise Refused(gettext("Nothing was saved, because the form has sent no version. The log says why."))
+    if submitted != stored:
         raise Refused(
             gettext("Nothing was saved, because this has been changed since you opened it. Open it again for the latest version.")
         )
@@ -41,35 +48,51 @@ def check_not_locked(request: HttpRequest, records: Iterable[Model], *, fail_ope
 
     With `fail_open`, the check passes while the service is down.
     """
-    try:
-        taken = _taken_in_queryset(request, records) if isinstance(records, QuerySet) else _taken_among(request, records)
-    except ServiceError as error:
-        logger.warning("Cannot check who holds a lock: %s", error)
-        if not error.is_down:
-            raise Refused(gettext("Nothing was changed, because the lock service has refused the check. The log says why.")) from error
-        if not fail_open:
-            raise Refused(gettext("Nothing was changed, because the lock service cannot be reached. Try again later.")) from error
-        return
+    if is_enabled():
+        refuse_if_any(find_taken(request, records, fail_open=fail_open))
+
+
+def refuse_if_any(taken: list[tuple[Model, str]]) -> None:
     if taken:
         named = [gettext("%(owner)s is editing “%(record)s”") % {"owner": owner, "record": record} for record, owner in taken]
         more = ", …" if len(named) > NAMED_RECORDS_MAX else ""
         raise Refused(gettext("Nothing was changed, because %s.") % (", ".join(named[:NAMED_RECORDS_MAX]) + more))
 
 
-def _taken_among(request: HttpRequest, records: Iterable[Model]) -> list[tuple[Model, str]]:
+def find_taken(request: HttpRequest, records: Iterable[Model], *, fail_open: bool) -> list[tuple[Model, str]]:
+    """The records that other users are editing, with their names. A request waits only once for a service that is down."""
+    if not has_met_outage(request):
+        find = _taken_in_queryset if isinstance(records, QuerySet) else _taken_among
+        try:
+            return find(request, records, FAIL_OPEN_TIMEOUT_SECONDS if fail_open else TIMEOUT_SECONDS)
+        except ServiceError as error:
+            logger.warning("Cannot check who holds a lock: %s. %s", error, ADVICE_FOR_TESTS)
+            if not error.is_down:
+                raise Refused(gettext("Nothing was changed, because the lock service has refused the check. The log says why.")) from error
+            request._rtm_locks_outage = True
+    if not fail_open:
+        raise Refused(gettext("Nothing was changed, because the lock service cannot be reached. Try again later."))
+    return []
+
+
+def has_met_outage(request: HttpRequest) -> bool:
+    return hasattr(request, "_rtm_locks_outage")
+
+
+def _taken_among(request: HttpRequest, records: Iterable[Model], timeout_seconds: float) -> list[tuple[Model, str]]:
     channels: dict[str, dict[str, Model]] = {}
     for record in records:
         channels.setdefault(channel_of(record._meta.model), {})[lock_name_of(record.pk)] = record
     taken = []
     for channel, by_name in channels.items():
-        owners = other_owners(request.user, channel, only=next(iter(by_name)) if len(by_name) == 1 else None)
+        owners = other_owners(request.user, channel, next(iter(by_name)) if len(by_name) == 1 else None, timeout_seconds)
         taken += [(by_name[name], owner) for name, owner in owners.items() if name in by_name]
     return taken
 
 
-def _taken_in_queryset(request: HttpRequest, records: QuerySet) -> list[tuple[Model, str]]:
+def _taken_in_queryset(request: HttpRequest, records: QuerySet, timeout_seconds: float) -> list[tuple[Model, str]]:
     """Reads only keys, and none while nobody else is editing: "select all" can mean a whole table."""
-    owners = other_owners(request.user, channel_of(records.model))
+    owners = other_owners(request.user, channel_of(records.model), None, timeout_seconds)
     pks = [pk for pk in records.values_list("pk", flat=True).iterator() if lock_name_of(pk) in owners] if owners else []
     stored = records.model._base_manager.using(records.db).filter(pk__in=pks)
     return [(record, owners[lock_name_of(record.pk)]) for record in stored] if pks else []

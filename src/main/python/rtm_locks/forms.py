@@ -3,8 +3,11 @@
 
 from __future__ import annotations
 
+import json
+from copy import deepcopy
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
+from urllib.parse import quote
 
 from django.conf import settings
 from django.core.exceptions import PermissionDenied
@@ -12,10 +15,13 @@ from django.forms.utils import flatatt
 from django.http import HttpResponse
 from django.templatetags.static import static
 from django.utils.html import format_html
+from django.utils.translation import gettext
 
-from .checks import VERSION_FIELD, Refused, check_not_locked, check_version
-from .records import channel_of, database_of, lock_name_of, select_for_update, values_of, version_of
-from .service import login_token
+from .checks import VERSION_FIELD, Refused, check_not_locked, check_version, logger
+from .form_values import extra_fields, stable_values
+from .records import channel_of, lock_name_of, lock_rows, reread, values_of, version_of
+from .service import is_enabled, login_token
+from .texts import FORM_TEXTS, text_attributes
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,22 +34,28 @@ if TYPE_CHECKING:
 TOKEN_PARAMETER = "lock-token"
 
 
-def script_tag() -> SafeString:
-    return format_html(
-        '<script defer src="{}" data-service="{}"></script>', static("rtm_locks/locks.js"), settings.RTM_LOCKS_URL.rstrip("/")
+def script_url(path: str, **options: object) -> str:
+    """The script reads its options from the fragment, because `Media` takes nothing but URLs before Django 4.1."""
+    return f"{static(path)}#{quote(json.dumps(options, separators=(',', ':')))}"
+
+
+def loader_url() -> str:
+    return script_url(
+        "rtm_locks/locks.js",
+        service=settings.RTM_LOCKS_URL.rstrip("/"),
+        unlocked=gettext(FORM_TEXTS["unlocked"]),
+        unreachable=gettext("The lock service cannot be reached. Saving may fail until it is back."),
     )
 
 
-def hidden_field(name: str, value: str) -> SafeString:
-    return format_html('<input type="hidden" name="{}" value="{}">', name, value)
-
-
-def token_response(request: HttpRequest, model: type[Model], *rights: str) -> HttpResponse | None:
-    """Answers a page that asks its own URL for a login token, so the permission checks of its view apply. None for other requests."""
-    if request.method != "GET" or TOKEN_PARAMETER not in request.GET:
-        return None
+def token_response(request: HttpRequest, model: type[Model], pk: object = None, *, take_over: bool = False) -> HttpResponse:
+    """A login token with which a page can watch the locks of the model, and take that of one record."""
     # A page takes over the session of the previous one, and has to release its lock.
-    token = login_token(request.user, ["*=release", f"{channel_of(model)}=subscribe,get", *rights])
+    allow = ["*=release", f"{channel_of(model)}=subscribe,get"]
+    if pk is not None:
+        rights = "create,acquire,revoke" if take_over else "create,acquire"
+        allow.append(f"{channel_of(model)}/{lock_name_of(pk)}={rights}")
+    token = login_token(request.user, allow)
     return HttpResponse(token, content_type="text/plain", headers={"Cache-Control": "no-store", "X-Content-Type-Options": "nosniff"})
 
 
@@ -62,38 +74,28 @@ class FormLock:
     @property
     def token(self) -> HttpResponse | None:
         """The response that the view must return if the request asks for a login token."""
-        model = self.record._meta.model
-        rights = "create,acquire,revoke" if self.take_over else "create,acquire"
-        return token_response(self.request, model, f"{channel_of(model)}/{lock_name_of(self.record.pk)}={rights}")
+        if not is_enabled() or self.request.method != "GET" or TOKEN_PARAMETER not in self.request.GET:
+            return None
+        return token_response(self.request, self.record._meta.model, self.record.pk, take_over=self.take_over)
 
     @property
     def script(self) -> SafeString:
-        return script_tag()
+        return format_html('<script defer src="{}"></script>', loader_url()) if is_enabled() else ""
 
     @property
     def attributes(self) -> SafeString:
         query = self.request.GET.copy()
         query[TOKEN_PARAMETER] = ""
-        lock = {"channel": channel_of(self.record._meta.model), "name": lock_name_of(self.record.pk), "token-url": f"?{query.urlencode()}"}
-        flags = {"take-over": self.take_over, "lock-on-edit": self.lock_on_edit, "warn-only": self.warn_only, "fail-open": self.fail_open}
-        return flatatt({**lock, **dict.fromkeys((name for name, is_set in flags.items() if is_set), "")})
+        return flatatt(self.element_attributes(f"?{query.urlencode()}"))
 
     @property
     def version_field(self) -> SafeString:
-        return hidden_field(VERSION_FIELD, self.version)
+        return format_html('<input type="hidden" name="{}" value="{}">', VERSION_FIELD, self.version)
 
-    def refusal(self, version_of_stored: Callable[[Model], str]) -> str | None:
-        """Checks a submission, and locks the row until the transaction ends. Returns why it must not be saved."""
-        # With the stored version, a form that was refused as stale would be accepted at the second try.
-        self.version = self.request.POST.get(VERSION_FIELD, "")
-        try:
-            if not self.warn_only:
-                check_not_locked(self.request, [self.record], fail_open=self.fail_open)
-            stored = select_for_update(self.record._meta.model, database_of(self.record), [self.record.pk]).get(self.record.pk)
-            check_version(self.version, None if stored is None else version_of_stored(stored))
-        except Refused as refused:
-            return str(refused)
-        return None
+    def element_attributes(self, token_url: str) -> dict[str, str]:
+        lock = {"channel": channel_of(self.record._meta.model), "name": lock_name_of(self.record.pk), "token-url": token_url}
+        flags = {"take-over": self.take_over, "lock-on-edit": self.lock_on_edit, "warn-only": self.warn_only, "fail-open": self.fail_open}
+        return {**lock, **{name: "" for name, is_set in flags.items() if is_set}, **text_attributes(FORM_TEXTS)}
 
 
 def lock_form(
@@ -104,22 +106,53 @@ def lock_form(
     lock_on_edit: bool = False,
     warn_only: bool = False,
     fail_open: bool = False,
+    build: Callable[[Model], ModelForm] | None = None,
 ) -> FormLock:
     """Locks the form of a stored record. A submission that must not be saved gets a form error.
 
-    Call it before `form.is_valid()`, in the transaction that saves.
+    Call it before `form.is_valid()`, in the transaction that saves. `build` returns the unbound form of a record, if that takes more
+    arguments than `instance`.
     """
     if not request.user.is_authenticated:
         raise PermissionDenied("Only a user who is signed in can lock a form.")
     if form.instance._state.adding:
         raise ValueError("A form for a new record needs no lock.")
     lock = FormLock(request, form.instance, take_over, lock_on_edit, warn_only, fail_open)
-
-    def version(record: Model) -> str:
-        return version_of(values_of(record, form.fields))
-
+    if not is_enabled():
+        return lock
     if not form.is_bound:
-        lock.version = version(form.instance)
-    elif refusal := lock.refusal(version):
-        form.add_error(None, refusal)
+        lock.version = _version(form, form.instance, build)
+        return lock
+    # With the stored version, a form that was refused as stale would be accepted at the second try.
+    lock.version = request.POST.get(VERSION_FIELD, "")
+    try:
+        if not warn_only:
+            check_not_locked(request, [form.instance], fail_open=fail_open)
+        lock_rows([form.instance])
+        stored = reread(form.instance)
+        check_version(request, request.POST.get(VERSION_FIELD), None if stored is None else _version(form, stored, build))
+    except Refused as refused:
+        form.add_error(None, str(refused))
     return lock
+
+
+def _version(form: ModelForm, record: Model, build: Callable[[Model], ModelForm] | None) -> str:
+    """The view's form was built before the row was locked, so the values that are not columns come from new ones."""
+    unguarded = extra_fields(form)
+
+    def rebuild() -> list[ModelForm]:
+        try:
+            unbound = build(deepcopy(record)) if build else type(form)(instance=deepcopy(record))
+        except Exception:
+            # A constructor that lacks its arguments can fail in any way.
+            if build:
+                raise
+            return []
+        unbound.fields = {name: field for name, field in unbound.fields.items() if name in form.fields}
+        unguarded.difference_update(extra_fields(unbound))
+        return [unbound]
+
+    values = [*values_of(record, form.fields), *stable_values(rebuild)]
+    if unguarded:
+        logger.warning("The version of %s leaves out %s. Pass `build` to lock_form.", type(form).__name__, ", ".join(sorted(unguarded)))
+    return version_of(values)

@@ -6,10 +6,13 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+from copy import copy
 from datetime import datetime, timezone
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from django.db import router
+from django.core.exceptions import ObjectDoesNotExist
+from django.db import connections, router
+from django.db.models import QuerySet
 from django.utils.crypto import salted_hmac
 
 if TYPE_CHECKING:
@@ -20,10 +23,17 @@ if TYPE_CHECKING:
 PLAIN_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,99}")
 
 
-def channel_of(model: type[Model]) -> str:
+def _tables_of(model: type[Model]) -> list[type[Model]]:
+    return [*reversed(model._meta.concrete_model._meta.get_parent_list()), model._meta.concrete_model]
+
+
+def root_of(model: type[Model]) -> type[Model]:
     """A proxy or a child model shares the rows of its parent, and therefore its locks."""
-    root = [model._meta.concrete_model, *model._meta.concrete_model._meta.get_parent_list()][-1]
-    return str(root._meta.label_lower)
+    return _tables_of(model)[0]
+
+
+def channel_of(model: type[Model]) -> str:
+    return str(root_of(model)._meta.label_lower)
 
 
 def lock_name_of(pk: object) -> str:
@@ -59,7 +69,23 @@ def database_of(record: Model) -> str:
     return str(router.db_for_write(record._meta.model, instance=record))
 
 
-def select_for_update(model: type[Model], database: str, pks: Iterable[Any]) -> dict[Any, Model]:
-    """Locks the rows until the transaction ends, and returns the stored records by primary key."""
-    rows = model._base_manager.using(database).select_for_update().filter(pk__in=list(pks)).order_by("pk")
-    return {record.pk: record for record in rows}
+def lock_rows(records: Iterable[Model]) -> None:
+    """Locks the rows until the transaction ends. It uses no manager, which might join other tables."""
+    keys: dict[tuple[str, type[Model]], list[object]] = {}
+    for record in records:
+        for table in _tables_of(record._meta.model):
+            keys.setdefault((database_of(record), table), []).append(getattr(record, table._meta.pk.attname))
+    for (database, table), pks in keys.items():
+        # With `no_key`, others can still insert rows that refer to these.
+        rows = QuerySet(table, using=database).select_for_update(no_key=connections[database].features.has_select_for_no_key_update)
+        list(rows.filter(pk__in=pks).order_by(table._meta.pk.attname).values_list("pk"))
+
+
+def reread(record: Model) -> Model | None:
+    """A copy that keeps the record's annotations, and has the values of the database that is written to. None if it was deleted."""
+    stored = copy(record)
+    try:
+        stored.refresh_from_db(using=database_of(record))
+    except ObjectDoesNotExist:
+        return None
+    return stored

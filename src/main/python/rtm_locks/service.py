@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from django.contrib.auth.base_user import AbstractBaseUser
 
 TOKEN_SECONDS = 600
-TIMEOUT_SECONDS = 5
 
 
 class ServiceError(Exception):
@@ -29,6 +28,10 @@ class ServiceError(Exception):
     def __init__(self, message: str, *, is_down: bool) -> None:
         super().__init__(message)
         self.is_down = is_down
+
+
+def is_enabled() -> bool:
+    return bool(getattr(settings, "RTM_LOCKS_ENABLED", True))
 
 
 def _encode(data: bytes) -> str:
@@ -43,13 +46,13 @@ def login_token(user: AbstractBaseUser, allow: list[str]) -> str:
     return f"{content}.{_encode(hmac.digest(settings.RTM_LOCKS_SECRET.encode(), content.encode(), 'sha256'))}"
 
 
-def other_owners(user: AbstractBaseUser, channel: str, only: str | None = None) -> dict[str, str]:
+def other_owners(user: AbstractBaseUser, channel: str, only: str | None, timeout_seconds: float) -> dict[str, str]:
     """Returns, by lock name, the display names of the other users who hold a lock of the channel exclusively."""
     base = getattr(settings, "RTM_LOCKS_INTERNAL_URL", settings.RTM_LOCKS_URL).rstrip("/")
     url = f"{base}/v1/channels/{quote(channel, safe='')}/locks" + (f"?{urlencode({'name': only})}" if only else "")
     request = Request(url, headers={"Authorization": f"Bearer {login_token(user, [f'{channel}=get'])}"})
     try:
-        with urlopen(request, timeout=TIMEOUT_SECONDS) as response:
+        with urlopen(request, timeout=timeout_seconds) as response:
             locks = json.load(response)["locks"]
     except HTTPError as error:
         with error:

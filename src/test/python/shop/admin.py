@@ -39,6 +39,7 @@ class OfferAdmin(LockMixin, admin.ModelAdmin):
 @admin.register(Maker)
 class MakerAdmin(LockMixin, admin.ModelAdmin):
     search_fields = ["name"]
+    change_form_template = "rename.html"
 
 
 admin.site.register(Document, LockMixin)

@@ -27,6 +27,7 @@ class Product(Named):
     tags = models.ManyToManyField(Tag, blank=True)
     leaflet = models.FileField(blank=True)
     views = models.IntegerField(default=0, editable=False)
+    details = models.JSONField(default=dict, editable=False)
 
 
 class Offer(Product):

@@ -12,12 +12,24 @@ MEDIA_ROOT = "media"
 USE_TZ = True
 DEFAULT_AUTO_FIELD = "django.db.models.AutoField"
 DATABASES = {
-    name: {"ENGINE": "django.db.backends.sqlite3", "NAME": f"{name}.db", "OPTIONS": {"timeout": 60}} for name in ("default", "other")
+    "default": {
+        "ENGINE": "django.db.backends.postgresql",
+        "HOST": "127.0.0.1",
+        "PORT": os.environ["PGPORT"],
+        "NAME": "postgres",
+        "USER": "postgres",
+        "TEST": {"MIGRATE": False},
+    },
+    "other": {"ENGINE": "django.db.backends.sqlite3", "NAME": "other.db", "TEST": {"MIGRATE": False}},
 }
 INSTALLED_APPS = [f"django.contrib.{name}" for name in ("admin", "auth", "contenttypes", "sessions", "messages", "staticfiles")]
-INSTALLED_APPS += ["shop", "rtm_locks"]
+INSTALLED_APPS += ["shop", "rtm_locks", *os.environ.get("MORE_APPS", "").split()]
+LANGUAGE_CODE = "en"
+# Its cache would outlast the rollback of a test.
+PARLER_ENABLE_CACHING = False
 MIDDLEWARE = [
     "django.contrib.sessions.middleware.SessionMiddleware",
+    "django.middleware.locale.LocaleMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "django.contrib.messages.middleware.MessageMiddleware",

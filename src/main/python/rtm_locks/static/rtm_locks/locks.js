@@ -36,18 +36,19 @@
     };
   };
 
+  const { src } = /** @type {HTMLScriptElement} */ (document.currentScript);
+  /** @type {{ service: string, unlocked: string, unreachable: string }} */
+  const { service, unlocked, unreachable } = JSON.parse(decodeURIComponent(new URL(src).hash.slice(1)));
+
   /** Takes the place of the bar, whose script comes from the service. */
   const showOutage = () => {
     for (const element of document.querySelectorAll("rtm-lock")) {
-      const consequence = element.matches("[fail-open], [warn-only]")
-        ? "You can still save, unless somebody else saves first."
-        : "Saving may fail until it is back.";
-      const textContent = `The lock service cannot be reached. ${consequence}`;
+      const textContent = element.matches("[fail-open], [warn-only]") ? unlocked : unreachable;
       element.prepend(Object.assign(document.createElement("p"), { className: "rtm-lock-outage", role: "alert", textContent }));
     }
   };
 
-  for (const button of document.querySelectorAll("rtm-lock [name=_saveasnew]")) button.setAttribute("data-rtm-ignore", "");
-  import(`${document.currentScript?.dataset.service}/sdk/dist/elements.min.js`)
-    .then(({ addWidget }) => addWidget(".selector", twoLists), showOutage);
+  const load = () => import(`${service}/sdk/dist/elements.min.js`).then(({ addWidget }) => addWidget(".selector", twoLists), showOutage);
+  if (document.readyState === "loading") document.addEventListener("readystatechange", load, { once: true });
+  else load();
 }

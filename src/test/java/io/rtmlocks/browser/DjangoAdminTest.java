@@ -7,6 +7,7 @@ import static io.rtmlocks.browser.FormTests.part;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.ElementHandle;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions;
@@ -46,9 +47,9 @@ class DjangoAdminTest {
     private String site;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws IOException {
+    void start(@TempDir Path folder, @TempDir Path databaseFolder) throws IOException, InterruptedException {
         node = FormTests.newNode();
-        shop = new DjangoShop(folder, node.port());
+        shop = new DjangoShop(folder, databaseFolder, node.port());
         django = shop.serve();
         String port = django.inputReader(UTF_8).readLine();
         assertThat(port).as("Django's port; see target/django-admin.log").isNotNull();
@@ -56,15 +57,16 @@ class DjangoAdminTest {
     }
 
     @AfterAll
-    void stop() {
+    void stop() throws InterruptedException {
         django.destroyForcibly();
+        shop.stop();
         node.close();
     }
 
     @Test
     @Order(1)
     void testsOfTheShop_pass() throws IOException {
-        assertThat(shop.test()).containsPattern("Ran [1-9]\\d+ tests");
+        assertThat(shop.test("shop")).containsPattern("Ran [1-9]\\d+ tests");
     }
 
     @Test
@@ -74,9 +76,12 @@ class DjangoAdminTest {
         Page bob = open("bob", LAMP, "waiting");
         try {
             blocksTheWaiter(bob);
+            letsTheWaiterCancelADeletion(bob);
+            warnsUnderAnyTheme(alice, bob);
             savesAllWidgets(alice);
             keepsDraftsThroughATakeOver(alice, bob);
             letsTheOwnerDelete(alice, bob);
+            savesWithItsOwnTemplateInGerman(alice);
             savesDuringAnOutage(alice, bob);
             assertThat(pageErrors).isEmpty();
         } finally {
@@ -96,6 +101,36 @@ class DjangoAdminTest {
         part(bob, "take-over").click(new Locator.ClickOptions().setTrial(true));
         bob.locator(".historylink").click(new Locator.ClickOptions().setTrial(true));
         look(bob, "waiting");
+    }
+
+    private void letsTheWaiterCancelADeletion(Page bob) {
+        bob.click(".deletelink");
+        bob.waitForURL("**/delete/");
+        expectState(bob, "waiting");
+        look(bob, "delete");
+        bob.click(".cancel-link");
+        bob.waitForURL("**/change/");
+        expectState(bob, "waiting");
+    }
+
+    private void warnsUnderAnyTheme(Page alice, Page bob) {
+        ElementHandle theme = alice.addStyleTag(new Page.AddStyleTagOptions().setContent("""
+                body { --body-bg: unset !important; color: white }
+                #header { position: fixed; z-index: 5000; width: 100%; min-height: 6em }
+                #content-main { overflow-x: hidden }
+                .submit-row { margin-top: 300vh }"""));
+        alice.locator("[name=_save]").scrollIntoViewIfNeeded();
+        bob.evaluate("document.querySelector('rtm-lock').setAttribute('take-over', '60')");
+        part(bob, "take-over").click();
+
+        assertThat(part(alice, "warning")).isInViewport();
+        assertThat(part(alice, "warning")).hasCSS("color", "rgb(31, 41, 55)");
+        assertThat(part(alice, "bar")).hasCSS("background-color", "rgb(253, 236, 208)");
+        part(alice, "warning").click(new Locator.ClickOptions().setTrial(true));
+        theme.evaluate("style => style.remove()");
+        look(alice, "warning");
+        part(bob, "cancel-take-over").click();
+        assertThat(part(alice, "warning")).hasCount(0);
     }
 
     private void savesAllWidgets(Page alice) {
@@ -158,6 +193,14 @@ class DjangoAdminTest {
         save(alice, "#content [type=submit]", "was deleted successfully");
         // The list has a token with other rights, and still releases the lock.
         expectState(bob, "stale");
+    }
+
+    private void savesWithItsOwnTemplateInGerman(Page alice) {
+        alice.evaluate("document.cookie = 'django_language=de; path=/admin/shop/maker/'");
+        alice.navigate(site + "/admin/shop/maker/1/change/");
+        assertThat(part(alice, "message")).containsText("Sie bearbeiten");
+        alice.fill("[name=name]", "Acme AG");
+        save(alice, "#rename", "erfolgreich geändert");
     }
 
     private void savesDuringAnOutage(Page alice, Page bob) {

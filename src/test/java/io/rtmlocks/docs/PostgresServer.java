@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** A PostgreSQL server of its own for a test, run from the programs installed on this machine. */
-final class PostgresServer implements AutoCloseable {
+public final class PostgresServer implements AutoCloseable {
     static final String USER = "postgres";
     private static final Path PACKAGES = Path.of("/usr/lib/postgresql");
     private static final long STOP_SECONDS_MAX = 30;
@@ -25,7 +25,7 @@ final class PostgresServer implements AutoCloseable {
     private final Process server;
 
     /** @param directory a new one, which other users may enter */
-    PostgresServer(Path directory) throws IOException, InterruptedException {
+    public PostgresServer(Path directory) throws IOException, InterruptedException {
         this.programs = programs().orElseThrow(() -> new AssertionError("This test needs the package postgresql."));
         this.directory = directory;
         boolean isRoot = System.getProperty("user.name").equals("root");
@@ -79,6 +79,10 @@ final class PostgresServer implements AutoCloseable {
         List<String> question =
                 List.of(programs.resolve("pg_isready").toString(), "-h", "127.0.0.1", "-p", String.valueOf(port));
         return start(question).waitFor() == 0;
+    }
+
+    public int port() {
+        return port;
     }
 
     /** @param scheme such as {@code jdbc:postgresql} */

@@ -1,81 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The checks of the package against a real node, without a browser. A lease stands for a user who is editing."""
+"""The rules of the guide in a stock admin."""
 
 import base64
 import json
-import logging
-import re
-from contextlib import contextmanager
 from unittest.mock import patch
-from urllib.request import Request, urlopen
 
-from django.conf import settings
 from django.contrib.admin.utils import quote
-from django.contrib.auth.models import Permission, User
+from django.contrib.auth.models import User
 from django.core.checks import run_checks
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.forms import modelform_factory
-from django.test import TestCase, override_settings
+from django.test import override_settings
 from django.utils import timezone
 from rtm_locks.admin import LockMixin
-from rtm_locks.records import channel_of, lock_name_of, values_of
-from rtm_locks.service import login_token
+from rtm_locks.records import values_of
 
-from .admin import ProductAdmin
-from .models import Document, Maker, Product, Tag
-
-LIST = "/admin/shop/product/"
-STALE = "has been changed since you opened it"
-TAKEN = "bob is editing “Lamp”"
-# Nothing can listen on this port.
-service_is_down = override_settings(RTM_LOCKS_INTERNAL_URL="http://127.0.0.1:0")
-logging.disable(logging.WARNING)
-
-
-@contextmanager
-def edited_by(name, record, **more):
-    url = f"{settings.RTM_LOCKS_URL}/v1/channels/{channel_of(type(record))}/leases"
-    headers = {"Authorization": f"Bearer {login_token(User(username=name), ['*=*'])}", "Content-Type": "application/json"}
-    body = {"lockName": lock_name_of(record.pk), "seconds": 300, "create": True, **more}
-    with urlopen(Request(url, json.dumps(body).encode(), headers)) as response:
-        lease = json.load(response)["id"]
-    try:
-        yield
-    finally:
-        urlopen(Request(f"{url}/{lease}", headers=headers, method="DELETE")).close()
-
-
-def versions_in(response):
-    return dict(re.findall(r'name="(lock_version[^"]*)" value="([^"]*)"', response.content.decode()))
-
-
-class ShopTest(TestCase):
-    @classmethod
-    def setUpTestData(cls):
-        cls.alice = User.objects.create_superuser("alice")
-        cls.maker = Maker.objects.create(name="Acme")
-        cls.lamp, cls.desk = (Product.objects.create(name=name, maker=cls.maker) for name in ("Lamp", "Desk"))
-        cls.red = cls.lamp.variant_set.create(name="Red")
-        cls.url = f"{LIST}{cls.lamp.pk}/change/"
-
-    def setUp(self):
-        self.client.force_login(self.alice)
-
-    def sign_in_with(self, *codenames):
-        user = User.objects.create_user("-".join(codenames), is_staff=True)
-        user.user_permissions.set(Permission.objects.filter(codename__in=codenames))
-        self.client.force_login(user)
-
-    def open_form(self):
-        row = {"TOTAL_FORMS": 1, "INITIAL_FORMS": 1, "0-id": self.red.pk, "0-product": self.lamp.pk, "0-name": "Red"}
-        inline = {f"variant_set-{name}": value for name, value in row.items()}
-        return {**versions_in(self.client.get(self.url)), "name": "By Alice", "price": 1, **inline}
-
-    def assert_names(self, *names):
-        self.assertEqual([product.name for product in Product.objects.all()], list(names))
-
-    def assert_prices(self, *prices):
-        self.assertEqual([product.price for product in Product.objects.all()], list(prices))
+from ..admin import ProductAdmin
+from ..models import Document, Product, Tag
+from .support import LIST, STALE, TAKEN, ShopTest, edited_by, lock_in, service_is_down, versions_in
 
 
 class ChangeFormTest(ShopTest):
@@ -85,6 +27,13 @@ class ChangeFormTest(ShopTest):
         with edited_by("alice", self.lamp):
             self.client.post(self.url, self.open_form())
         self.assert_names("By Alice", "Desk")
+
+    def test_only_the_page_after_a_save_confirms_it(self):
+        self.assertIn("saved", lock_in(self.client.post(self.url, {**self.open_form(), "_continue": "1"}, follow=True)))
+        self.assertNotIn("saved", lock_in(self.client.get(self.url)))
+        self.assertContains(self.client.post(self.url, self.open_form(), follow=True), f'name="{self.lamp.pk}" saved=""', count=1)
+        self.assertNotIn("saved", lock_in(self.client.post(self.url, {**self.open_form(), "name": ""})))
+        self.assertNotContains(self.client.get(LIST), "saved=")
 
     def test_another_owner_refuses_the_save_and_the_text_stays(self):
         with edited_by("bob", self.lamp):
@@ -161,6 +110,7 @@ class ChangeFormTest(ShopTest):
                 url = f"/admin/shop/document/{quote(key)}/change/"
                 form = {**versions_in(self.client.get(url)), "key": key, "title": "New"}
                 self.assertContains(self.client.post(url, form), "bob is editing")
+                self.assertEqual(self.client.get(lock_in(self.client.get(url))["token-url"]).status_code, 200)
                 self.assertEqual(Document.objects.get(pk=document.pk).title, "Old")
 
 
@@ -202,27 +152,38 @@ class ModeTest(ShopTest):
 
 class RightsTest(ShopTest):
     def rights_from(self, url):
-        payload = self.client.get(f"{url}?lock-token=").content.split(b".")[1]
+        payload = self.client.get(url).content.split(b".")[1]
         return json.loads(base64.urlsafe_b64decode(payload + b"=="))["allow"]
+
+    def assert_no_token(self, *paths):
+        for path in paths:
+            self.assertEqual(self.client.get(f"{LIST}{path}lock-token/").status_code, 403)
 
     def test_take_over_needs_the_permission_to_delete(self):
         watch, lock = ["*=release", "shop.product=subscribe,get"], f"shop.product/{self.lamp.pk}=create,acquire"
-        self.assertEqual(self.rights_from(self.url), [*watch, f"{lock},revoke"])
+        attributes = lock_in(self.client.get(self.url))
+        self.assertIn("take-over", attributes)
+        self.assertEqual(self.rights_from(attributes["token-url"]), [*watch, f"{lock},revoke"])
         self.sign_in_with("change_product")
-        self.assertEqual(self.rights_from(self.url), [*watch, lock])
-        self.assertNotContains(self.client.get(self.url), "take-over")
+        self.assertEqual(self.rights_from(attributes["token-url"]), [*watch, lock])
+        self.assertNotIn("take-over", lock_in(self.client.get(self.url)))
 
     def test_viewer_only_watches(self):
         self.sign_in_with("view_product")
-        self.assertEqual(self.rights_from(LIST), ["*=release", "shop.product=subscribe,get"])
-        response = self.client.get(f"{self.url}?lock-token=")
-        self.assertContains(response, "<html")
-        self.assertNotContains(response, "<rtm-lock")
+        self.assertEqual(self.rights_from(f"{LIST}lock-token/"), ["*=release", "shop.product=subscribe,get"])
+        self.assertIsNone(lock_in(self.client.get(self.url)))
+        self.assert_no_token(f"{self.lamp.pk}/", "0/")
 
     def test_others_get_no_token(self):
         self.sign_in_with("view_maker")
-        for url in (LIST, self.url, f"{LIST}{self.lamp.pk}/delete/"):
-            self.assertEqual(self.client.get(f"{url}?lock-token=").status_code, 403)
+        self.assert_no_token("", f"{self.lamp.pk}/")
+        self.client.logout()
+        self.assertIn("/login/", self.client.get(f"{LIST}lock-token/").url)
+
+    @patch.object(ProductAdmin, "get_queryset", lambda *_: Product.objects.exclude(name="Lamp"))
+    def test_deleted_record_has_a_token_but_a_hidden_one_has_none(self):
+        self.assertIn("shop.product/0=create,acquire", self.rights_from(f"{LIST}0/lock-token/"))
+        self.assert_no_token(f"{self.lamp.pk}/", "*/")
 
 
 class OtherWritesTest(ShopTest):

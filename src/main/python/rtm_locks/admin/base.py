@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the guards of an admin share: its options, its script, and the login tokens of its pages."""
+
+from __future__ import annotations
+
+from copy import copy
+from typing import TYPE_CHECKING, Any
+
+from django.contrib import admin, messages
+from django.contrib.admin.options import TO_FIELD_VAR
+from django.contrib.admin.utils import NestedObjects, quote, unquote
+from django.contrib.messages.storage.base import BaseStorage
+from django.core.exceptions import PermissionDenied, ValidationError
+from django.db.models import QuerySet
+from django.forms import Media
+from django.http import Http404, HttpResponseRedirect, QueryDict
+from django.urls import NoReverseMatch, path, reverse
+from django.utils.datastructures import MultiValueDict
+
+from ..checks import check_not_locked, logger
+from ..forms import FormLock, loader_url, script_url, token_response
+from ..records import database_of, root_of
+from ..service import is_enabled
+from .system_checks import check_admin
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from django.core.checks import CheckMessage
+    from django.db.models import Model
+    from django.http import HttpRequest, HttpResponse
+    from django.urls import URLPattern, URLResolver
+
+    from ..checks import Refused
+
+
+class Guard(admin.ModelAdmin):
+    """Its private names begin with `_lock`, because they share a class with those of other packages."""
+
+    lock_on_edit = False
+    lock_warn_only = False
+    lock_fail_open = False
+
+    def has_take_over_permission(self, request: HttpRequest, obj: Model) -> bool:
+        """Whoever may delete a record may also take it from its editor."""
+        return bool(self.has_delete_permission(request, obj))
+
+    def check(self, **kwargs: Any) -> list[CheckMessage]:
+        return [*super().check(**kwargs), *check_admin(self, Guard)]
+
+    @property
+    def media(self) -> Media:
+        return super().media + (Media(js=[loader_url()]) if is_enabled() else Media())
+
+    @property
+    def urls(self) -> list[URLPattern | URLResolver]:
+        """Unlike `get_urls`, this comes after the overrides of all subclasses."""
+        view, name = self.admin_site.admin_view(self._lock_token_view), self._lock_url_name("lock_token")
+        return [path("lock-token/", view, name=name), path("<path:object_id>/lock-token/", view, name=name), *super().urls]
+
+    def _lock_url_name(self, view: str) -> str:
+        return f"{self.opts.app_label}_{self.opts.model_name}_{view}"
+
+    def _lock_token_url(self, request: HttpRequest, *object_id: object) -> str | None:
+        try:
+            url: str = reverse(f"admin:{self._lock_url_name('lock_token')}", args=object_id, current_app=self.admin_site.name)
+        except NoReverseMatch:
+            logger.warning("The pages of %s cannot take locks. Register it with an admin site that is in your URLs.", self)
+            return None
+        # `get_object` and the permissions may depend on the query.
+        return f"{url}?{request.GET.urlencode()}" if request.GET else url
+
+    def _lock_token_view(self, request: HttpRequest, object_id: str | None = None, **_: object) -> HttpResponse:
+        if not is_enabled():
+            raise Http404
+        if object_id is None:
+            if self.has_view_or_change_permission(request):
+                return token_response(request, self.model)
+        elif (record := self._lock_find(request, object_id)) is not None:
+            if self.has_change_permission(request, record) or self.has_delete_permission(request, record):
+                return token_response(request, self.model, record.pk, take_over=self.has_take_over_permission(request, record))
+        # For a form that recovers a deleted record.
+        elif self.has_change_permission(request) and _is_unused_key(self.model, unquote(object_id)):
+            return token_response(request, self.model, unquote(object_id))
+        raise PermissionDenied
+
+    def _lock_find(self, request: HttpRequest, object_id: str | None, page: HttpRequest | None = None) -> Model | None:
+        """Asks with a copy of the request, in which `get_object` may leave messages or cache the record."""
+        to_field = request.POST.get(TO_FIELD_VAR, request.GET.get(TO_FIELD_VAR))
+        if object_id is None or (to_field and not self.to_field_allowed(request, to_field)):
+            return None
+        return self.get_object(page or as_get(request), unquote(object_id), to_field)
+
+    def _lock_of(self, request: HttpRequest, record: Model) -> FormLock:
+        take_over = self.has_take_over_permission(request, record)
+        return FormLock(request, record, take_over, self.lock_on_edit, self.lock_warn_only, self.lock_fail_open)
+
+    def _lock_media(self, lock: FormLock, object_id: str | None, *, is_saved: bool = False) -> Media:
+        """The scripts that put the form of a page into `<rtm-lock>`."""
+        token_url = self._lock_token_url(lock.request, object_id or quote(lock.record.pk))
+        if token_url is None:
+            return Media()
+        attributes = {**lock.element_attributes(token_url), **({"saved": ""} if is_saved else {})}
+        wrapper = script_url("rtm_locks/admin.js", attributes=attributes, version=lock.version)
+        return Media(js=[wrapper, loader_url()], css={"all": ["rtm_locks/admin.css"]})
+
+    def _lock_database(self, request: HttpRequest) -> str:
+        return str(self.get_queryset(request).select_for_update().db)
+
+    def _lock_is_enforced(self) -> bool:
+        return is_enabled() and not self.lock_warn_only
+
+    def _lock_check(self, request: HttpRequest, records: Iterable[Model]) -> None:
+        if self._lock_is_enforced():
+            check_not_locked(request, records, fail_open=self.lock_fail_open)
+
+    def _lock_check_deletion(self, request: HttpRequest, records: Iterable[Model]) -> None:
+        if roots := list(records):
+            collector = NestedObjects(using=database_of(roots[0]))
+            collector.collect(roots)
+            self._lock_check(request, [row for model, rows in collector.model_objs.items() if not model._meta.auto_created for row in rows])
+
+    def _lock_refuse(self, request: HttpRequest, refused: Refused, url: str | None = None) -> HttpResponse:
+        self.message_user(request, str(refused), messages.ERROR)
+        return HttpResponseRedirect(url or request.get_full_path())
+
+
+def as_get(request: HttpRequest) -> HttpRequest:
+    """The request that opens the same page. Messages that the admin adds to it are dropped."""
+    page = copy(request)
+    page.method, page.POST, page._files = "GET", QueryDict(), MultiValueDict()
+    page._messages, page._rtm_locks_edit = BaseStorage(page), None
+    return page
+
+
+def _is_unused_key(model: type[Model], pk: str) -> bool:
+    try:
+        return not QuerySet(root_of(model)).filter(pk=pk).exists()
+    except (ValidationError, ValueError):
+        return False

@@ -1,0 +1,212 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Guards the change form and its inlines.
+
+Two of the hooks are private in Django, and the same in all supported versions. `_changeform_view` runs after the CSRF check, and after
+whatever other packages prepare in `changeform_view`. `_create_formsets` is the only place that has the formsets before they are validated.
+"""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from copy import copy
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from django.contrib.admin.utils import flatten_fieldsets
+from django.core.exceptions import ValidationError
+from django.db import transaction
+from django.forms import CharField, HiddenInput
+
+from ..checks import VERSION_FIELD, Refused, check_version, has_met_outage, logger
+from ..form_values import stable_values
+from ..records import database_of, lock_name_of, lock_rows, reread, version_of
+from ..service import is_enabled
+from .base import Guard, as_get
+from .change_list import VersionedFormSet
+from .saves import remember_save, take_save
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator
+
+    from django.contrib.admin.helpers import AdminForm
+    from django.contrib.admin.options import InlineModelAdmin
+    from django.db.models import Model
+    from django.forms import BaseModelFormSet, ModelForm
+    from django.http import HttpRequest, HttpResponse
+
+    from ..forms import FormLock
+
+TICKET_FIELD = "lock_ticket"
+
+
+@dataclass
+class Edit:
+    """One request for the change form of a stored record. The request carries it from hook to hook."""
+
+    admin: Guard
+    object_id: str | None
+    lock: FormLock
+    transactions: ExitStack
+    stored_version: str = ""
+    is_accepted: bool = False
+    is_saved: bool = False
+
+    def lock_rows(self, records: list[Model]) -> None:
+        for database in sorted({database_of(record) for record in records}):
+            self.transactions.enter_context(transaction.atomic(using=database))
+        lock_rows(records)
+
+    def check(self) -> None:
+        """Raises `Refused` if the submission must not be saved."""
+        if self.is_accepted:
+            return
+        request = self.lock.request
+        self.admin._lock_check(request, [self.lock.record])
+        check_version(request, request.POST.get(VERSION_FIELD), self.stored_version)
+        self.is_accepted = True
+        if TICKET_FIELD not in request.POST and not has_met_outage(request):
+            logger.warning("The page %s took no lock. Render {{ media }} in its template, and run collectstatic.", request.path)
+
+    def guard(self, formset: BaseModelFormSet, inline: InlineModelAdmin) -> None:
+        """Makes the formset invalid if it changes a row that somebody is editing elsewhere."""
+        own_clean = formset.clean
+
+        def clean() -> None:
+            own_clean()
+            try:
+                if changed := [form.instance for form, _, _ in _rows([formset], [inline], self.lock.record) if form.has_changed()]:
+                    self.admin._lock_check(self.lock.request, changed)
+            except Refused as refused:
+                raise ValidationError(str(refused)) from refused
+
+        formset.clean = clean
+
+
+class ChangeFormGuard(Guard):
+    lock_ignored_fields: Collection[str] = ()
+
+    def get_lock_values(self, request: HttpRequest, obj: Model) -> list[object]:
+        """All that the form and its inlines can overwrite. The form is stale once this has changed."""
+        edit = self._lock_edit(request)
+        saving = edit if request.method == "POST" else None
+
+        def build() -> list[ModelForm]:
+            page = as_get(request)
+            found = self._lock_find(request, edit.object_id, page) if edit else None
+            forms = self._lock_unbound_forms(page, copy(obj) if found is None else found, for_write=saving is not None)
+            if saving:
+                saving.lock_rows([form.instance for form in forms])
+            return forms
+
+        # The first build finds the rows and locks them, so the second one reads what stays stored.
+        return stable_values(build, self.lock_ignored_fields)
+
+    def _lock_unbound_forms(self, page: HttpRequest, record: Model, *, for_write: bool) -> list[ModelForm]:
+        """Bound forms would not do: they have only the submitted rows, and some set no initial values."""
+        is_from_replica = for_write and record._state.db != database_of(record)
+        if is_from_replica:
+            record.refresh_from_db(using=database_of(record))
+        form = self.get_form(page, record, change=True, fields=flatten_fieldsets(self.get_fieldsets(page, record)))(instance=record)
+        formsets, inlines = self._create_formsets(page, record, change=True)
+        if is_from_replica:
+            for formset in formsets:
+                formset.queryset = formset.queryset.using(record._state.db)
+        return [form, *(row for row, inline, parent in _rows(formsets, inlines, record) if inline.has_change_permission(page, parent))]
+
+    def _lock_edit(self, request: HttpRequest) -> Edit | None:
+        edit: Edit | None = getattr(request, "_rtm_locks_edit", None)
+        return edit if edit and edit.admin is self else None
+
+    def _changeform_view(self, request: HttpRequest, object_id: str | None, *args: Any, **kwargs: Any) -> HttpResponse:
+        record = self._lock_find(request, object_id) if is_enabled() and "_saveasnew" not in request.POST else None
+        if record is None or not self.has_change_permission(request, record):
+            return super()._changeform_view(request, object_id, *args, **kwargs)
+        with ExitStack() as transactions:
+            edit = request._rtm_locks_edit = Edit(self, object_id, self._lock_of(request, record), transactions)
+            if request.method == "POST":
+                edit.lock_rows([record])
+                record = self._lock_find(request, object_id)
+                if record is not None and record._state.db != database_of(record):
+                    record = reread(record)
+            # Before Django reads the form: a save in between then makes it stale instead of being overwritten.
+            edit.stored_version = "" if record is None else version_of(self.get_lock_values(request, record))
+            # With the stored version, a form that was refused as stale would be accepted at the second try.
+            edit.lock.version = request.POST.get(VERSION_FIELD, "") if request.method == "POST" else edit.stored_version
+            response = super()._changeform_view(request, object_id, *args, **kwargs)
+        if edit.is_saved:
+            remember_save(request, response, edit.lock.record)
+        return response
+
+    def _create_formsets(self, request: HttpRequest, *args: Any, **kwargs: Any) -> tuple[list[BaseModelFormSet], list[InlineModelAdmin]]:
+        formsets, inlines = super()._create_formsets(request, *args, **kwargs)
+        if edit := self._lock_edit(request):
+            for formset, inline in zip(formsets, inlines):
+                edit.guard(formset, inline)
+        return formsets, inlines
+
+    def get_form(self, request: HttpRequest, *args: Any, **kwargs: Any) -> type[ModelForm]:
+        form: type[ModelForm] = super().get_form(request, *args, **kwargs)
+        edit = self._lock_edit(request)
+        return _checking(form, edit) if edit and request.method == "POST" and isinstance(form, type) else form
+
+    def save_form(self, request: HttpRequest, form: ModelForm, change: bool, *args: Any, **kwargs: Any) -> Model:
+        """For a form that has not been checked in its validation."""
+        if edit := self._lock_edit(request):
+            edit.check()
+        elif change and is_enabled() and not VersionedFormSet.has_checked(form):
+            self._lock_check(request, [form.instance])
+            logger.warning(
+                "%s saves a form without comparing its version. Unless it is meant to overwrite, like a revert, "
+                "call super() in changeform_view and get_changelist_formset of %s, or use lock_form.",
+                request.path,
+                self,
+            )
+        return super().save_form(request, form, change, *args, **kwargs)
+
+    def construct_change_message(self, request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
+        """Django calls this after it has saved everything. If overrides have bypassed all other checks, a refusal rolls that back."""
+        if edit := self._lock_edit(request):
+            edit.check()
+            edit.is_saved = True
+        return super().construct_change_message(request, *args, **kwargs)
+
+    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any) -> HttpResponse:
+        if edit := self._lock_edit(request):
+            _add_version_field(context["adminform"], edit.lock.version)
+            is_saved = take_save(request, self.model) == lock_name_of(edit.lock.record.pk)
+            context["media"] += self._lock_media(edit.lock, edit.object_id, is_saved=is_saved)
+        return super().render_change_form(request, context, *args, **kwargs)
+
+
+def _rows(
+    formsets: Iterable[BaseModelFormSet], inlines: Iterable[InlineModelAdmin], parent: Model
+) -> Iterator[tuple[ModelForm, InlineModelAdmin, Model]]:
+    """The forms of stored rows, including those that django-nested-admin attaches to other rows."""
+    for formset, inline in zip(formsets, inlines):
+        for form in formset.initial_forms:
+            if not form.instance._state.adding:
+                yield form, inline, parent
+                yield from _rows(getattr(form, "nested_formsets", ()), getattr(form, "nested_inlines", ()), form.instance)
+
+
+def _checking(form: type[ModelForm], edit: Edit) -> type[ModelForm]:
+    """A refusal is an ordinary form error, so the user keeps their text."""
+
+    def full_clean(self: ModelForm) -> None:
+        form.full_clean(self)
+        try:
+            if self.is_bound:
+                edit.check()
+        except Refused as refused:
+            self.add_error(None, str(refused))
+
+    checking: type[ModelForm] = type(form.__name__, (form,), {"full_clean": full_clean, "__module__": form.__module__})
+    checking.base_fields = form.base_fields
+    return checking
+
+
+def _add_version_field(page: AdminForm, version: str) -> None:
+    """It joins an existing fieldset, because some themes give each fieldset a tab."""
+    page.form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=version, required=False, label="")
+    (title, options), *others = page.fieldsets or [(None, {"fields": ()})]
+    page.fieldsets = [(title, {**options, "fields": (*options["fields"], VERSION_FIELD)}), *others]

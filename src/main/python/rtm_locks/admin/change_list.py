@@ -1,0 +1,152 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Guards the list: its editable columns and its actions."""
+
+from __future__ import annotations
+
+import json
+from copy import copy
+from typing import TYPE_CHECKING, Any
+
+from django.contrib import admin
+from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
+from django.core.exceptions import ValidationError
+from django.db import transaction
+from django.forms import BaseModelFormSet, BooleanField, CharField, HiddenInput
+from django.forms.utils import flatatt
+from django.utils.functional import cached_property
+from django.utils.html import format_html_join
+from django.utils.translation import gettext
+
+from ..checks import VERSION_FIELD, Refused, check_version
+from ..records import channel_of, lock_name_of, lock_rows, values_of, version_of
+from ..service import is_enabled
+from ..texts import OWNER_TEXTS, text_attributes
+from .base import Guard
+from .saves import take_save
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection
+
+    from django.contrib.admin.views.main import ChangeList
+    from django.db.models import Model, QuerySet
+    from django.forms import Form, ModelForm
+    from django.http import HttpRequest, HttpResponse
+    from django.utils.safestring import SafeString
+
+READ_PERMISSIONS = {"view", "export"}
+
+
+class ChangeListGuard(Guard):
+    # This is the action of django-import-export, which declares no permissions.
+    lock_read_only_actions: Collection[str] = ("export_admin_action",)
+
+    def changelist_view(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+        view = super().changelist_view
+        if is_enabled() and "_save" in request.POST:
+            view = transaction.atomic(using=self._lock_database(request))(view)
+        return view(request, *args, **kwargs)
+
+    def get_changelist_instance(self, request: HttpRequest, *args: Any, **kwargs: Any) -> ChangeList:
+        changelist = super().get_changelist_instance(request, *args, **kwargs)
+        if is_enabled() and (token_url := self._lock_token_url(request)):
+            changelist.list_display = [*changelist.list_display, _owner_column(request, self.model, token_url)]
+        return changelist
+
+    def get_changelist_formset(self, request: HttpRequest, *args: Any, **kwargs: Any) -> type[BaseModelFormSet]:
+        formset: type[BaseModelFormSet] = super().get_changelist_formset(request, *args, **kwargs)
+        if not is_enabled():
+            return formset
+        return type(formset.__name__, (VersionedFormSet, formset), {"lock_admin": self, "lock_request": request})
+
+    def response_action(self, request: HttpRequest, queryset: QuerySet, *args: Any, **kwargs: Any) -> HttpResponse | None:
+        if self._lock_is_enforced():
+            # In a change form, the field has a prefix.
+            names = {name for key, values in request.POST.lists() if key in ("action", "CHANGE_FORM-action") for name in values if name}
+            is_all = BooleanField(required=False).clean(request.POST.get("select_across"))
+            selected = queryset if is_all else queryset.filter(pk__in=request.POST.getlist(ACTION_CHECKBOX_NAME))
+            actions = self.get_actions(request)
+            undeclared = names.difference(self.lock_read_only_actions)
+            try:
+                if "delete_selected" in names:
+                    self._lock_check_deletion(request, selected.all())
+                elif not all(_only_reads(actions.get(name) or self.get_action(name, *args, **kwargs)) for name in undeclared):
+                    self._lock_check(request, selected)
+            except Refused as refused:
+                return self._lock_refuse(request, refused)
+        return super().response_action(request, queryset, *args, **kwargs)
+
+
+def _only_reads(action: Any) -> bool:
+    """An action is a tuple before Django 6.1."""
+    function = action[0] if isinstance(action, (tuple, list)) else getattr(action, "func", None)
+    return set(getattr(function, "allowed_permissions", None) or ["change"]) <= READ_PERMISSIONS
+
+
+def _owner_column(request: HttpRequest, model: type[Model], token_url: str) -> Callable[[Model], SafeString]:
+    common = {"channel": channel_of(model), "token-url": token_url, **text_attributes(OWNER_TEXTS)}
+
+    def lock_owner(record: Model) -> SafeString:
+        elements = [{"name": lock_name_of(record.pk)}]
+        if saved := take_save(request, model):
+            elements.append({"name": saved, "saved": "", "hidden": ""})
+        return format_html_join("", "<rtm-lock-owner{}></rtm-lock-owner>", ([flatatt({**common, **own})] for own in elements))
+
+    admin.display(lock_owner, description=gettext("Editor"))
+    return lock_owner
+
+
+class VersionedFormSet(BaseModelFormSet):
+    """The formset of `list_editable`. Its management form carries the version of each row."""
+
+    lock_admin: Guard
+    lock_request: HttpRequest
+    queryset: QuerySet
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if self.is_bound:
+            # Before the forms read their records, because Django saves all columns of a record.
+            self.queryset = self.queryset.using(self.queryset.select_for_update().db)
+            lock_rows(self.queryset.all())
+        self._stored = {record.pk: copy(record) for record in self.get_queryset()}
+        self._versions = {lock_name_of(pk): self._version_of(record) for pk, record in self._stored.items()}
+
+    @staticmethod
+    def has_checked(form: ModelForm) -> bool:
+        return hasattr(form, "_rtm_locks_checked")
+
+    @cached_property
+    def management_form(self) -> Form:
+        form = super().management_form
+        form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=json.dumps(self._versions), required=False)
+        return form
+
+    def clean(self) -> None:
+        super().clean()
+        try:
+            shown = dict(json.loads(self.data[self.add_prefix(VERSION_FIELD)]))
+        except (KeyError, TypeError, ValueError):
+            shown = {}
+        rows = [form for form in self.initial_forms if form.instance.pk in self._stored]
+        for form in rows:
+            if form.has_changed():
+                self._check_version(form, shown.get(lock_name_of(form.instance.pk)))
+        try:
+            self.lock_admin._lock_check(self.lock_request, [self._stored[form.instance.pk] for form in rows if form.has_changed()])
+        except Refused as refused:
+            raise ValidationError(str(refused)) from refused
+
+    def _version_of(self, record: Model) -> str:
+        return version_of(values_of(record, self.form.base_fields))
+
+    def _check_version(self, form: ModelForm, shown: str | None) -> None:
+        form._rtm_locks_checked = True
+        try:
+            check_version(self.lock_request, shown, self._versions[lock_name_of(form.instance.pk)])
+        except Refused as refused:
+            has_upload = any(form.add_prefix(name) in form.files for name in form.fields)
+            # Django compares with the stored values, so it would undo a colleague's save in a row that the user has not touched.
+            if not form.errors and not has_upload and shown == self._version_of(form.instance):
+                form.changed_data = []
+            else:
+                form.add_error(None, str(refused))

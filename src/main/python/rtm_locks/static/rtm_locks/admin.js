@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Puts the form of an admin page into `<rtm-lock>`, whichever template has rendered it. The fragment of this script's URL has the lock. */
+{
+  /** What marks the form, from the surest sign to the weakest. */
+  const SIGNS = [
+    "[name=lock_version]", "[name=_save], [name=_continue]", "[name=post]", "form[method=post]:not([action]) [name=csrfmiddlewaretoken]",
+  ];
+  const NEEDS_NO_LOCK = "[name=_saveasnew], .cancel-link, .actions:has([name=CHANGE_FORM-action])";
+  const [address] = (document.currentScript?.getAttribute("src") ?? "").split(/[?#]/);
+
+  /** @param {Document} page */
+  const wrapForm = (page) => {
+    const src = [...page.scripts].map((script) => script.getAttribute("src")).find((url) => url?.startsWith(address));
+    if (!src) return;
+    /** @type {{ attributes: Record<string, string>, version: string }} */
+    const { attributes, version } = JSON.parse(decodeURIComponent(src.split("#")[1]));
+    const lock = page.createElement("rtm-lock");
+    for (const [name, value] of Object.entries(attributes)) lock.setAttribute(name, value);
+
+    const form = SIGNS.map((sign) => page.querySelector(sign)?.closest("form")).find(Boolean);
+    // The page for a record that cannot be deleted has no form.
+    if (!form) return void (page.querySelector("#content") ?? page.body).prepend(lock);
+    if (version && !form.querySelector(SIGNS[0]))
+      form.append(Object.assign(page.createElement("input"), { type: "hidden", name: "lock_version", value: version }));
+    for (const control of form.querySelectorAll(NEEDS_NO_LOCK)) control.setAttribute("data-rtm-ignore", "");
+    const focused = page.activeElement;
+    // A field named "before" hides that method of its form.
+    Element.prototype.before.call(form, lock);
+    lock.append(form);
+    if (focused instanceof HTMLElement && lock.contains(focused)) focused.focus();
+  };
+
+  // Before `DOMContentLoaded`, at which editors create frames that would not survive the move.
+  if (document.readyState === "loading") document.addEventListener("readystatechange", () => wrapForm(document), { once: true });
+  else wrapForm(document);
+  document.addEventListener("rtm-lock-fetch", (event) => wrapForm(/** @type {CustomEvent} */ (event).detail.page));
+}

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Saves that overlap in PostgreSQL."""
+
+from concurrent.futures import ThreadPoolExecutor
+from threading import Event
+
+from django.contrib.auth.models import User
+from django.db import OperationalError, connection, transaction
+from django.test import Client, TransactionTestCase
+from rtm_locks.admin import LockMixin
+
+from ..admin import VariantInline
+from ..models import Maker, Product, Variant
+from .support import STALE, fields_in, serving
+
+TIMEOUT_SECONDS = 60
+
+
+def is_locked(model):
+    try:
+        with transaction.atomic():
+            list(model.objects.select_for_update(nowait=True, no_key=True))
+    except OperationalError:
+        return True
+    return False
+
+
+def somebody_waits():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT 1 FROM pg_locks WHERE NOT granted")
+        return cursor.fetchone()
+
+
+def open_page(user, url, field):
+    """Returns the function that saves the user's name in the field, on another thread."""
+    client = Client()
+    client.force_login(User.objects.create_superuser(user))
+    form = {**fields_in(client.get(url)), field: user, "_save": "1"}
+
+    def save():
+        try:
+            return client.post(url, form)
+        finally:
+            connection.close()
+
+    return save
+
+
+class RowLockTest(TransactionTestCase):
+    def setUp(self):
+        lamp = Product.objects.create(name="Lamp", maker=Maker.objects.create(name="Acme"))
+        lamp.variant_set.create(name="Red")
+        self.inline = f"/admin/shop/product/{lamp.pk}/change/", "variant_set-0-name"
+        self.list = "/admin/shop/variant/", "form-0-name"
+
+    def assert_first_wins(self, first, second, locked):
+        is_saving, may_finish = Event(), Event()
+
+        class SlowAdmin(LockMixin):
+            def get_queryset(self, request):
+                return super().get_queryset(request).select_related("maker" if self.model is Product else "product__maker")
+
+            def save_model(self, request, *args, **kwargs):
+                if request.user.username == "alice":
+                    is_saving.set()
+                    may_finish.wait(TIMEOUT_SECONDS)
+                super().save_model(request, *args, **kwargs)
+
+        class ProductAdmin(SlowAdmin):
+            inlines = [VariantInline]
+
+        class VariantAdmin(SlowAdmin):
+            list_display = ["id", "name"]
+            list_editable = ["name"]
+
+        with serving({Product: ProductAdmin, Variant: VariantAdmin}), ThreadPoolExecutor() as threads:
+            alice, bob = open_page("alice", *first), open_page("bob", *second)
+            hers = threads.submit(alice)
+            self.assertTrue(is_saving.wait(TIMEOUT_SECONDS))
+            found = [model for model in (Maker, Product, Variant) if is_locked(model)]
+            his = threads.submit(bob)
+            while not his.done() and not somebody_waits():
+                may_finish.wait(0.01)
+            may_finish.set()
+        self.assertEqual(found, locked)
+        self.assertEqual(hers.result().status_code, 302)
+        self.assertContains(his.result(), STALE)
+        self.assertEqual(Variant.objects.get().name, "alice")
+
+    def test_inline_before_list(self):
+        self.assert_first_wins(self.inline, self.list, locked=[Product, Variant])
+
+    def test_list_before_inline(self):
+        self.assert_first_wins(self.list, self.inline, locked=[Variant])
+
+    def test_two_change_forms(self):
+        self.assert_first_wins(self.inline, self.inline, locked=[Product, Variant])

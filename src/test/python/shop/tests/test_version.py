@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Which changes make a form stale."""
+
+import time
+from uuid import uuid4
+
+from django import forms
+from django.contrib import admin
+from django.test import RequestFactory, override_settings
+from django.utils import timezone
+from rtm_locks import lock_form
+from rtm_locks.admin import LockMixin
+
+from ..admin import VariantInline
+from ..forms import ColourForm
+from ..models import Document, Product
+from .support import STALE, ShopTest, edited_by, fields_in
+
+
+def paint():
+    Product.objects.update(details={"colour": str(uuid4())})
+
+
+class ChangingForm(ColourForm):
+    second = forms.IntegerField(initial=lambda: int(time.time()))
+    nonce = forms.UUIDField()
+    reviewed = forms.DateTimeField()
+
+    def __init__(self, *args, **kwargs):
+        super().__init__(*args, **kwargs)
+        self.initial.update(nonce=uuid4(), name=str(uuid4()), reviewed=timezone.now().replace(microsecond=0))
+
+
+class LaggingReplica:
+    def db_for_read(self, model, **_):
+        return "other" if model is Document else None
+
+    def db_for_write(self, model, **_):
+        return "default"
+
+
+class AdminVersionTest(ShopTest):
+    databases = {"default", "other"}
+
+    def assert_stale_after(self, change):
+        form = self.open_form()
+        change()
+        self.assertContains(self.client.post(self.url, form), STALE)
+
+    def assert_saved_after(self, change):
+        form = self.open_form()
+        change()
+        self.assertEqual(self.client.post(self.url, form).status_code, 302)
+
+    def test_field_that_is_no_column_counts(self):
+        self.serve(form=ColourForm)
+        self.assert_stale_after(paint)
+        self.assert_saved_after(lambda: Product.objects.update(details={**Product.objects.first().details, "size": 2}))
+
+    def test_values_that_differ_on_every_request_do_not_count(self):
+        self.serve(form=ChangingForm)
+        self.assert_saved_after(lambda: time.sleep(1))
+        self.assert_stale_after(lambda: Product.objects.update(name="By a job"))
+
+    def test_ignored_field_does_not_count(self):
+        self.serve(form=ColourForm, lock_ignored_fields=["colour"])
+        self.assert_saved_after(paint)
+
+    def test_read_only_inline_does_not_count(self):
+        for options in ({"readonly_fields": ["name"]}, {"has_change_permission": lambda *_: False}):
+            with self.subTest(list(options)):
+                self.serve(inlines=[type("Log", (VariantInline,), options)])
+                self.assert_saved_after(lambda: self.lamp.variant_set.create(name="By a job"))
+
+    def test_nested_inline_counts(self):
+        """The rows have the attributes that django-nested-admin gives them."""
+
+        class Nesting(admin.ModelAdmin):
+            def _create_formsets(self, request, obj, change):
+                formsets, inlines = super()._create_formsets(request, obj, change)
+                nested = forms.modelformset_factory(Document, fields=["title"])(request.POST or None)
+                formsets[0][0].nested_formsets, formsets[0][0].nested_inlines = [nested], inlines
+                return formsets, inlines
+
+        document = Document.objects.create(key="manual")
+        self.serve(Nesting, inlines=[VariantInline])
+        self.assert_stale_after(lambda: Document.objects.update(title="New"))
+        row = {"form-TOTAL_FORMS": 1, "form-INITIAL_FORMS": 1, "form-0-key": "manual", "form-0-title": "By Alice"}
+        with edited_by("bob", document):
+            self.assertContains(self.client.post(self.url, {**self.open_form(), **row}), "bob is editing")
+
+    def test_admin_can_add_values(self):
+        self.serve(get_lock_values=lambda self, request, obj: [*LockMixin.get_lock_values(self, request, obj), obj.views])
+        self.assert_stale_after(lambda: Product.objects.update(views=1))
+        self.assert_stale_after(lambda: Product.objects.update(price=2))
+        self.assert_saved_after(paint)
+
+    @override_settings(DATABASE_ROUTERS=[LaggingReplica()])
+    def test_save_is_not_compared_with_a_replica(self):
+        for database, title in (("default", "New"), ("other", "Old")):
+            Document.objects.using(database).create(key="minutes", title=title)
+        url = "/admin/shop/document/minutes/change/"
+        self.assertContains(self.client.post(url, fields_in(self.client.get(url))), STALE)
+
+
+class FormWithUser(ColourForm):
+    def __init__(self, *args, user, **kwargs):
+        super().__init__(*args, **kwargs)
+
+
+class PlainFormVersionTest(ShopTest):
+    def errors_after(self, change, make_form, **options):
+        def view(request):
+            request.user = self.alice
+            form = make_form(request.POST or None, instance=Product.objects.first())
+            return form, lock_form(request, form, **options)
+
+        _, lock = view(RequestFactory().get("/"))
+        change()
+        form, _ = view(RequestFactory().post("/", {"lock_version": lock.version}))
+        return " ".join(form.non_field_errors())
+
+    def test_only_stored_values_count(self):
+        self.assertIn(STALE, self.errors_after(paint, ChangingForm))
+        self.assertEqual(self.errors_after(lambda: None, ChangingForm), "")
+
+    def test_form_with_more_arguments_needs_build(self):
+        def make_form(data, instance):
+            return FormWithUser(data, instance=instance, user=self.alice)
+
+        self.assertIn(STALE, self.errors_after(paint, make_form, build=lambda record: make_form(None, record)))
+        with self.assertLogs("rtm_locks") as log:
+            self.assertEqual(self.errors_after(lambda: None, make_form), "")
+        self.assertIn("leaves out colour. Pass `build`", log.output[0])
