@@ -19,7 +19,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.eventbus.EventBusOptions;
+import io.vertx.core.transport.Transport;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -47,7 +48,8 @@ public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final int PING_PERIOD_MILLIS = 1_000;
-    private static final int PONG_TIMEOUT_MILLIS = 3_000;
+    private static final int BROKEN_AFTER_MILLIS = 3_000;
+    private static final int BUSY_MILLIS_MAX = 30_000;
     private static final int FREE_PORT_MIN = 10_000;
     private static final int EPHEMERAL_PORT_MIN = 32_768;
     private static final int FREE_PORT_ATTEMPTS_MAX = 100;
@@ -91,7 +93,7 @@ public final class Membership {
                 .addKeyValue("address", settings.host())
                 .addKeyValue("listensOn", listenHost)
                 .log();
-        configureBus(options.getEventBusOptions(), listenHost, busPort);
+        configureBus(options, listenHost, busPort);
         JoinAuthenticator authenticator = new JoinAuthenticator(settings);
         Config config = HazelcastConfig.of(self, settings, listenHost, busPort);
         return Future.fromCompletionStage(CompletableFuture.supplyAsync(
@@ -182,13 +184,24 @@ public final class Membership {
         }
     }
 
-    /** Short timeouts close a connection that a partition has broken: TCP retransmissions would delay new messages. */
-    private static void configureBus(EventBusOptions options, String host, int port) {
-        options.setHost(host)
+    /**
+     * A connection that a partition has broken must close soon, or TCP's backoff would delay new messages after the partition. The kernel
+     * detects that however busy the nodes are. Pongs and TLS handshakes wait for event loops, and timing them out only adds more handshakes
+     * to the load, so pongs have the short timeout only where the kernel's is not available.
+     */
+    private static void configureBus(VertxOptions options, String host, int port) {
+        boolean hasKernelTimeout =
+                options.getPreferNativeTransport() && Transport.EPOLL != null && Transport.EPOLL.available();
+        options.getEventBusOptions()
+                .setHost(host)
                 .setPort(port)
                 .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
+                .setTcpKeepAlive(true)
+                .setTcpUserTimeout(BROKEN_AFTER_MILLIS)
+                .setSslHandshakeTimeout(BUSY_MILLIS_MAX)
+                .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setClusterPingInterval(PING_PERIOD_MILLIS)
-                .setClusterPingReplyInterval(PONG_TIMEOUT_MILLIS);
+                .setClusterPingReplyInterval(hasKernelTimeout ? BUSY_MILLIS_MAX : BROKEN_AFTER_MILLIS);
     }
 
     static void runOnNewThread(Runnable blocking) {

@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.hazelcast.core.Hazelcast;
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -131,6 +134,29 @@ class MemberDirectoryTest {
         assertThat(membership.versionOf(members.get(0))).isEqualTo(FormatVersion.OWN);
     }
 
+    /** New connections would add TLS handshakes to the load that has delayed the pong. */
+    @Test
+    void eventLoopIsBusyForSeconds_connectionsStayOpen() {
+        assertThat(requestIdentity(0, "n1", "first", TIMEOUT)).isEqualTo("n1 first");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.vertx.core.eventbus.impl.clustered.OutboundConnection");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            CompletableFuture.runAsync(
+                            () -> assertDoesNotThrow(() -> RealTime.sleepMillis(4_500)),
+                            task -> nodes.get(1).busContext().runOnContext(v -> task.run()))
+                    .join();
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+
+        assertThat(log.list).isEmpty();
+        assertThat(requestIdentity(0, "n1", "first", TIMEOUT)).isEqualTo("n1 first");
+    }
+
     private void assertUnreachable(String name, String incarnation) {
         assertThatThrownBy(() -> requestIdentity(0, name, incarnation, ATTEMPT_TIMEOUT))
                 .hasCauseInstanceOf(ReplyException.class)
@@ -154,7 +180,8 @@ class MemberDirectoryTest {
         List<String> members = ports.stream().map(each -> HOST + ':' + each).toList();
         Config config =
                 Config.of(Map.of("cluster.port", "" + ports.get(number), "cluster.members", String.join(",", members)));
-        Membership.JoinedNode node = join(Membership.join(self, config.cluster(), new VertxOptions()));
+        Membership.JoinedNode node =
+                join(Membership.join(self, config.cluster(), new VertxOptions().setPreferNativeTransport(true)));
         nodes.add(number, node);
         join(node.vertx()
                 .eventBus()
