@@ -13,9 +13,11 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** A real proxy in front of a node, with the example from {@code conf/} as its configuration, but on loopback ports. */
+/** A real proxy in front of nodes, with the example from {@code conf/} as its configuration, but on loopback ports. */
 public final class ReverseProxy implements AutoCloseable {
     public enum Kind {
         NGINX("/usr/sbin/nginx"),
@@ -42,6 +44,7 @@ public final class ReverseProxy implements AutoCloseable {
             }
             """;
 
+    private static final String EXAMPLE_NODE = "127.0.0.1:8080";
     private static final String FIREWALL_MODULE = "/usr/lib/nginx/modules/ngx_http_modsecurity_module.so";
     private static final String FIREWALL_RULES = """
             SecRuleEngine On
@@ -61,10 +64,20 @@ public final class ReverseProxy implements AutoCloseable {
     private Process process;
 
     public ReverseProxy(Kind kind, RunningNode node, Path directory) throws Exception {
+        this(
+                kind,
+                List.of("127.0.0.1:" + node.port()),
+                node.node().managementPort(),
+                new TestCertificate(directory, "example"),
+                directory);
+    }
+
+    /** @param nodes the host and the client port of each */
+    public ReverseProxy(Kind kind, List<String> nodes, int managementPort, TestCertificate certificate, Path directory)
+            throws Exception {
         require(kind.program);
         this.kind = kind;
         this.directory = directory;
-        TestCertificate certificate = new TestCertificate(directory, "example");
         String text = switch (kind) {
             case NGINX -> AROUND_NGINX.formatted(directory, nginx(certificate));
             case NGINX_WITH_FIREWALL -> nginxWithFirewall(certificate);
@@ -73,9 +86,24 @@ public final class ReverseProxy implements AutoCloseable {
         };
         configuration = Files.writeString(
                 directory.resolve("proxy.conf"),
-                text.replace("127.0.0.1:8080", "127.0.0.1:" + node.port())
-                        .replace("127.0.0.1:9080", "127.0.0.1:" + node.node().managementPort()));
+                withNodes(text, nodes).replace("127.0.0.1:9080", "127.0.0.1:" + managementPort));
         start();
+    }
+
+    /** As the manual says: Caddy lists the nodes in one line, and the others have a line for each. */
+    private String withNodes(String text, List<String> nodes) {
+        if (kind == Kind.CADDY) {
+            return text.replace(EXAMPLE_NODE, String.join(" ", nodes));
+        }
+        String line = text.lines()
+                .filter(each -> each.contains(EXAMPLE_NODE))
+                .findFirst()
+                .orElseThrow();
+        return text.replace(
+                line,
+                nodes.stream()
+                        .map(node -> line.replace(EXAMPLE_NODE, node).replace("node-a", node))
+                        .collect(Collectors.joining("\n")));
     }
 
     private static void require(String file) {

@@ -340,7 +340,12 @@ class CommandLineTest {
         assertThat(run(environment, "health")).isEqualTo(ExitStatus.FAILED);
         assertThat(out.toString()).contains("two of three nodes are missing");
 
+        state[0] = new ServiceState(List.of(), true, "the others lag");
+        assertThat(run(environment, "health --stoppable")).isEqualTo(ExitStatus.FAILED);
+        assertThat(out.toString()).contains("the others lag");
+
         state[0] = ServiceState.READY;
+        assertThat(run(environment, "health --stoppable")).isEqualTo(ExitStatus.OK);
         assertThat(run(environment, "health")).isEqualTo(ExitStatus.OK);
         String address = "http://127.0.0.1:" + management.port();
         assertThat(run(Map.of(), "health --url " + address)).isEqualTo(ExitStatus.OK);

@@ -60,7 +60,7 @@ final class ClientNetwork implements AutoCloseable {
         return directAddresses.get(node);
     }
 
-    String loginToken(String user) {
+    static String loginToken(String user) {
         long now = System.currentTimeMillis() / 1_000;
         String content = encodeJson(new JsonObject().put("alg", "HS256").put("typ", "JWT")) + "."
                 + encodeJson(new JsonObject().put("sub", user).put("iat", now).put("exp", now + TOKEN_SECONDS));

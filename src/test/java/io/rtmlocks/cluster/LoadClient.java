@@ -112,7 +112,7 @@ final class LoadClient {
                 .put("id", ++lastId)
                 .put("op", "login")
                 .put("userId", user)
-                .put("token", network.loginToken(user));
+                .put("token", ClientNetwork.loginToken(user));
         if (resumeToken != null) {
             request.put("resumeToken", resumeToken);
         }

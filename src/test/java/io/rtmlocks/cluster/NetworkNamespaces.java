@@ -12,6 +12,8 @@ import java.util.List;
  */
 final class NetworkNamespaces {
 
+    static final int BUS_PORT = 5702;
+
     private static final int CLUSTER_PORT = 5701;
     private static final int WEB_PORT = 8080;
     private static final int MANAGEMENT_PORT = 9080;
@@ -94,6 +96,11 @@ final class NetworkNamespaces {
     /** Drops the packets that the node gets from one other node. */
     void dropInboundFrom(int node, int other) {
         addDropRule(node, "INPUT -i mesh -s " + addresses.get(other).clusterHost());
+    }
+
+    /** The node cannot connect to the others, but they can connect to it, so its messages are lost while theirs arrive. */
+    void dropOwnConnections(int node) {
+        addDropRule(node, "OUTPUT -o mesh -p tcp --dport " + BUS_PORT);
     }
 
     /** Separates the node from its clients, in both directions. */

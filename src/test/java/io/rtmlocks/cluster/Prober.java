@@ -66,7 +66,7 @@ final class Prober {
                 .put("id", nextId())
                 .put("op", "login")
                 .put("userId", user)
-                .put("token", network.loginToken(user));
+                .put("token", ClientNetwork.loginToken(user));
         newConnection.request(request).whenComplete((welcome, failure) -> {
             if (failure != null || welcome.getInteger("errorCode") != 0) {
                 newConnection.drop();

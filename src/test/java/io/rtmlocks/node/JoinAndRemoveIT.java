@@ -65,7 +65,9 @@ class JoinAndRemoveIT {
             await().atMost(TIMEOUT).until(() -> !run(cluster, "nodes", "list").contains("n0"));
             cluster.stop(2);
             await().atMost(TIMEOUT).until(() -> run(cluster, "nodes", "list").contains("down or unreachable"));
-            assertThat(run(cluster, "nodes", "list")).containsPattern("n1 .*  ready[:\n]");
+            assertThat(run(cluster, "nodes", "list"))
+                    .containsPattern("n1 .*  ready[:\n]")
+                    .contains("Do not stop n1 now");
             assertThat(run(cluster, "nodes", "remove", "n3")).contains("no majority", "[n2]");
         }
     }
