@@ -5,7 +5,8 @@
 #
 # The nodes serve http://localhost:8080/, :8081 and :8082. Clients need a token:
 #   RTM_AUTH_HMAC_SECRET_FILE=secrets/hmac java -jar target/rtm-locks.jar token create -u alice
-# Restart one node at a time, and wait until it is ready:
+# Restart one node at a time, when the others can do without it, and wait until it is ready:
+#   until docker compose … exec node-a rtm-locks health --stoppable; do sleep 1; done
 #   docker compose … restart node-a
 #   until docker compose … exec node-a rtm-locks health; do sleep 1; done
 name: rtm-locks

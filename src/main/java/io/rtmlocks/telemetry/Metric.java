@@ -176,7 +176,7 @@ public enum Metric {
     QUORUM(Kind.GAUGE, "rtm_quorum", "1 if this node can reach a quorum of nodes"),
     NODES(Kind.GAUGE, "rtm_nodes", "Nodes that this node can reach, including itself"),
     CLUSTER_SIZE(Kind.GAUGE, "rtm_cluster_size", "Nodes that belong to the cluster, including those that are down"),
-    READY(Kind.GAUGE, "rtm_ready", "1 if the node serves clients, even if it grants no locks at the moment"),
+    READY(Kind.GAUGE, "rtm_ready", "1 if /health/ready answers 200, even if the node grants no locks at the moment"),
     CONDITION(Kind.GAUGE, "rtm_condition", "1 for each problem that /health/ready reports", Label.CONDITION),
     MESSAGES_DROPPED(
             Kind.COUNTER,
