@@ -145,6 +145,10 @@ final class Login implements PendingLogin {
             refuseAsOutdated();
             return;
         }
+        if (gateway.shardSender().isCutOff(gateway.timers().millis()) && !canResumeHere()) {
+            refuse("this node cannot reach a quorum of the cluster: log in at another node, or try again later", null);
+            return;
+        }
         ClientSession localSession = gateway.sessions().resume(resumeToken, userId, attempt);
         if (localSession != null) {
             isKnown = true;
@@ -152,13 +156,19 @@ final class Login implements PendingLogin {
             return;
         }
         Claims claims = gateway.sessions().findElsewhere(resumeToken, userId);
-        if (gateway.shardSender().isCutOff(gateway.timers().millis())) {
-            refuse("this node cannot reach a quorum of the cluster: log in at another node, or try again later", null);
-        } else if (claims != null) {
+        if (claims != null) {
             takeOver(claims);
         } else {
             startNewSession();
         }
+    }
+
+    /** Behind a load balancer, a client that is leaving this node may reach it again, and has no time to wait for lost shards. */
+    private boolean canResumeHere() {
+        ClientSession session = gateway.sessions().byResumeToken(resumeToken, userId);
+        return session != null
+                && session.shards().registered().stream()
+                        .allMatch(shard -> gateway.shardSender().stream(shard).hasLeader());
     }
 
     private void startNewSession() {

@@ -43,6 +43,20 @@ class SessionTakeoverTest {
         assertThat(resumed.loginReply.getLong("timestamp") - beforeMillis).isLessThan(400);
     }
 
+    @Test
+    void cutOffNode_refusesItsOwnSessionAtOnce_andKeepsTheConnection() {
+        TestClient home = cluster.login(0, "alice");
+        home.callLock("acquireLock", "kept", "create", true);
+        cluster.isolate(0, 60_000);
+        cluster.runFor(8_000);
+
+        JsonObject reply =
+                cluster.connect(0).callRefused(-14009, "login", "userId", "alice", "resumeToken", home.resumeToken);
+
+        assertThat(reply.getString("reason")).contains("cannot reach a quorum");
+        assertThat(home.isClosed()).isFalse();
+    }
+
     /** No shard knows the session, so only the new node can tell the former one. */
     @Test
     void resumeWithoutLocks_closesTheFormerConnection() {

@@ -71,6 +71,11 @@ public final class SessionRegistry {
         return byId.get(id);
     }
 
+    public @Nullable ClientSession byResumeToken(String resumeToken, String userId) {
+        ClientSession session = byResumeToken.get(resumeToken);
+        return session != null && session.userId().equals(userId) ? session : null;
+    }
+
     /** A new id that nobody can guess. */
     public String newRandomId() {
         byte[] bytes = new byte[SECRET_BYTES];
@@ -161,8 +166,8 @@ public final class SessionRegistry {
      * @return null when no session of this user has the token at this node
      */
     public @Nullable ClientSession resume(String resumeToken, String userId, int attempt) {
-        ClientSession session = byResumeToken.get(resumeToken);
-        if (session == null || !session.userId().equals(userId)) {
+        ClientSession session = byResumeToken(resumeToken, userId);
+        if (session == null) {
             return null;
         }
         removeToken(session.logins().onResumed(resumeToken, attempt));
