@@ -163,7 +163,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             converter = TimeConverter.class,
             description =
                     "The time between SIGTERM and SIGKILL when the command is terminated. Default: ${DEFAULT-VALUE}."
-                            + " At most half of the lock's ttl if the service cannot be reached.")
+                            + " If the service cannot be reached, at most half of the lock's ttl, or a fifth of"
+                            + " a ttl below 30s.")
     private Duration grace = Duration.ZERO;
 
     @Option(

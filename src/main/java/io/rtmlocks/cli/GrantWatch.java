@@ -14,8 +14,7 @@ import java.util.function.Supplier;
  * Reports that the lock of a command is lost, or will be soon because the service is silent or the time of the grant is over: early enough
  * to terminate the command. Polls the grant until it ends.
  *
- * <p>With a short ttl it also asks the service about the lock, although heartbeats alone would keep the grant valid. The command must be
- * terminated a grace period before the grant ends, so getting through a failover takes a fresher proof.
+ * <p>Before it gives a grant up, it asks the service about the lock, because heartbeats may be too rare for a short ttl.
  */
 final class GrantWatch {
     /**
@@ -41,7 +40,7 @@ final class GrantWatch {
      */
     GrantWatch(Grant grant, long noticeMillis, Supplier<String> lastFailure) {
         this.grant = grant;
-        this.notice = new ExpiryNotice(noticeMillis, grant.ttl().toMillis());
+        this.notice = ExpiryNotice.ofTtl(noticeMillis, grant.ttl().toMillis());
         this.endNotice = new EndNotice(noticeMillis);
         this.lastFailure = lastFailure;
         grant.onLost(cause -> lost.complete(new Loss(reasonOf(cause), 0)));
@@ -125,6 +124,11 @@ final class GrantWatch {
         /** The notice is at most this part of the ttl, so that a short network failure does not end the grant. */
         private static final int NOTICE_TTL_DIVISOR = 2;
 
+        /** With a shorter ttl, the client may still be moving to another node when half of it has passed. */
+        private static final long LONG_TTL_MILLIS = 30_000;
+
+        private static final int NOTICE_SHORT_TTL_DIVISOR = 5;
+
         /** The time between the end of the notice and the end of the grant, for killing a process. */
         private static final long MARGIN_MILLIS_MAX = 300;
 
@@ -144,6 +148,12 @@ final class GrantWatch {
             this.marginMillis = Math.min(MARGIN_MILLIS_MAX, ttlMillis / MARGIN_TTL_DIVISOR);
             this.noticeMillis = Math.min(noticeMillis, ttlMillis / NOTICE_TTL_DIVISOR) + marginMillis;
             this.checkAheadMillis = Math.min(CHECK_AHEAD_MILLIS_MAX, ttlMillis / CHECK_AHEAD_TTL_DIVISOR);
+        }
+
+        /** For a grant that the service does not confirm. Leaves the client time to resume it at another node. */
+        static ExpiryNotice ofTtl(long noticeMillis, long ttlMillis) {
+            long limitMillis = ttlMillis < LONG_TTL_MILLIS ? ttlMillis / NOTICE_SHORT_TTL_DIVISOR : noticeMillis;
+            return new ExpiryNotice(Math.min(noticeMillis, limitMillis), ttlMillis);
         }
 
         boolean isDue(long remainingMillis) {

@@ -29,6 +29,15 @@ class GrantWatchTest {
         assertThat(notice.beginCheckIfDue(checkedAt)).isTrue();
     }
 
+    /** The client begins to move when 4.9 s of a ttl of 10 s are left, and 19.9 s of 30 s. */
+    @ParameterizedTest
+    @CsvSource({"10000, 1000, 1300", "10000, 5000, 2300", "30000, 5000, 5300", "30000, 60000, 15300"})
+    void silentNode_leavesTheClientTimeToMove(long ttlMillis, long noticeMillis, long reportedAt) {
+        GrantWatch.ExpiryNotice notice = GrantWatch.ExpiryNotice.ofTtl(noticeMillis, ttlMillis);
+        assertThat(notice.isDue(reportedAt + 1)).isFalse();
+        assertThat(notice.isDue(reportedAt)).isTrue();
+    }
+
     @Test
     void endOfAGrant_leavesItsCommandHalfOfTheTime_andIsReportedBeforeIt() {
         GrantWatch.EndNotice notice = new GrantWatch.EndNotice(5_000);
