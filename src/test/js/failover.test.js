@@ -55,8 +55,7 @@ test("nodeThatCatchesUp_getsNoLogin", inWorld(async (world) => {
   await owner(world, URLS[0]);
   const spare = await spareAfter(world, 4900);
   await spare.accept();
-  await world.last.beat(1, 0);
-  await world.last.beat(2, 1);
+  await world.last.reply(world.last.expect("getLock"), { locks: [{ lockName: "l", fencingToken: 7, ownerOnline: true }] });
   await world.time.advance(250);
   assert.deepEqual([spare.received, spare.closedWith, world.last.closedWith], [[], 4000, undefined]);
 }));

@@ -60,7 +60,12 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
     return promise.catch(() => getTicket(lock));
   };
 
+  const askForProofs = () => {
+    for (const lock of grants.needingProof()) askShard(lock).catch(ignore);
+  };
+
   return {
+    askForProofs,
     getTicket,
     askShard,
 
@@ -80,7 +85,7 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       if (quorum && acknowledgedAt !== undefined) grants.onProof(acknowledgedAt);
       if (returnMs && acknowledgedAt !== undefined) grants.onReconnectWindow(acknowledgedAt + VALID_PART * returnMs);
       heartbeats.delete(n - HEARTBEATS_MAX);
-      for (const lock of grants.needingProof()) askShard(lock).catch(ignore);
+      askForProofs();
     },
   };
 }

@@ -79,7 +79,12 @@ export function createSession(options, emit) {
   const isLoginPartial = () => !!loginReply?.partial;
   const prepareLogin = async () => void (await adopting, await token.prepare());
   /** @type {import("../transport/failover.js").Stakes} */
-  const stakes = { hasLocks, halfValidAt: () => grants.halfValidAt(), roundTripMs: () => requests.roundTripMs() };
+  const stakes = {
+    hasLocks,
+    halfValidAt: () => grants.halfValidAt(),
+    askForProofs: () => proofs.askForProofs(),
+    roundTripMs: () => requests.roundTripMs(),
+  };
   const hooks = { prepareLogin, loginFrame, onLogin, token, isUrgent, stakes, isLoginPartial, onMessage, onState };
   const connection = createConnection(options, hooks);
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));

@@ -340,7 +340,7 @@ export function createConnection(options, hooks) {
     else switchToSpare(MOVING);
   };
 
-  const loseSilent = () => lose(COMES_BACK, "silent");
+  const loseSilent = () => lose(BROKEN, "silent");
 
   /** After the code of a page stood still, the browser runs due timers before it delivers the frames that arrived. */
   const onSilence = () => (now() - latestJump().at < BACKLOG_MS ? setTimer(BACKLOG_MS, loseSilent) : loseSilent());

@@ -36,14 +36,17 @@ const REVIEW_MS = 1000;
  * @typedef {object} Stakes
  * @property {() => number} halfValidAt when the first grant has only half of its validity left
  * @property {() => boolean} hasLocks whether the client has or wants a lock
+ * @property {() => void} askForProofs asks the shards about the grants that are running out
  * @property {() => number} roundTripMs
  *
  * @param {Stakes} stakes
  * @param {{ urls: string[], isLoggedIn: () => boolean, openSpare: () => void, closeSpare: () => void }} connection
  */
-export function createFailover({ halfValidAt, hasLocks, roundTripMs }, { urls, isLoggedIn, openSpare, closeSpare }) {
+export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripMs }, { urls, isLoggedIn, openSpare, closeSpare }) {
   let login = { at: 0, tookMs: 0, heartbeatMs: 0, offlineAfterMs: 0 };
   let spreadMs = 0;
+  /** A random part of that, for which a client without locks lets the others go first. */
+  let yieldMs = 0;
   let hasQuorum = true;
   /** The latest heartbeat with a quorum, or the login. */
   let quorumAt = 0;
@@ -62,7 +65,7 @@ export function createFailover({ halfValidAt, hasLocks, roundTripMs }, { urls, i
   const dueAt = () => {
     if (!isLoggedIn()) return halfValidAt();
     if (isCommitted) return -Infinity;
-    const patienceMs = hasLocks() ? login.heartbeatMs + LATE_MS : login.offlineAfterMs + spreadMs;
+    const patienceMs = hasLocks() ? login.heartbeatMs + LATE_MS : login.offlineAfterMs + yieldMs;
     return Math.max(login.at + LATE_MS, Math.min(halfValidAt(), servedAt + patienceMs));
   };
 
@@ -124,8 +127,13 @@ export function createFailover({ halfValidAt, hasLocks, roundTripMs }, { urls, i
 
     /** The login waits for its token, which another socket would not get sooner. */
     onOpen: () => wait(STEPS_PER_LOGIN * SLOW_STEP_MS),
-    onSpareReady: (/** @type {() => void} */ sendLogin) => wait(GRACE_MS, sendLogin),
     onSpareFailed: () => wait(stepMs() - since(attemptAt)),
+
+    /** After a stall or an election, the old node can answer a question sooner than its heartbeats prove anything. */
+    onSpareReady(/** @type {() => void} */ sendLogin) {
+      if (isLoggedIn()) askForProofs();
+      wait(GRACE_MS, sendLogin);
+    },
 
     onLoginSent() {
       isCommitted = true;
@@ -144,7 +152,7 @@ export function createFailover({ halfValidAt, hasLocks, roundTripMs }, { urls, i
     onFrame(/** @type {Json} */ frame) {
       if (frame.event === "heartbeat") {
         ({ quorum: hasQuorum, spreadMs = 0 } = frame);
-        if (hasQuorum) quorumAt = now();
+        if (hasQuorum) [quorumAt, yieldMs] = [now(), spreadMs && spreadMs * Math.random()];
       }
       servedAt = hasQuorum ? now() : quorumAt;
       reviewSoon();

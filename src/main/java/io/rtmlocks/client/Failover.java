@@ -53,6 +53,10 @@ final class Failover {
     private final Connection connection;
     private Login login = new Login(0, 0, 0, 0);
     private long spreadMillis;
+
+    /** A random part of that, for which a client without locks lets the others go first. */
+    private long yieldMillis;
+
     private boolean hasQuorum;
 
     /** The latest heartbeat with a quorum, or the login. */
@@ -94,7 +98,11 @@ final class Failover {
         waitFor(STEPS_PER_LOGIN * SLOW_STEP_MILLIS, null);
     }
 
+    /** After a stall or an election, the old node can answer a query sooner than its heartbeats prove anything. */
     void onSpareReady(Runnable sendLogin) {
+        if (connection.isLoggedIn()) {
+            session.locks().confirmDoubted();
+        }
         waitFor(GRACE_MILLIS, sendLogin);
     }
 
@@ -123,7 +131,10 @@ final class Failover {
         if (frame.text("event").equals("heartbeat")) {
             hasQuorum = frame.flag("quorum");
             spreadMillis = frame.number("spreadMs");
-            quorumMillis = hasQuorum ? loop.nowMillis() : quorumMillis;
+            if (hasQuorum) {
+                quorumMillis = loop.nowMillis();
+                yieldMillis = spreadMillis > 0 ? session.locks().scheduler().jitterMillis(spreadMillis) : 0;
+            }
         }
         servedMillis = hasQuorum ? loop.nowMillis() : quorumMillis;
         reviewSoon();
@@ -148,7 +159,7 @@ final class Failover {
         }
         long patienceMillis = session.needsConnection()
                 ? login.heartbeatMillis + LATE_MILLIS
-                : login.offlineAfterMillis + spreadMillis;
+                : login.offlineAfterMillis + yieldMillis;
         return Math.max(login.atMillis + LATE_MILLIS, Math.min(halfValidMillis, servedMillis + patienceMillis));
     }
 

@@ -316,7 +316,7 @@ final class SessionLocks {
     // Queries of the shards
 
     /** Queries the locks for which the next heartbeat proves nothing, or comes too late. No proof revives a validity that has ended. */
-    private void confirmDoubted() {
+    void confirmDoubted() {
         Predicate<Validity> needsProof = validity -> validity.leftMillis() > 0
                 && (validity.isDoubted() || validity.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);
         for (LockTurns lock : List.copyOf(locks.values())) {

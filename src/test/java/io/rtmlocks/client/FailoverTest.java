@@ -60,8 +60,8 @@ class FailoverTest {
         ownerWithOneUrl();
         Connected spare = spareAfter(4_900);
         spare.open();
-        node.heartbeat(1, 0, true);
         node.expect("getLock");
+        node.heartbeat(1, 0, true);
         node.heartbeat(2, 1, true);
         node.loop.advance(250);
         assertThat(node.last().closedWith).isZero();
@@ -112,8 +112,8 @@ class FailoverTest {
         loginOf(spareAfter(4_900));
         node.hangUp(1006);
         node.turnTo(old);
-        node.heartbeat(1, 0, true);
         node.expect("getLock");
+        node.heartbeat(1, 0, true);
         node.heartbeat(2, 1, true);
         assertThat(grant.validFor()).hasMillis(4_650);
         spareAfter(250);

@@ -47,9 +47,9 @@ public final class SimulatedCluster {
     /** Login tokens are verified against the machine's clock, so the virtual one starts there. */
     private final long startUtcMillis = System.currentTimeMillis();
 
-    private final SplittableRandom random = new SplittableRandom(Long.getLong("rtm.seed", 0));
+    private final SplittableRandom random;
     private final VirtualScheduler scheduler = new VirtualScheduler();
-    private final Network network = new Network(scheduler, random.split());
+    private final Network network;
     private final Map<String, String> settings = new HashMap<>();
     private final Map<String, WebhookEndpoint> webhooks;
     private final Map<Integer, ScriptedNode> nodes = new TreeMap<>();
@@ -64,12 +64,18 @@ public final class SimulatedCluster {
 
     /** @param webhooks take the place of the URLs in the settings, by the name of the webhook */
     public static SimulatedCluster withWebhooks(Map<String, WebhookEndpoint> webhooks, int size, String... settings) {
-        SimulatedCluster cluster = new SimulatedCluster(webhooks, size, settings);
+        return started(Long.getLong("rtm.seed", 0), webhooks, size, settings);
+    }
+
+    static SimulatedCluster started(long seed, Map<String, WebhookEndpoint> webhooks, int size, String... settings) {
+        SimulatedCluster cluster = new SimulatedCluster(seed, webhooks, size, settings);
         cluster.start(IntStream.range(0, size).toArray());
         return cluster;
     }
 
-    private SimulatedCluster(Map<String, WebhookEndpoint> webhooks, int size, String... keysAndValues) {
+    private SimulatedCluster(long seed, Map<String, WebhookEndpoint> webhooks, int size, String... keysAndValues) {
+        this.random = new SplittableRandom(seed);
+        this.network = new Network(scheduler, random.split());
         this.webhooks = webhooks;
         settings.putAll(Map.of("cluster.size", "" + size, "cluster.members", "127.0.0.1:5701", "http.threads", "1"));
         for (int i = 0; i < keysAndValues.length; i += 2) {
@@ -151,6 +157,18 @@ public final class SimulatedCluster {
         nodes.get(number).process().resume();
     }
 
+    SimulatedProcess process(int number) {
+        return nodes.get(number).process();
+    }
+
+    Network network() {
+        return network;
+    }
+
+    VirtualScheduler scheduler() {
+        return scheduler;
+    }
+
     long syncs() {
         return disks.values().stream().mapToLong(SimulatedDisk::syncs).sum();
     }
@@ -172,14 +190,16 @@ public final class SimulatedCluster {
 
     /** A client that is connected to a node, and not logged in. */
     public TestClient connect(int number) {
+        return new TestClient(new SimulatedLink(this, link -> openSocket(number, link, Defect.NONE)));
+    }
+
+    SimulatedWebSocket openSocket(int number, SimulatedConnection.ClientHandler client, Defect defect) {
         ScriptedNode node = nodes.get(number);
-        return new TestClient(new SimulatedLink(this, link -> {
-            SimulatedWebSocket socket =
-                    new SimulatedWebSocket(scheduler, node.process(), random.split(), link, "client", Defect.NONE);
-            sockets.add(socket);
-            node.process().run(() -> node.platform().accept(socket.serverSocket()));
-            return socket;
-        }));
+        SimulatedWebSocket socket =
+                new SimulatedWebSocket(scheduler, node.process(), random.split(), client, "client", defect);
+        sockets.add(socket);
+        node.process().run(() -> node.platform().accept(socket.serverSocket()));
+        return socket;
     }
 
     /** A client over HTTP whose requests go to these nodes in turn, as those behind a load balancer. */
