@@ -9,15 +9,18 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * A node that has all the pages is killed, and they resume their sessions at the others. An owner is back with its login, any page when it
- * has its subscriptions again. An owner that is back later than the ttl allows has given its lock up, even if the service has kept it.
+ * A node that has all the pages fails, and they resume their sessions at the others. An owner is back with its login, any page when it has
+ * its subscriptions again. An owner that is back later than the ttl allows has given its lock up, even if the service has kept it.
+ *
+ * @param isFrozen whether the node falls silent like a dead machine; otherwise it is killed, which closes its connections
  */
-record NodeFailover(String name, int pages) implements FreshServersWorkload {
+record NodeFailover(String name, int pages, boolean isFrozen) implements FreshServersWorkload {
 
-    private static final long WAIT_SECONDS_MAX = 45;
+    private static final long WAIT_SECONDS_MAX = 60;
 
     /** Real survivors have served clients before. With more pages than this, their return is warm-up enough. */
     private static final int WARM_UP_VIEWS = 3_000;
@@ -44,11 +47,15 @@ record NodeFailover(String name, int pages) implements FreshServersWorkload {
                 Measure.LOST_LEADERS,
                 Scrape.of(servers.managementPorts().get(victim)).value("rtm_shards_led"));
         Usage before = Usage.of(servers, victim);
-        Return result = new Return(List.copyOf(servers.endpoints().subList(0, victim)));
+        Return result = new Return(List.copyOf(servers.endpoints().subList(0, victim)), isFrozen);
         values.putAll(stage.runOnEventLoop(() -> {
             counts.failedLogins = 0;
             all.forEach(result::expect);
-            servers.kill(victim);
+            if (isFrozen) {
+                servers.freeze(victim);
+            } else {
+                servers.kill(victim);
+            }
             return Future.any(result.allBack.future(), stage.after(TimeUnit.SECONDS.toMillis(WAIT_SECONDS_MAX)))
                     .map(any -> result.end());
         }));
@@ -65,6 +72,7 @@ record NodeFailover(String name, int pages) implements FreshServersWorkload {
     /** The return of the pages. Confined to the event loop. */
     private static final class Return {
         private final List<Endpoint> survivors;
+        private final boolean isFrozen;
         private final Promise<Void> allBack = Promise.promise();
         private int expected;
         private int back;
@@ -75,7 +83,8 @@ record NodeFailover(String name, int pages) implements FreshServersWorkload {
         private long allBackNanos;
         private boolean isOver;
 
-        Return(List<Endpoint> survivors) {
+        Return(List<Endpoint> survivors, boolean isFrozen) {
+            this.isFrozen = isFrozen;
             this.survivors = survivors;
         }
 
@@ -83,6 +92,10 @@ record NodeFailover(String name, int pages) implements FreshServersWorkload {
             int number = expected++;
             expectedOwners += page.isOwner() ? 1 : 0;
             killedNanos = System.nanoTime();
+            if (isFrozen) {
+                page.awaitOverdue().onSuccess(v -> resume(page, number, true));
+                return;
+            }
             page.onDropped(() -> {
                 page.onDropped(() -> {});
                 resume(page, number, true);
@@ -90,9 +103,11 @@ record NodeFailover(String name, int pages) implements FreshServersWorkload {
         }
 
         private void resume(Page page, int number, boolean isFirstTime) {
-            long boundNanos = page.confirmedNanos() + TimeUnit.SECONDS.toNanos(Times.TTL_SECONDS);
+            long boundNanos = page.confirmedNanos() + Page.VALID_NANOS;
+            IntFunction<Endpoint> endpoints = attempt -> survivors.get((number + attempt) % survivors.size());
             (isFirstTime ? page.pauseAfterDrop() : page.pause(0))
-                    .compose(v -> page.logIn(attempt -> survivors.get((number + attempt) % survivors.size())))
+                    .compose(v ->
+                            isFrozen && isFirstTime && page.isOwner() ? page.move(endpoints, 0) : page.logIn(endpoints))
                     .compose(v -> {
                         if (page.isOwner() && isFirstTime) {
                             ownersBackNanos = System.nanoTime();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
+import io.rtmlocks.lock.model.Times;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
@@ -19,12 +21,18 @@ import java.util.function.IntFunction;
  */
 final class Page {
 
+    /** For how long a page trusts a lock with the default ttl. */
+    static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(980L * Times.TTL_SECONDS);
+
     private static final Set<Integer> UNDECIDED = Set.of(-14002, -14009);
     private static final int LEAVES_AND_MAY_RETURN = 4001;
     private static final long RETRY_MILLIS = 500;
     private static final long OWNER_RETRY_MILLIS_MAX = 2_000;
     private static final long RETRY_MILLIS_MAX = 10_000;
     private static final long SPREAD_MILLIS_MIN = 1_000;
+    private static final long STEP_MILLIS_MAX = 2_000;
+    private static final long GRACE_MILLIS = 250;
+    private static final int COMES_BACK = 4000;
     private static final int ATTEMPTS_MAX = 30;
     private static final String HEARTBEAT = "{\"event\":\"heartbeat\"";
 
@@ -53,6 +61,8 @@ final class Page {
     private Runnable onDropped = () -> {};
     private String resumeToken;
     private int attempt;
+    private int connections;
+    private boolean isLoggedIn;
     private long lastId;
     private long fencingToken;
     private long lastAnswer;
@@ -105,7 +115,7 @@ final class Page {
     }
 
     private Future<Void> logIn(IntFunction<Endpoint> endpoints, int failures) {
-        return logInOnce(endpoints.apply(failures)).recover(failure -> {
+        return connect(endpoints.apply(failures)).compose(this::logInOver).recover(failure -> {
             counts.failedLogins++;
             return failures == ATTEMPTS_MAX
                     ? Future.failedFuture(failure)
@@ -126,26 +136,65 @@ final class Page {
         return stage.after(ThreadLocalRandom.current().nextLong(millisMax));
     }
 
-    private Future<Void> logInOnce(Endpoint endpoint) {
-        Promise<Void> loggedIn = Promise.promise();
-        return LoadSocket.connect(
-                        stage.net,
-                        endpoint,
-                        this::onText,
-                        reason -> onEnd(reason, loggedIn.future().succeeded()))
-                .compose(opened -> {
-                    socket = opened;
-                    return send(++lastId, loginRequest());
-                })
-                .compose(reply -> {
-                    if (reply.getInteger("errorCode") != 0) {
-                        socket.close(LEAVES_AND_MAY_RETURN);
-                        return Future.failedFuture(user + " cannot log in: " + reply);
-                    }
-                    onLoggedIn(reply);
-                    loggedIn.complete();
-                    return loggedIn.future();
+    /** Completes when a page leaves a silent node: an owner at half of its validity, any other after the idle timeout. */
+    Future<Void> awaitOverdue() {
+        long dueNanos = isOwner()
+                ? confirmedNanos + VALID_NANOS / 2
+                : lastAnswerNanos + TimeUnit.MILLISECONDS.toNanos(Times.OFFLINE_AFTER_MILLIS);
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(dueNanos - System.nanoTime());
+        return leftMillis <= 0
+                ? Future.succeededFuture()
+                : stage.after(leftMillis).compose(v -> awaitOverdue());
+    }
+
+    /** Logs in as an owner does that leaves a silent node (protocol/failover.md). */
+    Future<Void> move(IntFunction<Endpoint> endpoints, int failures) {
+        long stepMillis = Math.min(STEP_MILLIS_MAX, spreadMillis / 2);
+        Future<Void> step = stage.after(stepMillis);
+        Future<LoadSocket> spare = connect(endpoints.apply(failures));
+        return within(2 * stepMillis, spare)
+                .compose(opened -> stage.after(GRACE_MILLIS).compose(v -> within(4 * stepMillis, logInOver(opened))))
+                .recover(failure -> {
+                    counts.failedLogins++;
+                    spare.onSuccess(opened -> opened.close(COMES_BACK));
+                    return failures == ATTEMPTS_MAX
+                            ? Future.failedFuture(failure)
+                            : step.compose(v -> move(endpoints, failures + 1));
                 });
+    }
+
+    private <T> Future<T> within(long millis, Future<T> work) {
+        Promise<T> result = Promise.promise();
+        work.onComplete(result::tryComplete, result::tryFail);
+        stage.after(millis).onSuccess(v -> result.tryFail(user + " has timed out"));
+        return result.future();
+    }
+
+    /** Earlier connections are ignored from now on. */
+    private Future<LoadSocket> connect(Endpoint endpoint) {
+        int number = ++connections;
+        isLoggedIn = false;
+        return LoadSocket.connect(stage.net, endpoint, ifLatest(number, this::onText), ifLatest(number, this::onEnd));
+    }
+
+    private Consumer<String> ifLatest(int connection, Consumer<String> handler) {
+        return text -> {
+            if (connection == connections) {
+                handler.accept(text);
+            }
+        };
+    }
+
+    private Future<Void> logInOver(LoadSocket opened) {
+        socket = opened;
+        return send(++lastId, loginRequest()).compose(reply -> {
+            if (reply.getInteger("errorCode") != 0) {
+                socket.close(LEAVES_AND_MAY_RETURN);
+                return Future.failedFuture(user + " cannot log in: " + reply);
+            }
+            onLoggedIn(reply);
+            return Future.succeededFuture();
+        });
     }
 
     private JsonObject loginRequest() {
@@ -160,6 +209,7 @@ final class Page {
     private void onLoggedIn(JsonObject reply) {
         resumeToken = reply.getString("resumeToken");
         attempt = 0;
+        isLoggedIn = true;
         boolean isHeld = reply.getJsonArray("held", new JsonArray()).stream()
                 .anyMatch(held -> ((JsonObject) held).getLong("fencingToken") == fencingToken);
         if (fencingToken != 0 && !isHeld && !reply.getBoolean("partial", false)) {
@@ -251,7 +301,8 @@ final class Page {
         socket.send("{\"op\":\"heartbeat\",\"n\":" + lastAnswer + '}');
     }
 
-    private void onEnd(String reason, boolean wasLoggedIn) {
+    private void onEnd(String reason) {
+        boolean wasLoggedIn = isLoggedIn;
         List<Promise<JsonObject>> requests = List.copyOf(pending.values());
         pending.clear();
         requests.forEach(request -> request.fail(user + ": " + reason));

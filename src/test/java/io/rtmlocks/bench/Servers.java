@@ -6,6 +6,7 @@ import io.rtmlocks.Programs;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -132,6 +133,18 @@ final class Servers implements AutoCloseable {
     /** Kills one of the processes. */
     void kill(int number) {
         processes.get(number).destroyForcibly();
+    }
+
+    /** Suspends one of the processes. Like a dead machine, it closes no connection. */
+    void freeze(int number) {
+        try {
+            new ProcessBuilder("sh", "-c", "kill -STOP " + processes.get(number).pid())
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     boolean areAlive() {

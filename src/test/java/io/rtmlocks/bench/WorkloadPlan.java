@@ -14,10 +14,11 @@ final class WorkloadPlan {
     /** Foreign lock services, each with its usual client. */
     static final List<String> PEERS = List.of("redis", "redisson", "redisson-fenced", "etcd-3", "zookeeper-3");
 
-    private static final List<String> PAGE_WORKLOADS =
-            List.of("views-3000", "failover-8000", "failover-17000", "on-sale-10000", "idle-pages-10000");
+    private static final List<String> PAGE_WORKLOADS = List.of(
+            "views-3000", "failover-8000", "failover-17000", "frozen-8000", "on-sale-10000", "idle-pages-10000");
 
-    private static final Pattern SIZED_NAME = Pattern.compile("(views|failover|on-sale|idle-pages)-([1-9][0-9]{1,5})");
+    private static final Pattern SIZED_NAME =
+            Pattern.compile("(views|failover|frozen|on-sale|idle-pages)-([1-9][0-9]{1,5})");
 
     private final Map<String, Target> targets = new LinkedHashMap<>();
     private final Map<Workload, List<String>> plan = new LinkedHashMap<>();
@@ -128,7 +129,8 @@ final class WorkloadPlan {
                 concat(List.of(threeNodes, withAffixes("", jars, "-5-disk"), withAffixes("", jars, "-7-disk")));
         switch (sized.group(1)) {
             case "views" -> plan.put(new PageViews(name, pages), anySize);
-            case "failover" -> plan.put(new NodeFailover(name, pages), threeNodes);
+            case "failover" -> plan.put(new NodeFailover(name, pages, false), threeNodes);
+            case "frozen" -> plan.put(new NodeFailover(name, pages, true), threeNodes);
             case "on-sale" -> plan.put(new OnSale(name, pages), threeNodes);
             default -> plan.put(new IdlePages(name, pages), concat(List.of(List.of("floor"), jars, anySize)));
         }
