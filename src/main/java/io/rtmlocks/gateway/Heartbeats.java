@@ -5,6 +5,7 @@ import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.FrameDelivery;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import java.util.HashMap;
@@ -18,13 +19,13 @@ import java.util.function.IntSupplier;
  * Decides when a session gets a heartbeat, and what it says (protocol/heartbeats.md).
  *
  * <p>Every connection gets one each {@code heartbeatMs}. An owner gets two to four more in between, so that heartbeats alone keep a grant
- * with the default ttl valid and no client has to ask its shard. These are sent only while they prove something, because clients change
- * nodes after two heartbeats without a quorum. Confined to the gateway's context.
+ * with the default ttl valid and no client has to ask its shard. These are sent only while they prove something, because clients of
+ * earlier releases change nodes after two heartbeats without a quorum. Confined to the gateway's context.
  */
 final class Heartbeats {
 
     /** With the defaults a grant then has 7.8 s left at each heartbeat, and clients ask their shard below 7.5 s. */
-    private static final double OWNER_PERIOD_SHARE = 0.4;
+    private static final double OWNER_PERIOD_SHARE = (double) Times.OWNER_HEARTBEAT_MILLIS / Times.HEARTBEAT_MILLIS;
     /** If a crowded node is lost, its owners need longer to get back in. This leaves them 7.8 s at least, in place of 5.8 s. */
     private static final double CROWDED_OWNER_PERIOD_SHARE = 0.2;
 

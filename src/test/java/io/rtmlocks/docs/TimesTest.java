@@ -15,6 +15,10 @@ class TimesTest {
     /** For how many milliseconds a client trusts a lock for each second that the service promises. */
     private static final int TRUSTED_MILLIS_PER_SECOND = 980;
 
+    // From protocol/failover.md: a spare opens, waits and logs in
+    private static final int MOVE_MILLIS = 1_000 + 250 + 2_000;
+    private static final int WAITER_OVERDUE_MILLIS = Times.HEARTBEAT_MILLIS + 2_500;
+
     private static int trusted(int promisedMillis) {
         return promisedMillis / MILLIS_PER_SECOND * TRUSTED_MILLIS_PER_SECOND;
     }
@@ -33,13 +37,17 @@ class TimesTest {
     }
 
     @Test
-    void nodeIsCutOff_itsClientsMoveBeforeTheOthersReleaseTheirLocks() {
-        int movedMillis = Times.LEADER_LOST_MILLIS
-                + 2 * Times.HEARTBEAT_MILLIS
-                + Times.CLIENT_RETRY_MILLIS
-                + Times.DELIVERY_MILLIS;
+    void nodeFallsSilent_ownersMoveWhileTheyTrustTheirLocks_andNotBetweenHeartbeats() {
+        int halfMillis = trusted(Times.TTL_SECONDS * MILLIS_PER_SECOND) / 2;
 
-        assertThat(movedMillis).isLessThan(Times.FAILURE_DETECTION_MILLIS + Times.RETURN_MILLIS);
+        assertThat(2 * Times.OWNER_HEARTBEAT_MILLIS).isLessThan(halfMillis);
+        assertThat(MOVE_MILLIS).isLessThan(halfMillis);
+    }
+
+    @Test
+    void nodeIsCutOff_waitersMoveBeforeTheyLoseTheirPlaces() {
+        assertThat(Times.LEADER_LOST_MILLIS + WAITER_OVERDUE_MILLIS + MOVE_MILLIS)
+                .isLessThan(Times.FAILURE_DETECTION_MILLIS + Times.RETURN_MILLIS);
     }
 
     @Test
@@ -55,6 +63,7 @@ class TimesTest {
                         .map(row -> Integer.valueOf(row.get(1))))
                 .isEqualTo(List.of(
                         Times.HEARTBEAT_MILLIS,
+                        Times.OWNER_HEARTBEAT_MILLIS,
                         Times.OFFLINE_AFTER_MILLIS,
                         Times.LEAVE_GRACE_MILLIS,
                         Times.RELOAD_MILLIS_MAX,

@@ -12,6 +12,9 @@ public final class Times {
     /** The time between two heartbeats of the service, unless {@code session.heartbeatMs} says otherwise. */
     public static final int HEARTBEAT_MILLIS = 5_000;
 
+    /** The time between two heartbeats of a session that owns a lock. */
+    public static final int OWNER_HEARTBEAT_MILLIS = 2 * HEARTBEAT_MILLIS / 5;
+
     /** The idle timeout after which a session is offline: two heartbeats may be lost. */
     public static final int OFFLINE_AFTER_MILLIS = 3 * HEARTBEAT_MILLIS;
 
