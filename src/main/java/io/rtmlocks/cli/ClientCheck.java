@@ -196,7 +196,7 @@ final class ClientCheck {
 
     private JsonObject expectLogin(Duration limit) throws Failure, InterruptedException {
         if (!service.awaitConnection(limit)) {
-            throw new Failure("expected a connection within " + limit.toMillis() + " ms");
+            throw new Failure("expected a connection with a login within " + limit.toMillis() + " ms");
         }
         JsonObject login = service.nextFrame(LIMIT);
         if (login == null

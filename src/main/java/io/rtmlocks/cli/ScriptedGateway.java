@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,10 +63,17 @@ final class ScriptedGateway {
         return next != null;
     }
 
+    /** The script does not see a connection that the client has not used yet, or has given up: it may be a spare one. */
     private void onConnection(ServerWebSocket socket) {
         Connected connected = new Connected(socket, new LinkedBlockingQueue<>());
-        socket.textMessageHandler(text -> onFrame(connected, new JsonObject(text)));
-        connections.add(connected);
+        AtomicBoolean isUsed = new AtomicBoolean();
+        socket.textMessageHandler(text -> {
+            onFrame(connected, new JsonObject(text));
+            if (!isUsed.getAndSet(true)) {
+                connections.add(connected);
+            }
+        });
+        socket.closeHandler(none -> connections.remove(connected));
     }
 
     private void onFrame(Connected source, JsonObject frame) {

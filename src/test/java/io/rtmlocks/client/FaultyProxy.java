@@ -16,6 +16,7 @@ public final class FaultyProxy implements AutoCloseable {
     private final Set<NetSocket> sockets = ConcurrentHashMap.newKeySet();
     private final NetServer server;
     private volatile boolean isDown;
+    private volatile boolean isStopped;
 
     public FaultyProxy(int port) throws Exception {
         server = vertx.createNetServer().connectHandler(inbound -> {
@@ -25,6 +26,9 @@ public final class FaultyProxy implements AutoCloseable {
             }
             inbound.pause();
             sockets.add(inbound);
+            if (isStopped) {
+                return;
+            }
             client.connect(port, "127.0.0.1").onSuccess(outbound -> {
                 sockets.add(outbound);
                 inbound.handler(outbound::write).closeHandler(v -> outbound.close());
@@ -46,13 +50,15 @@ public final class FaultyProxy implements AutoCloseable {
         sockets.clear();
     }
 
-    /** Keeps the connections open, but forwards nothing. */
+    /** Keeps the connections open and accepts new ones, but forwards nothing. */
     public void stopForwarding() {
+        isStopped = true;
         sockets.forEach(NetSocket::pause);
     }
 
     public void restore() {
         isDown = false;
+        isStopped = false;
     }
 
     @Override

@@ -130,6 +130,7 @@ class LeaderInitiatorTest {
         first.line.stopForwarding();
         eventually(() -> assertThat(news).hasSizeGreaterThan(2));
         assertThat(news).startsWith("first leads", "first follows");
+        first.line.restore();
         assertThatTheElectionGoesOn();
     }
 
