@@ -3,22 +3,32 @@
 
 from __future__ import annotations
 
-import json
 import time
 from datetime import datetime, timezone
-from typing import TYPE_CHECKING
+from functools import lru_cache
+from typing import TYPE_CHECKING, NamedTuple
 
 from django.db.models import Model, QuerySet
 from django.forms import ModelMultipleChoiceField
 from django.forms.formsets import DELETION_FIELD_NAME, ORDERING_FIELD_NAME
 from django.forms.models import InlineForeignKeyField
 
-from .records import values_of
+from .checks import logger
+from .records import values_of, version_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator
 
     from django.forms import ModelForm
+
+RESTLESS_VALUES_PER_MINUTE = 3
+
+
+class Entry(NamedTuple):
+    field: str
+    pk: str
+    is_initial: bool
+    digest: str
 
 
 def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[str] = ()) -> list[object]:
@@ -27,10 +37,30 @@ def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[
     A value that somebody saves between the two builds is left out too. That changes the version, so nothing is overwritten.
     """
     started = time.time()
-    first, second = (
-        {json.dumps(entry, sort_keys=True, default=str) for form in build() for entry in _entries(form, ignored, started)} for _ in range(2)
-    )
-    return [*sorted(first & second)]
+    first, second = ({entry for form in build() for entry in _entries(form, ignored, started)} for _ in range(2))
+    stable = sorted(first & second)
+    for entry in stable:
+        if entry.is_initial:
+            _report_if_restless(entry)
+    return [*stable]
+
+
+def _report_if_restless(entry: Entry) -> None:
+    """A value that changes every second is the same in both builds, and makes every form stale."""
+    seen = _values_seen(entry.field, entry.pk, int(time.time()) // 60)
+    if entry.digest not in seen:
+        seen.add(entry.digest)
+        if len(seen) == RESTLESS_VALUES_PER_MINUTE:
+            logger.warning(
+                "The initial value of %s keeps changing. Unless somebody is saving it, add it to lock_ignored_fields of the admin, "
+                "or ignored_fields of lock_form.",
+                entry.field,
+            )
+
+
+@lru_cache(maxsize=1000)
+def _values_seen(field: str, pk: str, minute: int) -> set[str]:
+    return set()
 
 
 def extra_fields(form: ModelForm) -> set[str]:
@@ -54,23 +84,25 @@ def _initial(form: ModelForm, name: str) -> object:
     return None if name in form.declared_fields and value is form.declared_fields[name].initial else value()
 
 
-def _entries(form: ModelForm, ignored: Collection[str], started: float) -> Iterator[list[object]]:
+def _entries(form: ModelForm, ignored: Collection[str], started: float) -> Iterator[Entry]:
     record = form.instance
     columns = {field.name: field for field in record._meta.concrete_fields}
     for name in set(_editable(form)).difference(ignored):
-        key = [record._meta.label, str(record.pk), name]
-        yield [*key, "stored", values_of(record, [name])]
+        key = f"{record._meta.label}.{name}", str(record.pk)
+        yield Entry(*key, is_initial=False, digest=version_of(values_of(record, [name])))
         value = _initial(form, name)
         if isinstance(form.fields[name], ModelMultipleChoiceField) and isinstance(value, (list, tuple)):
-            value = set(value)
+            value = sorted(map(_plain, value), key=str)
         is_stored = name in columns and value is columns[name].value_from_object(record)
         if not is_stored and not _is_current_time(value, started):
-            yield [*key, "initial", _plain(value)]
+            yield Entry(*key, is_initial=True, digest=version_of([_plain(value)]))
 
 
 def _is_current_time(value: object, started: float) -> bool:
     """Without its microseconds, the time is the same in both builds."""
-    return isinstance(value, datetime) and abs(value.year - time.gmtime().tm_year) <= 1 and int(started) <= value.timestamp() <= time.time()
+    if not isinstance(value, datetime):
+        return False
+    return datetime.fromtimestamp(int(started), value.tzinfo) <= value <= datetime.now(value.tzinfo)
 
 
 def _plain(value: object) -> object:

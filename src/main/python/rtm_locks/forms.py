@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import json
-from copy import deepcopy
+from copy import copy, deepcopy
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import quote
@@ -19,12 +19,12 @@ from django.utils.translation import gettext
 
 from .checks import VERSION_FIELD, Refused, check_not_locked, check_version, logger
 from .form_values import extra_fields, stable_values
-from .records import channel_of, lock_name_of, lock_rows, reread, values_of, version_of
+from .records import channel_of, lock_name_of, lock_rows, refreshed, values_of, version_of
 from .service import is_enabled, login_token
 from .texts import FORM_TEXTS, text_attributes
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Collection
 
     from django.db.models import Model
     from django.forms import ModelForm
@@ -107,6 +107,7 @@ def lock_form(
     warn_only: bool = False,
     fail_open: bool = False,
     build: Callable[[Model], ModelForm] | None = None,
+    ignored_fields: Collection[str] = (),
 ) -> FormLock:
     """Locks the form of a stored record. A submission that must not be saved gets a form error.
 
@@ -121,7 +122,7 @@ def lock_form(
     if not is_enabled():
         return lock
     if not form.is_bound:
-        lock.version = _version(form, form.instance, build)
+        lock.version = _version(form, form.instance, build, ignored_fields)
         return lock
     # With the stored version, a form that was refused as stale would be accepted at the second try.
     lock.version = request.POST.get(VERSION_FIELD, "")
@@ -129,16 +130,17 @@ def lock_form(
         if not warn_only:
             check_not_locked(request, [form.instance], fail_open=fail_open)
         lock_rows([form.instance])
-        stored = reread(form.instance)
-        check_version(request, request.POST.get(VERSION_FIELD), None if stored is None else _version(form, stored, build))
+        stored = refreshed(copy(form.instance))
+        check_version(request, request.POST.get(VERSION_FIELD), None if stored is None else _version(form, stored, build, ignored_fields))
     except Refused as refused:
         form.add_error(None, str(refused))
     return lock
 
 
-def _version(form: ModelForm, record: Model, build: Callable[[Model], ModelForm] | None) -> str:
+def _version(form: ModelForm, record: Model, build: Callable[[Model], ModelForm] | None, ignored: Collection[str]) -> str:
     """The view's form was built before the row was locked, so the values that are not columns come from new ones."""
-    unguarded = extra_fields(form)
+    names = set(form.fields).difference(ignored)
+    unguarded = extra_fields(form) & names
 
     def rebuild() -> list[ModelForm]:
         try:
@@ -148,11 +150,11 @@ def _version(form: ModelForm, record: Model, build: Callable[[Model], ModelForm]
             if build:
                 raise
             return []
-        unbound.fields = {name: field for name, field in unbound.fields.items() if name in form.fields}
+        unbound.fields = {name: field for name, field in unbound.fields.items() if name in names}
         unguarded.difference_update(extra_fields(unbound))
         return [unbound]
 
-    values = [*values_of(record, form.fields), *stable_values(rebuild)]
+    values = [*values_of(record, names), *stable_values(rebuild)]
     if unguarded:
         logger.warning("The version of %s leaves out %s. Pass `build` to lock_form.", type(form).__name__, ", ".join(sorted(unguarded)))
     return version_of(values)

@@ -6,7 +6,6 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from copy import copy
 from datetime import datetime, timezone
 from typing import TYPE_CHECKING
 
@@ -81,11 +80,10 @@ def lock_rows(records: Iterable[Model]) -> None:
         list(rows.filter(pk__in=pks).order_by(table._meta.pk.attname).values_list("pk"))
 
 
-def reread(record: Model) -> Model | None:
-    """A copy that keeps the record's annotations, and has the values of the database that is written to. None if it was deleted."""
-    stored = copy(record)
+def refreshed(record: Model) -> Model | None:
+    """Gives the record the values of the database that is written to, and keeps its annotations. None if it was deleted."""
     try:
-        stored.refresh_from_db(using=database_of(record))
+        record.refresh_from_db(using=database_of(record))
     except ObjectDoesNotExist:
         return None
-    return stored
+    return record

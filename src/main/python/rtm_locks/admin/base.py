@@ -17,7 +17,7 @@ from django.http import Http404, HttpResponseRedirect, QueryDict
 from django.urls import NoReverseMatch, path, reverse
 from django.utils.datastructures import MultiValueDict
 
-from ..checks import check_not_locked, logger
+from ..checks import check_not_locked, has_met_outage, logger
 from ..forms import FormLock, loader_url, script_url, token_response
 from ..records import database_of, root_of
 from ..service import is_enabled
@@ -123,6 +123,12 @@ class Guard(admin.ModelAdmin):
     def _lock_refuse(self, request: HttpRequest, refused: Refused, url: str | None = None) -> HttpResponse:
         self.message_user(request, str(refused), messages.ERROR)
         return HttpResponseRedirect(url or request.get_full_path())
+
+
+def report_if_unlocked(request: HttpRequest) -> None:
+    """`<rtm-lock>` adds a ticket to each submission. During an outage, its script cannot be loaded."""
+    if "lock_ticket" not in request.POST and not has_met_outage(request):
+        logger.warning("The page %s took no lock. Render {{ media }} in its template, and run collectstatic.", request.path)
 
 
 def as_get(request: HttpRequest) -> HttpRequest:

@@ -17,11 +17,11 @@ from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.forms import CharField, HiddenInput
 
-from ..checks import VERSION_FIELD, Refused, check_version, has_met_outage, logger
+from ..checks import VERSION_FIELD, Refused, check_version, logger
 from ..form_values import stable_values
-from ..records import database_of, lock_name_of, lock_rows, reread, version_of
+from ..records import database_of, lock_name_of, lock_rows, refreshed, version_of
 from ..service import is_enabled
-from .base import Guard, as_get
+from .base import Guard, as_get, report_if_unlocked
 from .change_list import VersionedFormSet
 from .saves import remember_save, take_save
 
@@ -35,8 +35,6 @@ if TYPE_CHECKING:
     from django.http import HttpRequest, HttpResponse
 
     from ..forms import FormLock
-
-TICKET_FIELD = "lock_ticket"
 
 
 @dataclass
@@ -64,8 +62,7 @@ class Edit:
         self.admin._lock_check(request, [self.lock.record])
         check_version(request, request.POST.get(VERSION_FIELD), self.stored_version)
         self.is_accepted = True
-        if TICKET_FIELD not in request.POST and not has_met_outage(request):
-            logger.warning("The page %s took no lock. Render {{ media }} in its template, and run collectstatic.", request.path)
+        report_if_unlocked(request)
 
     def guard(self, formset: BaseModelFormSet, inline: InlineModelAdmin) -> None:
         """Makes the formset invalid if it changes a row that somebody is editing elsewhere."""
@@ -126,8 +123,9 @@ class ChangeFormGuard(Guard):
             if request.method == "POST":
                 edit.lock_rows([record])
                 record = self._lock_find(request, object_id)
-                if record is not None and record._state.db != database_of(record):
-                    record = reread(record)
+                # The admin may have cached the record before the row was locked, or may read from a replica that lags.
+                if record is not None and (record is edit.lock.record or record._state.db != database_of(record)):
+                    record = refreshed(record)
             # Before Django reads the form: a save in between then makes it stale instead of being overwritten.
             edit.stored_version = "" if record is None else version_of(self.get_lock_values(request, record))
             # With the stored version, a form that was refused as stale would be accepted at the second try.

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ..checks import Refused
-from .base import Guard
+from .base import Guard, report_if_unlocked
 
 if TYPE_CHECKING:
     from django.http import HttpRequest, HttpResponse
@@ -21,6 +21,8 @@ class DeletionGuard(Guard):
                 self._lock_check_deletion(request, [record])
             except Refused as refused:
                 return self._lock_refuse(request, refused)
+            finally:
+                report_if_unlocked(request)
         return super().delete_view(request, object_id, *args, **kwargs)
 
     def render_delete_form(self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any) -> HttpResponse:

@@ -20,7 +20,7 @@ from django.http import HttpResponseForbidden
 from django.urls import URLResolver, reverse
 
 from ..checks import Refused, find_taken, logger, refuse_if_any
-from ..records import lock_rows, reread, values_of
+from ..records import lock_rows, refreshed, values_of
 from .base import Guard
 
 if TYPE_CHECKING:
@@ -114,5 +114,5 @@ class Watch:
 
 
 def _editable_values(record: Model) -> object:
-    stored = reread(record)
+    stored = refreshed(copy(record))
     return None if stored is None else values_of(stored, [field.name for field in record._meta.get_fields() if field.editable])

@@ -13,7 +13,7 @@ from django.conf import settings
 from django.contrib import admin
 from django.core.checks import run_checks
 from django.db import models
-from django.forms import modelform_factory
+from django.forms import CharField, ModelForm, modelform_factory
 from django.test import override_settings
 from django.test.utils import isolate_apps
 from django.urls import path
@@ -63,7 +63,9 @@ class ReportTest(ShopTest):
             self.assertContains(self.client.post(f"/admin/shop/offer/{self.lamp.pk}/change/", {"name": "New"}), "has sent no version")
             self.client.post(self.url, {**self.open_form(), "lock_ticket": ""})
             self.client.post(self.url, self.open_form())
-        without_version, without_script = log.output
+            self.client.post(f"{LIST}{self.lamp.pk}/delete/", {"post": "yes"})
+        without_version, without_script, deletion = log.output
+        self.assertIn("delete/ took no lock", deletion)
         self.assertIn("RTM_LOCKS_ENABLED = False", without_version)
         self.assertIn("took no lock. Render {{ media }}", without_script)
 
@@ -81,6 +83,18 @@ class ReportTest(ShopTest):
         with edited_by("bob", self.lamp):
             self.assertEqual(self.client.post(self.url, self.open_form()).status_code, 403)
         self.assert_names("Lamp", "Desk")
+
+    def test_initial_value_that_keeps_changing_is_logged(self):
+        class Stamped(ModelForm):
+            stamp = CharField()
+
+        self.serve(form=Stamped)
+        with self.assertLogs("rtm_locks") as log:
+            # Three of these fall into the same minute.
+            for second in range(5):
+                Stamped.declared_fields["stamp"].initial = second
+                self.open_form()
+        self.assertRegex(log.output[0], "shop.Product.stamp keeps changing.*lock_ignored_fields")
 
     def test_asynchronous_view_is_logged(self):
         async def view(request):

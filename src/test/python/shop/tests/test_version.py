@@ -95,6 +95,11 @@ class AdminVersionTest(ShopTest):
         self.assert_stale_after(lambda: Product.objects.update(price=2))
         self.assert_saved_after(paint)
 
+    def test_save_is_not_compared_with_a_cached_record(self):
+        cached = Product.objects.first()
+        self.serve(get_object=lambda *_: cached)
+        self.assert_stale_after(lambda: Product.objects.update(price=2))
+
     @override_settings(DATABASE_ROUTERS=[LaggingReplica()])
     def test_save_is_not_compared_with_a_replica(self):
         for database, title in (("default", "New"), ("other", "Old")):
@@ -123,6 +128,9 @@ class PlainFormVersionTest(ShopTest):
     def test_only_stored_values_count(self):
         self.assertIn(STALE, self.errors_after(paint, ChangingForm))
         self.assertEqual(self.errors_after(lambda: None, ChangingForm), "")
+
+    def test_ignored_field_does_not_count(self):
+        self.assertEqual(self.errors_after(paint, ColourForm, ignored_fields=["colour"]), "")
 
     def test_form_with_more_arguments_needs_build(self):
         def make_form(data, instance):

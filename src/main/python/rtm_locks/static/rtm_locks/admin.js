@@ -5,7 +5,8 @@
   const SIGNS = [
     "[name=lock_version]", "[name=_save], [name=_continue]", "[name=post]", "form[method=post]:not([action]) [name=csrfmiddlewaretoken]",
   ];
-  const NEEDS_NO_LOCK = "[name=_saveasnew], .cancel-link, .actions:has([name=CHANGE_FORM-action])";
+  /** "Save as new", the way back from a deletion, and actions, which the server checks. */
+  const NEEDS_NO_LOCK = "[name=_saveasnew], .cancel-link, form:has([name=post][value=yes]) a, .actions:has([name=CHANGE_FORM-action])";
   const [address] = (document.currentScript?.getAttribute("src") ?? "").split(/[?#]/);
 
   /** @param {Document} page */
