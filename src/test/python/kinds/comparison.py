@@ -76,7 +76,7 @@ class Comparison(TestCase):
             with self.trial(locked), edited_by("bob", record):
                 before = stored_rows()
                 response = write()
-                self.assertTrue(response.status_code == 403 or b"bob is editing" in response.content)
+                self.assertTrue(response.status_code == 403 or b"bob is editing" in response.content, self.seen[-1][:4])
                 self.assertEqual(stored_rows(), before)
 
     def check_kind(self, admins, record, field="name"):

@@ -82,6 +82,9 @@ class OtherViewsGuard(Guard):
         return response
 
     def _lock_report_rollback(self, request: HttpRequest, refused: Refused) -> HttpResponse:
+        # The view may have moved the session to a new row, as a change of password does.
+        if request.session.modified:
+            request.session.cycle_key()
         # Reading the messages removes the view's report of its success.
         list(messages.get_messages(request))
         changelist = reverse(f"admin:{self._lock_url_name('changelist')}", current_app=self.admin_site.name)
