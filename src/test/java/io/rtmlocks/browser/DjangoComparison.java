@@ -7,14 +7,17 @@ import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares many kinds of admin with and without the mixin. {@code .ci/deep django} runs it. */
 @Tag(Tags.EXTERNAL)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class DjangoComparison {
 
     private static RunningNode node;
