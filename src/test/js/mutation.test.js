@@ -100,11 +100,10 @@ const MUTATIONS = [
   [Simulation, SIMULATION_SEEDS, {
     theClocksRunSlow: [slowClocks, TRUST],
     aGrantHasNoLatestEnd: [receiving(without("endsInMs")), TRUST],
-    aNoticeIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_ENDING")), TRUST, 55],
+    aNoticeIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_ENDING")), TRUST, 7],
     aProxyCanEndTheSession: [sending(without("announcesLeave")), TRUST, 3],
-    aHeartbeatNeedsNoQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), TRUST, 6],
     aLossIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_LOST")), "aLossThatIsHeardAborts", 4],
-    theModeIsIgnored: [receiving(without("mode")), "aGrantHasItsMode", 39],
+    theModeIsIgnored: [receiving(without("mode")), "aGrantHasItsMode", 18],
     loginsAreNotCounted: [sending((frame) => (frame.attempt ? { ...frame, attempt: 1 } : frame)), "aSessionHasOnePage"],
     aCopiedTabTakesTheSessionToo: [inBrowser(() => ({ localStorage: new TabStorage() })), "aSessionHasOnePage"],
     nothingIsReleased: [sending((frame) => (frame.op === "releaseLock" ? { op: "ping", id: frame.id } : frame)), "nothingIsLeftBehind"],
@@ -114,8 +113,8 @@ const MUTATIONS = [
     aReloadUsesIdsAgain: [repeatedIds, "noIdIsUsedAgain"],
     aCallNeverSettles: [pingHangs, "everyPromiseSettles"],
     aTimerIsLeft: [timerLeaks, "noTimerIsLeft"],
-    aChangeOfHandsGoesUnnoticed: [nobodyInBetween, OVERWRITE, 33],
-    aWriteOfThePageGoesUnnoticed: [inWriters({ noteWrite() {} }), OVERWRITE, 6],
+    aChangeOfHandsGoesUnnoticed: [nobodyInBetween, OVERWRITE, 24],
+    aWriteOfThePageGoesUnnoticed: [inWriters({ noteWrite() {} }), OVERWRITE, 8],
     anotherPageOfTheTabGoesUnnoticed: [inWriters({ otherPages: () => 0 }), OVERWRITE, 30],
     aTaskWritesBesideASave: [inWriters({ turnOfTask() {} }), OVERWRITE, 11],
     aReleaseDoesNotWaitForTheSave: [savesAreNotAwaited, "theLastSaveComesFirst"],
@@ -136,7 +135,8 @@ const MUTATIONS = [
   }],
   [FailoverSimulation, FAILOVER_SEEDS, {
     ownersMoveTooLate: [scaledTimeouts(5), "aFailedNodeCostsNoGrant"],
-    waitersStayWithoutAQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), "aFailedNodeIsLeft"],
+    waitersMoveTooLate: [receiving((frame) => (frame.heartbeatMs ? { ...frame, heartbeatMs: 50_000 } : frame)), "aFailedNodeIsLeft"],
+    aHeartbeatNeedsNoQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), TRUST],
   }],
 ];
 

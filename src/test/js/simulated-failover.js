@@ -4,7 +4,8 @@ import { newNode } from "./model-server.js";
 import { SimulatedPage } from "./simulated-tab.js";
 import { Simulation } from "./simulation.js";
 
-const LOCKS = 3;
+/** Of each lock. */
+const TTLS = [10, 10, 10, 20];
 const PAGES_PER_LOCK = 3;
 const FAULTS = 5;
 const SETTLE_MS = 10_000;
@@ -16,10 +17,10 @@ const BROKEN = 1006;
 
 /** A page that asks for a lock once. It has the URLs of all nodes, or that of a balancer that never notices a failure. */
 class Contender {
-  /** @type {{ signal: AbortSignal } | undefined} */
+  /** @type {{ signal: AbortSignal, fencingToken: number } | undefined} */
   grant;
 
-  constructor(world, lockName) {
+  constructor(world, lockName, ttl) {
     const userId = world.newName();
     const page = new SimulatedPage(world, userId, world.Sdk);
     page.slowness = world.pick([5, 20, 100]);
@@ -28,7 +29,7 @@ class Contender {
     const network = world.isOverHttp ? {} : { WebSocket: page.WebSocket };
     const rtm = new page.RTM({ url: hosts.map((host) => `ws://${host}/rtm`), userId, ...network });
     Object.assign(this, { userId, rtm, lock: { channel: "c", lockName } });
-    rtm.lock.acquireLock({ ...this.lock, create: true, retry: true })
+    rtm.lock.acquireLock({ ...this.lock, create: true, ttl, retry: true })
       .then((grant) => (this.grant = grant), (error) => world.broken("aFailedNodeCostsNoPlace", `${userId}: ${error}`));
   }
 }
@@ -55,9 +56,9 @@ export class FailoverSimulation extends Simulation {
   }
 
   async run() {
-    const queues = Array.from({ length: LOCKS }, () => []);
+    const queues = TTLS.map(() => []);
     for (let i = 0; i < PAGES_PER_LOCK; i++) {
-      queues.forEach((queue, lock) => queue.push(new Contender(this, `lock${lock}`)));
+      queues.forEach((queue, lock) => queue.push(new Contender(this, `lock${lock}`, TTLS[lock])));
       await this.advance(SETTLE_MS);
     }
     for (let i = 0; i < FAULTS; i++) {
@@ -68,9 +69,11 @@ export class FailoverSimulation extends Simulation {
       for (const connection of this.#connections(node)) this.server.awaitReturn(connection, RETURN_MS);
       this[fault](node, ms);
       await this.advance(LEFT_WITHIN_MS);
+      const hasStayed = ms === LONG_MS && this.#connections(node).length;
+      await this.advance(Math.max(0, ms - LEFT_WITHIN_MS - 1));
       this.#checkGrants(queues);
-      if (ms === LONG_MS && this.#connections(node).length) this.broken("aFailedNodeIsLeft", `${node.name} still has sessions`);
-      await this.advance(ms + this.between(0, SETTLE_MS));
+      if (hasStayed) this.broken("aFailedNodeIsLeft", `${node.name} still had sessions`);
+      await this.advance(this.between(SETTLE_MS, 2 * SETTLE_MS));
     }
     for (let i = 0; i < PAGES_PER_LOCK; i++) {
       this.#checkGrants(queues);
@@ -83,6 +86,7 @@ export class FailoverSimulation extends Simulation {
     for (const [{ userId, grant }] of queues) {
       if (!grant) this.broken("aFailedNodeCostsNoPlace", `it is the turn of ${userId}`);
       else if (grant.signal.aborted) this.broken("aFailedNodeCostsNoGrant", `${userId}: ${grant.signal.reason?.detail.cause}`);
+      else if (!this.server.ownerWith(grant.fencingToken)) this.broken("everyTrustedGrantIsOurs", `the lock of ${userId} has expired`);
     }
     if (this.failure) throw this.failure;
   }
