@@ -5,6 +5,7 @@ import { load, save } from "./texts.js";
 export default function Editor({ id }) {
   const lock = useLock(rtm, {
     channel: "documents", lockName: id, load, save, saveAfterMs: 1000,
+    preview: load,
   });
   const takeOver = () => lock.takeOver({ noticeSeconds: 5 });
   return <>

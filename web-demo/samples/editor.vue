@@ -6,7 +6,7 @@ import { load, save } from "./texts.js";
 const props = defineProps(["id"]);
 const lock = useLock(rtm, {
   channel: "documents", lockName: props.id, load, save,
-  saveAfterMs: 1000,
+  saveAfterMs: 1000, preview: load,
 });
 const takeOver = () => lock.value.takeOver({ noticeSeconds: 5 });
 </script>

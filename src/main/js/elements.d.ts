@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 
+export { clearDrafts } from "./handle.js";
+
 /** The value of the attribute `state` of `<rtm-lock>`. */
 export type FormState = "connecting" | "reading" | "waiting" | "checking" | "editing" | "unlocked" | "stale" | "paused" | "error";
 
@@ -21,7 +23,7 @@ export type TextName =
   | "idleWarning" | "takeOverWarning" | "limitWarning" | "countdown"
   | "notSaved" | "noTicket" | "noStorage"
   | "ask" | "askMessage" | "takeOver" | "cancelTakeOver" | "moveHere" | "handOver" | "keepEditing" | "resume" | "retry" | "reload"
-  | "drafts" | "unlabelledDraft" | "sentDraft" | "emptyDraft" | "useDraft" | "discardDraft"
+  | "drafts" | "earlierDrafts" | "changedSince" | "unlabelledDraft" | "sentDraft" | "emptyDraft" | "useDraft" | "discardDraft"
   | "somebody" | "owner" | "ownerYou" | "ownerNone" | "ownerUnknown";
 
 /** The texts of all elements of the page. An attribute such as `text-take-over` replaces a text for one element. */
@@ -32,13 +34,13 @@ export function setClient(rtm: RTM): void;
 
 /** What `<rtm-lock>` needs to know of a widget. Only `read` is required. */
 export interface Widget<Value = any> {
-  /** Returns the content, as anything that JSON can represent. */
+  /** Returns the content, as anything that JSON can represent, or nothing if it cannot be read. */
   read(): Value;
   /** Shows a value that `read` has returned on an earlier page. Without it, a draft can be copied, but has no button "Use". */
   write?(value: Value): void;
   /** Without it, the element locks the controls inside the widget, and stops the user's events. */
   setReadOnly?(isReadOnly: boolean): void;
-  /** Calls the listener whenever the user edits. Not needed if the widget's `input` events bubble. */
+  /** Calls the listener when the content may have changed. Needed for edits in a frame, or some time after the user's event. */
   onEdit?(listener: () => void): void;
   /** The native field that the widget stands for. Its name identifies the widget on the next page, and its label names the draft. */
   field?: Element | null;
@@ -62,6 +64,8 @@ export class RtmLockElement extends HTMLElement {
   readonly editable: boolean;
   /** Resolves to a fresh ticket, for a request that your own script sends. Rejects unless the page has the lock and may save. */
   ticket(): Promise<string>;
+  /** Says that the latest submission, or the request of the latest `ticket`, has been saved, so that its values leave no drafts. */
+  confirmSave(): void;
 }
 
 /** `<rtm-lock-owner>` shows who has a lock. */

@@ -5,6 +5,9 @@
  * | module in elements/ | what it is                                                    |
  * |---------------------|---------------------------------------------------------------|
  * | freshness.js        | whether a form is stale; pure                                 |
+ * | arrival.js          | what Back or a reload says about its values; pure             |
+ * | ledger.js           | what is an edit, and what becomes of a draft; pure            |
+ * | secrets.js          | what no draft may contain; pure                               |
  * | view.js             | what the elements say and offer; pure                         |
  * | texts.js            | the default texts                                             |
  * | lock-element.js     | `<rtm-lock>`: joins a handle and the other modules            |
@@ -12,8 +15,9 @@
  * | read-only.js        | keeps the user from changing fields                           |
  * | submits.js          | adds the ticket to a submission, or stops it                  |
  * | rendering.js        | the form as the server has rendered it, and would now         |
- * | navigation.js       | whether the browser may have restored its fields              |
- * | form-edits.js       | backs up the user's edits, and offers them as drafts          |
+ * | navigation.js       | how the document was opened                                   |
+ * | user-actions.js     | tells the user's changes from those of scripts                |
+ * | form-edits.js       | reads fields into the ledger, and writes drafts back          |
  * | parts.js            | finds the widgets and fields of a form                        |
  * | fields.js           | native fields, and their adapter                              |
  * | adapters.js         | the adapters for editors and other widgets                    |
@@ -25,6 +29,7 @@
 import { RtmLockElement } from "./elements/lock-element.js";
 import { RtmLockOwnerElement } from "./elements/owner-element.js";
 
+export { clearDrafts } from "./handle/drafts.js";
 export { addWidget } from "./elements/adapters.js";
 export { setClient } from "./elements/page-client.js";
 export { texts } from "./elements/texts.js";

@@ -15,3 +15,6 @@ export type { Draft, HandleOptions, HandleState, LockHandle, LockPhase, LockStat
  * await lock.release();
  */
 export function lockHandle(rtm: RTM, options?: Loose<HandleOptions> | null): LockHandle;
+
+/** Deletes the drafts of all users and locks in this tab, those of handles and those of `<rtm-lock>`. Call it at sign-out. */
+export function clearDrafts(): void;

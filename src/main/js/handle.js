@@ -7,11 +7,13 @@ import { HANDLE_PORT, OFF } from "./api/handle-port.js";
 import { BUSY } from "./base/errors.js";
 import { createStore } from "./base/events.js";
 import { identityOf } from "./base/values.js";
-import { createDrafts } from "./handle/drafts.js";
+import { clearDrafts, clearingListeners, createDrafts } from "./handle/drafts.js";
 import { createEditing } from "./handle/editing.js";
 import { readHandleOptions } from "./handle/options.js";
 /** @import { Editing } from "./handle/editing.js" */
 /** @import { HandleOptions, Loose } from "./rtm-locks.js" */
+
+export { clearDrafts };
 
 /** @type {typeof import("./handle.js").lockHandle} */
 export function lockHandle(rtm, initial) {
@@ -65,10 +67,19 @@ export function lockHandle(rtm, initial) {
     get status() {
       return store.get().status;
     },
-    subscribe: store.subscribe,
+    subscribe(listener) {
+      const onClearing = () => store.notify();
+      clearingListeners.add(onClearing);
+      const unsubscribe = store.subscribe(listener);
+      return () => {
+        clearingListeners.delete(onClearing);
+        unsubscribe();
+      };
+    },
     update,
     acquire: async () => current?.editing.acquire() ?? null,
     release: async () => current?.editing.release("RELEASE") ?? true,
+    save: async () => current?.editing.save() ?? true,
     // A component may report its last edit while it unmounts.
     edit: (value) => (current?.editing ?? [...closing.values()].at(-1))?.edit(value),
     touch: () => current?.editing.touch(),

@@ -9,7 +9,7 @@ export type KeptLockRef = HandleOptions;
 
 /** The state and the methods of a handle, with the owner of its lock. The methods stay the same for as long as the lock does. */
 export interface LockState
-  extends HandleState, Pick<LockHandle, "acquire" | "release" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"> {
+  extends HandleState, Pick<LockHandle, "acquire" | "release" | "save" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"> {
   /** Whether this page holds the lock: `status` is `held` or `ending`. */
   mine: boolean;
   /** False until the service has said who has the lock, and while it cannot. Do not show the lock as free then. */

@@ -1184,6 +1184,13 @@ export interface HandleOptions extends LockRef, Omit<KeepOptions, "onWaiting" | 
    * lock, before a logout, before an announced end of its grant, before a `withLock` joins it, and when the page is hidden.
    */
   save?: (grant: Grant, data: Versioned) => unknown;
+  /** Defaults to true. With false, `save` runs only when you call the handle's `save()`, and other edits end as a draft. */
+  autosave?: boolean;
+  /**
+   * Like `load`, but without the lock, so that a waiting user can read the data. It runs when the handle begins to wait and whenever its
+   * `position` changes. It needs `load`, and never replaces unsaved edits.
+   */
+  preview?: (lock: LockRef) => unknown;
   /** Also save when this time has passed since the latest edit, or five times as long since the first unsaved one. */
   saveAfterMs?: number;
   /** Called once for each of the `drafts`, even after the handle has been released or switched off. */
@@ -1239,6 +1246,8 @@ export interface HandleState {
   waiters: QueueEntry[];
   /** Whether there are edits that have been neither saved nor given up. */
   unsaved: boolean;
+  /** Whether a call of `save()` has no result yet. */
+  saving: boolean;
   /** Whether a take-over by this page is under way. */
   takingOver: boolean;
   /**
@@ -1283,6 +1292,11 @@ export interface LockHandle {
    */
   release(): Promise<boolean>;
   /**
+   * Saves now, and keeps the lock. The user can go on editing meanwhile. Resolves to whether the edits made so far are stored: to false
+   * after one failed attempt, a conflict or 30 seconds, or if the handle is waiting or idle. `error` then says why.
+   */
+  save(): Promise<boolean>;
+  /**
    * Replaces the value with what the user has made of it. The handle saves it, or else keeps it as a draft. The idle time starts again, and
    * an `idle` handle asks for the lock.
    */
@@ -1315,6 +1329,8 @@ export interface OwnerState {
   note?: string;
   /** The owner's display name and avatar. */
   profile?: Profile;
+  /** The same for each of the first 20 `users`, in their order. */
+  profiles?: (Profile | undefined)[];
   /** Whether this tab holds the lock; false as soon as its grant is lost. Use it for display only: a write needs the grant. */
   mine: boolean;
   /** Whether this user holds the lock in another tab or on another device. */

@@ -2,7 +2,7 @@
 /** What becomes of a user's edits: the rows of the table in working-copy.js, and the other writers of a tab. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { lockHandle } from "../../main/js/handle.js";
+import { clearDrafts, lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory, sleep } from "./in-memory.js";
 import { TabStorage, inWorld } from "./page.js";
 import { LOCK, turn } from "./scripted-server.js";
@@ -365,3 +365,93 @@ for (const noticeSeconds of [5, 10, 20])
     }
     assert.deepEqual([handle.state.lost.detail.cause, handle.state.unsaved, stored.value], ["REVOKED", false, handle.state.value]);
   }));
+
+test("withoutAutosave_onlySaveStores_andTheUserKeepsTyping", inTab(async ({ advance, alice, data }) => {
+  const { handle, type, drafts } = editor(alice, data, { autosave: false });
+  await advance(500);
+  type(" one");
+  await advance(10_000);
+  assert.equal(data.stored.value, "first");
+  const saved = handle.save();
+  await advance(50);
+  assert.deepEqual([handle.state.saving, handle.state.editable], [true, true]);
+  type(" two");
+  await advance(10_000);
+  assert.deepEqual([await saved, handle.state.saving, handle.state.unsaved], [true, false, true]);
+  const released = handle.release();
+  await advance(500);
+  assert.deepEqual([await released, data.stored.value, drafts()], [false, "first one", ["first one two"]]);
+}));
+
+test("save_isAwaitedByARelease_andASecondCallCoversLaterEdits", inTab(async ({ advance, alice, data }) => {
+  const { handle, type } = editor(alice, data, { autosave: false });
+  await advance(500);
+  type(" one");
+  const results = [handle.save()];
+  await advance(50);
+  type(" two");
+  results.push(handle.save(), handle.release());
+  await advance(500);
+  assert.deepEqual([await Promise.all(results), data.stored.value, await handle.save()], [[true, true, true], "first one two", true]);
+}));
+
+for (const [name, cause, disturb] of [
+  ["anError", "504", ({ data }) => data.troubles.push(timeOut)],
+  ["noAnswer", "TIMEOUT", ({ data }) => data.troubles.push(never)],
+  ["aConflict", "CONFLICT", ({ data }) => data.write({ value: "theirs" })],
+  ["aLostLock", "NOT_SAVED", ({ bob }) => void bob.lock.acquireLock({ ...DOC, takeOver: {} })],
+]) test(`save_after_${name}_isFalse_keepsTheText_andIsNotRepeated`, inTab(async (scene) => {
+  const { advance, alice, data } = scene;
+  const { handle, type, drafts } = editor(alice, data, { autosave: false });
+  await advance(500);
+  type(" one");
+  disturb(scene);
+  await advance(2000);
+  const saved = handle.save();
+  await advance(60_000);
+  const { error, saving, value } = handle.state;
+  assert.deepEqual([await saved, saving, error.detail?.cause ?? error.message], [false, false, cause]);
+  assert.deepEqual([drafts()[0] ?? value, data.stored.value.includes("one")], ["first one", false]);
+}));
+
+test("withoutAutosave_anIdleOwnerGivesWay_andKeepsTheEdits", inTab(async ({ advance, alice, bob, data }) => {
+  const { handle, type } = editor(alice, data, { autosave: false, idleMs: 5000 });
+  await advance(500);
+  type(" one");
+  const waiter = editor(bob, data).handle;
+  await advance(10_000);
+  assert.deepEqual([waiter.state.value, handle.status, handle.state.value], ["first", "idle", "first one"]);
+}));
+
+test("preview_showsAWaiterTheText_andReplacesNeitherEditsNorALoad", inTab(async ({ service, advance, alice, bob, data }) => {
+  const owner = editor(alice, data, { preview: data.load, autosave: false });
+  await advance(500);
+  const late = editor(bob, data, { preview: () => sleep(5000).then(() => ({ value: "outdated" })) }).handle;
+  const reader = editor(service.client("carol"), data, { preview: data.load }).handle;
+  const refused = editor(service.client("dave"), data, { preview: timeOut }).handle;
+  await advance(1000);
+  assert.deepEqual([reader.state.value, reader.state.editable], ["first", false]);
+  assert.deepEqual([refused.status, refused.state.error.message], ["waiting", "504"]);
+  owner.type(" one");
+  data.write({ value: "second" });
+  late.takeOver();
+  await advance(10_000);
+  assert.deepEqual([owner.handle, late, reader].map(({ state }) => state.value), ["first one", "second", "second"]);
+}));
+
+test("clearDrafts_tellsSubscribers_andALogoutLeavesNoNewOne", inTab(async ({ advance, alice, data }) => {
+  const { handle, type } = editor(alice, data, { autosave: false });
+  let shown;
+  handle.subscribe(({ drafts }) => (shown = drafts.length));
+  await advance(500);
+  type(" one");
+  handle.release();
+  type(" two");
+  await advance(500);
+  assert.equal(shown, 1);
+  clearDrafts();
+  assert.equal(shown, 0);
+  alice.logout();
+  await advance(500);
+  assert.deepEqual(await draftsOfNextPage("alice"), []);
+}));

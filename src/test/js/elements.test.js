@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { createOwners } from "../../main/js/api/owners.js";
+import { createChannelView } from "../../main/js/channels/channel-view.js";
 import { texts } from "../../main/js/elements.js";
-import { afterCheck, afterHandleChange, afterOtherData, afterRestoration, rendered } from "../../main/js/elements/freshness.js";
+import { afterCheck, afterHandleChange, afterOtherData, rendered, withOldValues } from "../../main/js/elements/freshness.js";
 import { userIdIn } from "../../main/js/elements/page-client.js";
 import { format } from "../../main/js/elements/texts.js";
 import { formView, ownerView } from "../../main/js/elements/view.js";
@@ -15,7 +17,6 @@ const LOCK = { channel: "documents", lockName: "7" };
 const WAITING = { status: "waiting", grant: null };
 const granted = (fencingToken, previousToken) => ({ status: "held", grant: { fencingToken, previousToken } });
 const answer = (isSame) => (form) => afterCheck(form, form.checks, isSame);
-const restored = (basis, names, left) => (form) => afterRestoration(form, { basis, names }, left);
 
 const play = (form, steps) => steps.reduce(
   (before, step) => (typeof step === "function" ? step(before) : afterHandleChange(before, step)),
@@ -38,10 +39,7 @@ for (const [name, form, steps, expected] of [
   ["anOutageWithAnotherOwner", { token: 5 }, [granted(5), granted(9, 7)], "stale"],
   ["anOutageWithUnknownHistory", { token: 5 }, [granted(5), granted(9)], "stale"],
   ["theAnswerToAnEarlierCheck", { hasVersion: true }, [granted(5), granted(9, 7), (f) => afterCheck(f, 1, true)], "checking"],
-  ["restoredValuesOfTheSameData", {}, [restored(1, ["body"], { basis: 1, names: ["body"] })], "unknown"],
-  ["restoredValuesOfOtherData", {}, [restored(2, ["body"], { basis: 1, names: ["body"] }), granted(5), answer(true)], "stale"],
-  ["restoredValuesOfAnEarlierVisit", {}, [restored(2, ["body"], { basis: 2, names: [] })], "stale"],
-  ["otherDataAndNothingRestored", {}, [restored(2, [], { basis: 1, names: ["body"] })], "unknown"],
+  ["restoredValuesOfOtherData", {}, [withOldValues, granted(5), answer(true)], "stale"],
   ["anotherVersionWithoutATurn", { hasVersion: true }, [afterOtherData], "stale"],
   ["otherValuesWithoutATurn_mayBeASubmission", {}, [afterOtherData], "unknown"],
   ["aStaleForm_staysStale", { hasVersion: true }, [granted(5), answer(false), granted(9, 7), answer(true)], "stale"],
@@ -148,6 +146,16 @@ test("view_withWarnOnly_namesEachOtherUserOnce_andNeverBlocks", async (context) 
   const view = (outage) => alice.view({ modes: { warnOnly: true }, outage });
   assert.deepEqual([view().editable, view().warnings.map(({ name }) => name)], [true, ["bob", "carol"]]);
   assert.deepEqual([view({ text: "tokenFailed" }).state, view({ text: "tokenFailed" }).editable], ["unlocked", true]);
+});
+
+test("view_withWarnOnly_usesTheDisplayNameOfEachOwner", () => {
+  const channel = createChannelView(LOCK, { userId: "u1", owns: () => false }, () => {});
+  const holders = ["Alice", undefined, "Carol"].map((name, i) => ({ userId: `u${i + 1}`, fencingToken: i, profile: name && { name } }));
+  channel.onEvent({ eventType: "SNAPSHOT", snapshot: [{ lockName: "7", mode: "shared", owner: "u1", holders }] });
+  const session = { subscriptions: { look: () => ({ locks: channel.locks() }) }, grants: { check() {} } };
+  const { state: owner } = createOwners(session, "u1").owner(LOCK);
+  const { warnings } = formView({ owner, userId: "u1", freshness: play({}, []), modes: { warnOnly: true } });
+  assert.deepEqual(warnings.map(({ name }) => name), ["u2", "Carol"]);
 });
 
 test("view_withFailOpen_letsEverybodyEditDuringAnOutage_butNotAfterARefusal", async (context) => {

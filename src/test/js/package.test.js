@@ -64,7 +64,8 @@ test("handleBundle_worksWithTheClientOfAnother_andUsesItsErrors", async (context
 
 test("elementsBundle_canBeRequiredOnAServer", () => {
   const elements = createRequire(import.meta.url)(join(SDK, "dist/elements-require.min.js"));
-  assert.deepEqual(Object.keys(elements).sort(), ["RtmLockElement", "RtmLockOwnerElement", "addWidget", "setClient", "texts"]);
+  const names = ["RtmLockElement", "RtmLockOwnerElement", "addWidget", "clearDrafts", "setClient", "texts"];
+  assert.deepEqual(Object.keys(elements).sort(), names);
 });
 
 test("timerThatIsOverdue_hasNoNegativeDelay", (context) => {

@@ -10,6 +10,12 @@ export class TabStorage {
   constructor(entries = {}) {
     this.entries = new Map(Object.entries(entries));
   }
+  get length() {
+    return this.entries.size;
+  }
+  key(index) {
+    return [...this.entries.keys()][index] ?? null;
+  }
   getItem(key) {
     return this.entries.get(key) ?? null;
   }

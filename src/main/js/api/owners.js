@@ -23,7 +23,7 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
       const read = () => {
         const { locks, error, isStale } = look(lock);
         const isFailed = !!error && (!locks || !error.retryable);
-        const { holders, users, note, profile, ownerOnline, waiters } = (!isFailed && locks?.get(lockName)) || FREE;
+        const { holders, users, note, profile, profiles, ownerOnline, waiters } = (!isFailed && locks?.get(lockName)) || FREE;
         return {
           status: isFailed ? "error" : locks ? "ready" : "loading",
           error: isFailed ? error : undefined,
@@ -32,6 +32,7 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
           users: users.length ? users : FREE.users,
           note,
           profile,
+          profiles,
           mine: !(lock instanceof Error) && holders.some(({ isOwn }) => isOwn) && !ownTokens.isLost(lock),
           otherTab: holders.some((holder) => holder.userId === userId && !holder.isOwn),
           ownerOnline: !withQueue || ownerOnline,

@@ -11,7 +11,7 @@ import { startTimer } from "../base/clock.js";
 
 /**
  * @typedef {Pick<LockHolder, "userId" | "fencingToken"> & { isOwn: boolean }} Holder
- * @typedef {Pick<OwnerState, "users" | "note" | "profile" | "ownerOnline" | "waiters"> & { holders: Holder[] }} LockView
+ * @typedef {Pick<OwnerState, "users" | "note" | "profile" | "profiles" | "ownerOnline" | "waiters"> & { holders: Holder[] }} LockView
  *
  * @typedef {object} Self what this client knows of itself
  * @property {string} userId
@@ -52,7 +52,8 @@ export function createChannelView(channel, self, onChange) {
     if (mode && owner && !lock.holders) return before;
     const holders = holdersOf(lockName, lock.holders ?? (owner ? [{ userId: owner, fencingToken }] : []));
     const [{ note = lock.note, online = lock.ownerOnline ?? !expiresInMs } = {}] = lock.holders ?? [];
-    return { holders, users: holders.map(({ userId }) => userId), note, profile, ownerOnline: online || !owner, waiters };
+    const profiles = lock.holders?.map((holder) => holder.profile) ?? (profile && [profile]);
+    return { holders, users: holders.map(({ userId }) => userId), note, profile, profiles, ownerOnline: online || !owner, waiters };
   };
 
   const stopSettling = (/** @type {string} */ lockName) => {
@@ -61,8 +62,11 @@ export function createChannelView(channel, self, onChange) {
   };
 
   /** Keeps what is equal, so that a store can compare by identity. @param {LockView | undefined} before @param {LockView} view */
-  const merge = (before, view) =>
-    before ? same(before, { ...view, users: same(before.users, view.users), profile: same(before.profile, view.profile) }) : view;
+  const merge = (before, view) => {
+    if (!before) return view;
+    const [profile, profiles] = [same(before.profile, view.profile), same(before.profiles, view.profiles)];
+    return same(before, { ...view, users: same(before.users, view.users), profile, profiles });
+  };
 
   /** @param {string} lockName @param {LockView} view */
   const show = (lockName, view) => {

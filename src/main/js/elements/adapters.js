@@ -122,6 +122,49 @@ function codeMirror6(element) {
   };
 }
 
+/** @type {Adapter["attach"]} */
+const tiptap = ({ editor }) => editor?.getJSON && {
+  read: () => editor.getJSON(),
+  text: () => editor.getText({ blockSeparator: "\n" }),
+  // Tiptap 2 takes the second argument as a flag.
+  write: (content) => editor.commands.setContent(content, { emitUpdate: true }),
+  setReadOnly: readOnlySwitch(() => !editor.isEditable, (locks) => editor.setEditable(!locks, false)),
+  onEdit: (listener) => editor.on("update", () => listener()),
+};
+
+/** @type {Adapter["attach"]} */
+function lexical(element) {
+  const editor = element.__lexicalEditor;
+  // These follow the caret and the rendering, and are not part of the content.
+  /** @type {(name: string, value: unknown) => unknown} */
+  const withoutHints = (name, value) => (/^(direction|textFormat|textStyle)$/.test(name) ? undefined : value);
+  return editor && {
+    read: () => JSON.parse(JSON.stringify(editor.getEditorState(), withoutHints)),
+    text: () => element.innerText,
+    write: (state) => editor.setEditorState(editor.parseEditorState(state)),
+    setReadOnly: readOnlySwitch(() => !editor.isEditable(), (locks) => {
+      editor.setEditable(!locks);
+      element.contentEditable = `${!locks}`;
+    }),
+    onEdit: (listener) => editor.registerUpdateListener(() => listener()),
+  };
+}
+
+/** @type {Adapter["attach"]} */
+function monaco(element) {
+  const api = page.monaco?.editor;
+  const editor = api?.getEditors().find((/** @type {Foreign} */ each) => each.getDomNode() === element);
+  return editor && {
+    read: () => editor.getValue(),
+    write: (text) => editor.setValue(text),
+    setReadOnly: readOnlySwitch(() => editor.getOption(api.EditorOption.readOnly), (readOnly) => editor.updateOptions({ readOnly })),
+    onEdit: (listener) => editor.onDidChangeModelContent(() => listener()),
+  };
+}
+
+/** An editor whose DOM has only the visible lines, and whose textarea only takes the keys. @type {Adapter["attach"]} */
+const unreadable = () => ({ read() {} });
+
 /** A value comes with its text, because the options of an autocomplete exist only once they are chosen. @type {Adapter["attach"]} */
 function select2(element) {
   const field = element.previousElementSibling;
@@ -173,6 +216,10 @@ export const adapters = Object.entries({
   "trix-editor": trix,
   ".CodeMirror": codeMirror5,
   ".cm-editor": codeMirror6,
+  ".ProseMirror": tiptap,
+  "[data-lexical-editor]": lexical,
+  ".monaco-editor[data-uri]": monaco,
+  ".monaco-editor, .ace_editor": unreadable,
   "select + .select2": select2,
   [`[contenteditable]:not([contenteditable=false]), [contenteditable][${MARKER}]:not([${MARKER}*=false])`]: richText,
   iframe: frame,

@@ -26,12 +26,13 @@ const CSS = `
     background: color-mix(in srgb, var(--rtm-lock-accent, var(--accent)) 14%, Canvas);
   }
   [part~=bar], [part=draft] { display: flex; flex-wrap: wrap; align-items: center; gap: 0.5em 1em }
-  [part=drafts] { --accent: #6b7a90 }
+  [part=drafts] { --accent: #6b7a90; max-height: 50vh; overflow-y: auto }
   [part=draft] { margin-block-start: 0.6em }
   .text { flex: 1 1 16em; min-width: 0 }
   [part=actions] { display: flex; flex-wrap: wrap; gap: 0.5em }
   [part=warning], [part=drafts-title], [part=draft-label] { font-weight: 600 }
-  [part=draft-text] { white-space: pre-wrap }
+  [part=draft-text] { white-space: pre-wrap; max-height: 7.5em; overflow-y: auto }
+  [part=draft-note] { font-style: italic }
   [part=countdown] { font-variant-numeric: tabular-nums }
   button {
     min-height: 2.25em; padding: 0.25em 0.9em; border: 1px solid; border-radius: 0.4em;
@@ -88,24 +89,29 @@ export function createBar(host, onAction, onDraftSettled) {
     if (seconds) timer = setTimeout(showCountdown, 1000, endsAt);
   };
 
+  /** @param {Offer} offer @param {number} i */
+  const createDraft = ({ draft, use, mayBeSaved, hasChanged }, i) => {
+    const choices = /** @type {const} */ (["useDraft", "discardDraft"]).slice(use ? 0 : 1);
+    const choose = (/** @type {typeof choices[number]} */ text) => Object.assign(button(text, () => {
+      offers[i][text === "useDraft" ? "use" : "discard"]?.();
+      onDraftSettled();
+    }), { textContent: say({ text }) });
+    const name = draft.label || say({ text: "unlabelledDraft" });
+    const label = create("div", { part: "draft-label", id: `label-${i}` }, mayBeSaved ? say({ text: "sentDraft", label: name }) : name);
+    const notes = hasChanged ? [create("div", { part: "draft-note" }, say({ text: "changedSince" }))] : [];
+    // A long text scrolls, also with the keyboard.
+    const text = create("div", { part: "draft-text", tabindex: "0" }, draft.text || say({ text: "emptyDraft" }));
+    return create("div", { part: "draft", role: "group", "aria-labelledby": label.id },
+      create("div", { class: "text" }, label, ...notes, text), create("div", { part: "actions" }, ...choices.map(choose)));
+  };
+
   const showDrafts = () => {
     const key = JSON.stringify(offers.map((offer) => [offer, !offer.use]));
     if (key === shownDrafts) return;
     shownDrafts = key;
     drafts.hidden = !offers.length;
-    drafts.replaceChildren(create("div", { part: "drafts-title", id: "title" }, say({ text: "drafts" })), ...offers.map((draft, i) => {
-      const choices = /** @type {const} */ (["useDraft", "discardDraft"]).slice(draft.use ? 0 : 1);
-      const choose = (/** @type {typeof choices[number]} */ text) => Object.assign(button(text, () => {
-        offers[i][text === "useDraft" ? "use" : "discard"]?.();
-        onDraftSettled();
-      }), { textContent: say({ text }) });
-      const name = draft.label || say({ text: "unlabelledDraft" });
-      const title = draft.wasSent ? say({ text: "sentDraft", label: name }) : name;
-      const label = create("div", { part: "draft-label", id: `label-${i}` }, title);
-      const text = create("div", { part: "draft-text" }, draft.text || say({ text: "emptyDraft" }));
-      return create("div", { part: "draft", role: "group", "aria-labelledby": label.id },
-        create("div", { class: "text" }, label, text), create("div", { part: "actions" }, ...choices.map(choose)));
-    }));
+    const title = say({ text: offers.every(({ isUnsaved }) => isUnsaved) ? "drafts" : "earlierDrafts" });
+    drafts.replaceChildren(create("div", { part: "drafts-title", id: "title" }, title), ...offers.map(createDraft));
   };
 
   return {

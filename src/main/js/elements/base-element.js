@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What both elements have in common: they run while they are in a document, and start again for another lock. */
+import { currentNavigation } from "./navigation.js";
 import { TEXT_ATTRIBUTES } from "./texts.js";
 
 /** A server that imports the elements has no DOM. */
@@ -20,7 +21,7 @@ export function adoptStyles(/** @type {DocumentOrShadowRoot} */ root, /** @type 
 const LOCK_ATTRIBUTES = ["channel", "name", "lock-on-edit", "warn-only"];
 
 export class BaseElement extends Base {
-  static observedAttributes = [...LOCK_ATTRIBUTES, "fail-open", "state", "take-over", ...TEXT_ATTRIBUTES];
+  static observedAttributes = [...LOCK_ATTRIBUTES, "fail-open", "saved", "state", "take-over", ...TEXT_ATTRIBUTES];
 
   /** @type {AbortController | undefined} */
   #running;
@@ -35,9 +36,18 @@ export class BaseElement extends Base {
     if (this.getAttribute("state") !== state) this.setAttribute("state", state);
   }
 
+  /** Whether the server confirms the latest submission. It counts once. */
+  takeConfirmation() {
+    const isSaved = this.hasAttribute("saved");
+    this.removeAttribute("saved");
+    return isSaved;
+  }
+
   connectedCallback() {
     this.disconnectedCallback();
     if (!this.isConnected) return;
+    // A page from the browser's cache speaks of an earlier submission.
+    if (currentNavigation()?.type === "back_forward") this.removeAttribute("saved");
     this.#running = new AbortController();
     this.run({ channel: this.getAttribute("channel") ?? "", lockName: this.getAttribute("name") ?? "" }, this.#running.signal);
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The native fields of an `<rtm-lock>`, and their adapter: the fields of one name are one widget. */
+import { isSecretName } from "./secrets.js";
 /** @import { Widget } from "../elements.js" */
 
 /** @typedef {HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement} Field */
@@ -31,9 +32,13 @@ export function controlsOf(host) {
 export const fieldsOf = (host) => /** @type {Field[]} */ (controlsOf(host)).filter((field) => field.matches("input, textarea, select")
   && !/^(submit|image|reset|button)$/.test(field.type) && field.name !== TICKET_FIELD && field.name !== VERSION_FIELD);
 
-/** Such a value must not be stored, or cannot be. @param {Field} field */
-export const isSecret = (field) =>
-  /^(password|file)$/.test(field.type) || /\bcc-|password|one-time-code/.test(field.getAttribute("autocomplete") ?? "");
+/** Such a value must not be stored, or cannot be. @param {Element} field */
+export const isSecret = (field) => field.matches("[type=password], [type=file], [autocomplete*=cc- i]")
+  || ["autocomplete", "name", "id"].some((attribute) => isSecretName(field.getAttribute(attribute) ?? ""));
+
+/** What the browser knows of the time before this script ran. It marks a field only when the user leaves it. @param {Field} field */
+export const wasChangedByUser = (field) =>
+  field.matches(":is(:user-valid, :user-invalid)") || (field.matches(":focus") && !!navigator.userActivation?.hasBeenActive);
 
 export const isVisible = (/** @type {Field} */ field) => field.type !== "hidden";
 
@@ -48,7 +53,7 @@ export function groupByName(fields) {
   return new Map([...groups].map(([name, all]) => [name, all.some(isVisible) ? all.filter(isVisible) : all]));
 }
 
-/** A slider or a colour has a value even if none is rendered. @param {Field} field */
+/** A slider or a colour has a value even if none is rendered, and a time loses its zero seconds. @param {Field} field */
 function impliedValueOf(field) {
   const probe = document.createElement("input");
   for (const { name, value } of field.attributes) if (/^(min|max|step|value)$/.test(name)) probe.setAttribute(name, value);
@@ -57,7 +62,7 @@ function impliedValueOf(field) {
 
 /** The values as the server has rendered them. @param {Field} field */
 export function defaultsOf(field) {
-  if (/^(range|color)$/.test(field.type)) return [impliedValueOf(field)];
+  if (/^(range|color|datetime-local)$/.test(field.type)) return [impliedValueOf(field)];
   if (!("options" in field)) return isChoice(field) && !field.defaultChecked ? [] : [isChoice(field) ? field.value : field.defaultValue];
   const selected = [...field.options].filter((option) => option.defaultSelected);
   const implied = field.multiple || field.size > 1 ? [] : [...field.options].filter((option) => !option.disabled).slice(0, 1);
@@ -105,7 +110,7 @@ export function announceChange(field) {
 }
 
 /** A widget without an adapter stands in front of it, and would not show a new value. @param {Field} field */
-const isCovered = (field) => field.matches("[aria-hidden=true], [tabindex='-1']") || getComputedStyle(field).display === "none";
+export const isCovered = (field) => field.matches("[aria-hidden=true], [tabindex='-1']") || getComputedStyle(field).display === "none";
 
 /**
  * It has neither `setReadOnly` nor `onEdit`: the element does both for all native controls.
@@ -127,11 +132,13 @@ export const nativeWidget = (fields) => ({
 
   write(/** @type {string[]} */ values) {
     fields.forEach((field, i) => {
+      if (field.type === "radio" && !values.includes(field.value)) return;
       const before = `${valuesOf(field)}`;
       if ("options" in field) for (const option of field.options) option.selected = values.includes(option.value);
+      // React notices a choice only at a click, which fires the other events too.
+      else if (isChoice(field) && field.checked !== values.includes(field.value)) return field.click();
       // Not through a setter that a framework has added, which would then ignore the event.
-      else if (isChoice(field)) Reflect.set(HTMLInputElement.prototype, "checked", values.includes(field.value), field);
-      else Reflect.set(Object.getPrototypeOf(field), "value", values[i], field);
+      else if (!isChoice(field)) Reflect.set(Object.getPrototypeOf(field), "value", values[i], field);
       if (`${valuesOf(field)}` !== before) announceChange(field);
     });
   },

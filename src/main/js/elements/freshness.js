@@ -11,7 +11,7 @@
  * | checking | the server cannot be asked | stale if somebody else is known to have had the lock; otherwise current |
  * | checking, current | a grant that does not continue the previous one | checking; without a version, stale |
  * | any | the page has no turn of its own, and the server renders another version | stale |
- * | any | the browser has filled in values that belong to other data | stale |
+ * | any | its fields may have the values of other data, see arrival.js | stale |
  *
  * The service cannot say whether an owner saved and left between the rendering and the start of the script. Only the server that rendered
  * the form can, which is why a first grant is checked. A stale form stays stale.
@@ -27,8 +27,6 @@
  * @property {boolean} hadOtherOwner since the rendering, or since the latest check
  * @property {boolean} isContinued the tab has had the lock all along, so the user may type during the check
  * @property {number} checks how many have begun
- *
- * @typedef {{ basis: string | number, names: string[] }} Contents the data of a rendering, and the fields that differ from it
  */
 
 /** @param {Pick<Freshness, "token" | "hasVersion" | "isFromCache">} form @returns {Freshness} */
@@ -66,13 +64,5 @@ export function afterCheck(form, check, isSame) {
 /** Without a version, a difference may be the user's own submission. @param {Freshness} form @returns {Freshness} */
 export const afterOtherData = (form) => (form.hasVersion ? { ...form, status: "stale" } : form);
 
-/**
- * @param {Freshness} form
- * @param {Contents} shown
- * @param {Contents} [left] those of the tab's previous form
- * @returns {Freshness}
- */
-export function afterRestoration(form, { basis, names }, left) {
-  const isForeign = (/** @type {string} */ name) => left && (left.basis !== basis || !left.names.includes(name));
-  return names.some(isForeign) ? { ...form, status: "stale" } : form;
-}
+/** @param {Freshness} form @returns {Freshness} */
+export const withOldValues = (form) => ({ ...form, status: "stale" });

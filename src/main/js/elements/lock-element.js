@@ -1,41 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `<rtm-lock>`. Every change, of the lock or of the form, leads to `render`, which asks the pure modules and shows their answer. */
-import { createDrafts } from "../handle/drafts.js";
+import { clearingListeners, createDrafts } from "../handle/drafts.js";
 import { lockHandle } from "../handle.js";
+import { arrive, returnTo } from "./arrival.js";
 import { createBar } from "./bar.js";
 import { BaseElement } from "./base-element.js";
-import { isGuardedBy } from "./fields.js";
 import { createFormEdits } from "./form-edits.js";
-import { afterCheck, afterHandleChange, afterOtherData, afterRestoration, rendered } from "./freshness.js";
-import { createMemory } from "./memory.js";
-import { restoration, takeOrigin } from "./navigation.js";
+import { afterCheck, afterHandleChange, afterOtherData, rendered, withOldValues } from "./freshness.js";
+import { createLedger } from "./ledger.js";
+import { grantMemory, trailMemory } from "./memory.js";
+import { currentEntry, currentNavigation, loadAgain, mayFollowSubmissionOf, restoration } from "./navigation.js";
 import { watchClient } from "./page-client.js";
 import { createPartFinder } from "./parts.js";
 import { LOCKED_ATTRIBUTES, createReadOnly } from "./read-only.js";
-import { identityOf, latestRenderingOf, renderingOf, showsSameData } from "./rendering.js";
+import { comesWithPage, identityOf, latestRenderingOf, renderingOf, showsSameData } from "./rendering.js";
 import { guardSubmits } from "./submits.js";
 import { format } from "./texts.js";
+import { watchUserActions } from "./user-actions.js";
 import { formView, nextWaiter, otherEditors } from "./view.js";
 /** @import { Widget } from "../elements.js" */
 /** @import RTM, { LockHandle, LockRef, OwnerStore } from "../rtm-locks.js" */
+/** @import { Rendering } from "./rendering.js" */
 /** @import { Action, Line } from "./view.js" */
 
 /**
  * @typedef {object} Lock
  * @property {RTM} rtm
- * @property {LockRef} ref
  * @property {LockHandle} handle
  * @property {OwnerStore} owner
- * @property {ReturnType<typeof createMemory>} memory
+ * @property {ReturnType<typeof grantMemory>} memory
  * @property {() => void} end
  *
  * One rendering of the form.
  * @typedef {object} Form
- * @property {import("./rendering.js").Rendering} rendering
+ * @property {Rendering} rendering
+ * @property {import("./arrival.js").Arrival} arrival
+ * @property {import("./ledger.js").Ledger} ledger
  * @property {import("./form-edits.js").FormEdits} edits
- * @property {string} key of the user and the lock
- * @property {boolean} [isFetched] the server has been asked for the stored data
- * @property {boolean} [isReplaced] the user has asked for the latest version
+ * @property {LockRef} ref
+ * @property {string} [userId] once it is known
+ * @property {{ rendering: Rendering, wasSubmitted: boolean }} [former] the previous rendering, if its fields are still in place
+ * @property {Promise<unknown>} [fetched] the first request for the stored data
+ * @property {boolean} mayReload by itself; not for two turns in a row, or two slow pages would pass the lock back and forth
+ * @property {number} [submission] the latest one
+ * @property {boolean} [isLoading] it has just begun to reload by itself
+ * @property {boolean} [hasWaited]
  * @property {boolean} [knowsOwner] the service has said who has the lock
  * @property {string} [others] who else was editing at the latest check without a turn
  * @property {number} [staleSince]
@@ -46,6 +55,8 @@ const IDLE_SECONDS = 300;
 const NOTICE_SECONDS = 10;
 /** A save long after the click would surprise the user. */
 const TICKET_MS = 5000;
+/** If the form is still there so long after it began to reload by itself, the user gets the button. */
+const RELOAD_MS = 5000;
 
 /** @template T @param {Promise<T>} promise @param {Error} error @returns {Promise<T>} */
 const inTime = (promise, error) => new Promise((resolve, reject) => {
@@ -66,6 +77,10 @@ export class RtmLockElement extends BaseElement {
   #readOnly;
   /** @type {ReturnType<typeof createPartFinder> | undefined} */
   #findParts;
+  /** @type {import("./user-actions.js").UserActions | undefined} */
+  #actions;
+  /** @type {LockRef} */
+  #ref = { channel: "", lockName: "" };
   /** @type {Lock | undefined} */
   #lock;
   /** @type {Form | undefined} */
@@ -94,6 +109,17 @@ export class RtmLockElement extends BaseElement {
   }
 
   async ticket() {
+    const ticket = await this.#ticket();
+    this.#noteSubmission();
+    return ticket;
+  }
+
+  confirmSave() {
+    this.#form?.ledger.confirm(this.#form.submission ?? trailMemory(this.#ref).read().submission);
+    this.render();
+  }
+
+  async #ticket() {
     const unconfirmed = new Error(format(this, { text: "noTicket" }));
     if (this.editable && this.#lock && !this.#news.outage) await inTime(answerTo(this.#lock.handle), unconfirmed);
     await this.#checked;
@@ -107,32 +133,55 @@ export class RtmLockElement extends BaseElement {
   run(lock, signal) {
     // Only the copy of a running element, such as one in Turbo's cache, starts with a state.
     this.#isCopy = !this.#form && this.hasAttribute("state");
+    this.#ref = lock;
     this.#readOnly = createReadOnly(this, signal);
-    this.#findParts = createPartFinder(this, (widget) => this.#onActivity(widget, true), () => this.render(), signal);
-    const attributeFilter = [...LOCKED_ATTRIBUTES, "value", "data-rtm-ignore"];
+    const render = () => this.render();
+    const actions = (this.#actions = this.#watchUser(signal));
+    const onEdit = (/** @type {Widget} */ widget) => actions.announce(this.#form?.edits.parts().find((part) => part.widget === widget));
+    this.#findParts = createPartFinder(this, onEdit, render, signal);
+    const attributeFilter = [...LOCKED_ATTRIBUTES, "value", "type", "data-rtm-ignore", "data-rtm-no-draft"];
     this.#observer.observe(this, { subtree: true, childList: true, attributeFilter });
     guardSubmits(this, (source) => this.#ticketForSubmit(source), signal);
-    const onEvent = (/** @type {Event} */ { type, target }) => target instanceof Element && target !== this && isGuardedBy(this, target)
-      && this.#onActivity(target, type === "input" || type === "change");
-    for (const type of ["input", "change", "keydown", "pointerdown"])
-      this.getRootNode().addEventListener(type, onEvent, { capture: true, signal });
-    // A date picker sets the value without an event, and then focuses the field.
-    this.addEventListener("focusin", (event) => this.state === "reading" && this.#form?.edits.exist() && onEvent(event), { signal });
-    document.addEventListener("DOMContentLoaded", () => this.render(), { signal });
-    document.addEventListener("visibilitychange", () => this.#form?.edits.backUp(), { signal });
-    addEventListener("pagehide", () => this.#onLeft(), { signal });
+    clearingListeners.add(render);
+    restoration.then(() => signal.aborted || render());
+    document.addEventListener("DOMContentLoaded", render, { signal });
+    document.addEventListener("visibilitychange", actions.finish, { signal });
+    addEventListener("pagehide", actions.finish, { signal });
     addEventListener("pageshow", ({ persisted }) => persisted && this.#onRestored(), { signal });
     signal.addEventListener("abort", () => {
+      actions.finish();
+      this.#actions = undefined;
+      clearingListeners.delete(render);
       clearTimeout(this.#releaseTimer);
       this.#observer.disconnect();
-      this.#form?.edits.end(true);
+      this.#form?.ledger.end();
       this.#lock?.end();
       this.#lock = undefined;
     });
-    watchClient(this, ({ rtm, outage }) => {
-      this.#news.outage = outage;
+    watchClient(this, ({ rtm, outage, wasDown }) => {
+      this.#news.outage = outage ?? (wasDown && this.#modes.failOpen ? { text: "unreachable" } : undefined);
       if (rtm && rtm !== this.#lock?.rtm) this.#join(rtm, lock);
       this.render();
+    }, signal);
+  }
+
+  /** @param {AbortSignal} signal */
+  #watchUser(signal) {
+    const onActivity = () => {
+      const handle = this.editable && !signal.aborted ? this.#lock?.handle : undefined;
+      if (handle?.status !== "idle" || this.#form?.ledger.hasEdits()) handle?.touch();
+    };
+    return watchUserActions(this, {
+      parts: () => this.#form?.edits.parts() ?? [],
+      isEditable: () => this.editable,
+      hasEdits: () => !!this.#form?.ledger.hasEdits(),
+      onTyping: (part) => this.#form?.ledger.noteTyping(part),
+      onActivity,
+      read: (...what) => {
+        const causes = this.#form?.edits.read(...what) ?? [];
+        if (causes.some((cause) => cause !== "script")) queueMicrotask(onActivity);
+        if (causes.length && !this.#isRendering) this.#showBar();
+      },
     }, signal);
   }
 
@@ -147,7 +196,7 @@ export class RtmLockElement extends BaseElement {
     /** @type {(() => void)[]} */
     const ends = [];
     const end = () => [...ends, () => handle.update(null)].forEach((each) => each());
-    this.#lock = { rtm, ref: lock, handle, owner, memory: createMemory(rtm.userId, lock), end };
+    this.#lock = { rtm, handle, owner, memory: grantMemory(rtm.userId, lock), end };
     ends.push(handle.subscribe(() => this.render()), owner.subscribe(() => this.render()));
   }
 
@@ -159,72 +208,102 @@ export class RtmLockElement extends BaseElement {
 
   /** @param {MutationRecord[]} [changes] */
   render(changes = []) {
+    if (!this.#actions) return;
     // A widget that is locked or written tells the app, whose listeners may change the element.
     if (this.#isRendering) return queueMicrotask(() => this.render(changes));
     const before = this.#view;
     this.#isRendering = true;
     try {
-      this.#show(changes);
+      this.#show(changes, this.#actions);
     } finally {
       this.#isRendering = false;
     }
-    const { state, editable } = this;
+    const { state, editable, loadsLatest } = this.#view;
+    if (loadsLatest && this.#form) this.#reloadByItself(this.#form);
     if (state === before.state && editable === before.editable) return;
     this.dispatchEvent(new CustomEvent("rtm-lock-change", { bubbles: true, detail: { state, editable } }));
   }
 
-  /** @param {MutationRecord[]} changes */
-  #show(changes) {
+  /** @param {MutationRecord[]} changes @param {import("./user-actions.js").UserActions} actions */
+  #show(changes, actions) {
     const lock = this.#lock;
-    const form = lock && document.readyState !== "loading" ? this.#judge(lock) : undefined;
-    const edits = form?.edits;
+    const form = document.readyState === "loading" ? undefined : this.#currentForm();
+    const parts = this.#findParts?.() ?? [];
+    form?.edits.update(parts, actions.isActing());
+    actions.refresh();
+    if (form && lock) this.#judge(form, lock);
     if (lock?.handle.status !== "waiting") this.#news.hasAsked = false;
     else if (lock.owner.state.owner && !lock.owner.state.mine) this.#news.formerOwner = lock.owner.state.owner;
     if (form && this.#freshness.status === "stale") form.staleSince ??= Date.now();
-    const situation = this.#situation();
-    const { state: before } = this;
-    const { state, editable } = (this.#view = formView(situation));
-    if (state !== before) this.#news.failure = undefined;
+    const { state, editable } = formView(this.#situation());
+    if (state !== this.state) this.#news.failure = undefined;
+    // The user's last keystrokes may not have been read yet, and they can change the view.
+    if (!editable) actions.reset();
+    this.#view = formView(this.#situation());
 
-    const parts = this.#findParts?.() ?? [];
     this.#readOnly?.apply(!editable, parts, [...changes, ...this.#observer.takeRecords()]);
     this.#observer.takeRecords();
-    edits?.update(parts, { state, editable });
-    this.#view = formView({ ...situation, failure: this.#news.failure, mayLoseEdits: state === "stale" && !edits?.areKept() });
-    this.#bar.show(this.#view, lock && edits && state !== "stale" ? edits.offers(lock.handle.state, this.#view) : []);
-    this.reflect(state);
+    if (editable) form?.edits.restore(actions);
+    this.#showBar();
+    this.reflect(this.state);
     const { releaseAt } = this.#view;
     clearTimeout(this.#releaseTimer);
     if (releaseAt && form) this.#releaseTimer = setTimeout(() => lock?.handle.release(), releaseAt - Date.now());
   }
 
+  #showBar() {
+    const offers = this.#actions && this.#freshness.status !== "stale" && this.#form?.edits.offers(this.#actions, this.editable);
+    this.#bar.show(this.#view, offers || []);
+  }
+
   /** @returns {import("./view.js").Situation} */
   #situation() {
-    const lock = this.#lock;
+    const [lock, form] = [this.#lock, this.#form];
+    const mayHaveOldValues = form?.arrival.mayHaveOldValues;
     return {
       ...this.#news,
       handle: lock?.handle.state,
       owner: lock?.owner.state,
       userId: lock?.rtm.userId,
       freshness: this.#freshness,
-      staleSince: this.#form?.staleSince,
-      hasClaimed: this.#form?.hasClaimed,
+      staleSince: form?.staleSince,
+      hasClaimed: form?.hasClaimed,
+      hasWaited: form?.hasWaited,
+      isLoading: form?.isLoading,
+      isReplaceable: form?.mayReload && !form.ledger.hasEdits() && (mayHaveOldValues || !this.#actions?.hasTypedElsewhere()),
+      mayHaveOldValues,
+      mayLoseEdits: this.#freshness.status === "stale" && !form?.ledger.keepsAll(),
       modes: this.#modes,
       offersTakeOver: this.hasAttribute("take-over"),
       wasEditable: this.editable,
     };
   }
 
-  /** Notices a new rendering and a new grant, and asks the server where that is necessary. @param {Lock} lock */
-  #judge(lock) {
-    const { handle, owner, memory } = lock;
+  /** Notices a new rendering, another lock and another user. */
+  #currentForm() {
     const { form: element, version } = identityOf(this);
-    const key = JSON.stringify([lock.rtm.userId, lock.ref]);
     const known = this.#form;
-    const isKnown = known?.key === key && known.rendering.form === element && known.rendering.version === version;
-    const form = isKnown ? known : this.#begin(lock, key);
-    // Until the first grant, only scripts change the form.
-    if (isKnown && this.#freshness.status === "unknown" && !form.isFetched) Object.assign(form.rendering, renderingOf(this));
+    const isSameLock = JSON.stringify(known?.ref) === JSON.stringify(this.#ref);
+    const isSameUser = !known?.userId || !this.#lock || known.userId === this.#lock.rtm.userId;
+    const isInPlace = !!known && isSameLock && isSameUser && known.rendering.form === element;
+    if (!isInPlace || known.rendering.version !== version) return this.#begin(isInPlace);
+    // The app's scripts may still be building the form.
+    if (this.#freshness.status === "unknown" && !known.fetched) Object.assign(known.rendering, renderingOf(this));
+    return known;
+  }
+
+  /** Notices a new grant, and asks the server where that is necessary. @param {Form} form @param {Lock} lock */
+  #judge(form, { rtm, handle, owner, memory }) {
+    if (form.userId === undefined) {
+      form.userId = rtm.userId;
+      form.ledger.open(createDrafts(rtm, "field", form.ref));
+      this.#freshness = { ...this.#freshness, token: memory.read().token };
+    }
+    if (this.takeConfirmation()) this.confirmSave();
+    // The view depends on the edits that this rendering carries on.
+    if (!form.arrival.mayHaveOldValues) form.ledger.review();
+    form.hasWaited ||= handle.status === "waiting";
+    form.mayReload ||= form.arrival.isForTurn && this.#freshness.status === "current";
     const before = this.#freshness;
     const { warnOnly, failOpen } = this.#modes;
     const { checks, status } = (this.#freshness = warnOnly ? before : afterHandleChange(before, handle.state));
@@ -239,43 +318,53 @@ export class RtmLockElement extends BaseElement {
     const others = hasNoTurn && status !== "stale" ? JSON.stringify(otherEditors(this.#situation())) : undefined;
     if (checks !== before.checks) this.#checked = this.#check(form, checks);
     else if (others && others !== form.others) this.#checkWithoutTurn(form);
-    else if (!form.isFetched && handle.status !== "pending") this.#fetchLatest(form).catch(() => {});
+    else if (!form.fetched && handle.status !== "pending") this.#fetchLatest(form).catch(() => {});
     form.others = others;
-    return form;
   }
 
-  /** @param {Lock} lock @param {string} key */
-  #begin({ rtm, ref, memory, handle }, key) {
-    const former = this.#form;
-    if (former?.staleSince && !this.#modes.lockOnEdit) handle.acquire();
-    former?.edits.end(!former.rendering.form?.isConnected);
-    const { isFromHistory, mayBeRestored } = takeOrigin();
-    const isFromCache = this.#isCopy || isFromHistory;
-    const rendering = renderingOf(this);
-    const edits = createFormEdits(this, createDrafts(rtm, "field", ref), rendering, { isFromCache, isFromHistory });
-    const { token, left } = memory.read();
+  /** @param {boolean} isInPlace only the version has changed */
+  #begin(isInPlace) {
+    const [previous, ref, rendering] = [this.#form, this.#ref, renderingOf(this)];
+    if (previous?.staleSince && !this.#modes.lockOnEdit) this.#lock?.handle.acquire();
+    this.#actions?.reset();
+    previous?.ledger.end();
+    const navigation = previous ? undefined : currentNavigation();
+    const arrival = arrive(trailMemory(ref).read(), rendering, { navigation, entry: currentEntry(), isCopy: this.#isCopy, isInPlace });
+    trailMemory(ref).write(arrival.trail);
+    const ledger = createLedger(rendering, arrival);
+    const edits = createFormEdits(ledger, { ...arrival, isFirst: !!navigation && !arrival.mayHaveOldValues });
     /** @type {Form} */
-    const form = (this.#form = { rendering, edits, key });
-    this.#freshness = rendered({ token, hasVersion: rendering.version !== undefined, isFromCache });
+    const form = (this.#form = { rendering, arrival, ledger, edits, ref, mayReload: !arrival.isForTurn });
+    if (previous && isInPlace) form.former = { rendering: previous.rendering, wasSubmitted: !!previous.submission && this.editable };
+    this.#freshness = rendered({ token: undefined, hasVersion: rendering.version !== undefined, isFromCache: arrival.isFromCache });
+    if (arrival.mayHaveOldValues) this.#freshness = withOldValues(this.#freshness);
     this.#isCopy = false;
     this.#news.failure = undefined;
-    const checkRestored = () => {
-      if (form === this.#form) this.#freshness = afterRestoration(this.#freshness, { ...rendering, names: edits.changedNames() }, left);
-    };
-    if (mayBeRestored) {
-      checkRestored();
-      restoration().then(checkRestored).then(() => this.render());
-    }
     return form;
   }
 
   /** @param {Form} form */
-  async #fetchLatest(form) {
-    const isFirst = !form.isFetched;
-    form.isFetched = true;
-    const latest = await latestRenderingOf(this);
-    if (isFirst) form.edits.compareWith(latest);
-    return latest;
+  #fetchLatest(form) {
+    const request = latestRenderingOf(this);
+    // A page that cannot be fetched would not come back either.
+    request.catch(() => (form.mayReload = false));
+    form.fetched ??= request.then((latest) => this.#compare(form, latest), () => form.ledger.verify(false));
+    return request;
+  }
+
+  /** @param {Form} form @param {Rendering} latest the first answer of the server since this rendering */
+  #compare(form, latest) {
+    const { rendering, arrival, ledger, edits, former } = form;
+    if (form !== this.#form || !this.#actions) return;
+    const isSame = showsSameData(rendering, latest);
+    ledger.verify(isSame);
+    if (!isSame && arrival.isUnrecorded && mayFollowSubmissionOf(rendering.form)) edits.keepUnrecorded(rendering, latest);
+    // After the page's own submission, a difference is what the backend has made of it.
+    if (former && !edits.reconcile(former.rendering, latest) && !former.wasSubmitted) {
+      this.#freshness = withOldValues(this.#freshness);
+      trailMemory(form.ref).write({ basis: (arrival.trail.basis = null) });
+    }
+    this.render();
   }
 
   /** @param {Form} form @param {number} check */
@@ -295,26 +384,26 @@ export class RtmLockElement extends BaseElement {
     this.render();
   }
 
-  #onLeft() {
-    if (!this.#form) return;
-    const { rendering, edits, isReplaced } = this.#form;
-    edits.backUp();
-    this.#lock?.memory.write({ left: isReplaced ? undefined : { basis: rendering.basis, names: edits.changedNames() } });
-  }
-
   /** The tab may have saved on a later page. */
   #onRestored() {
-    if (this.#freshness.status === "stale" || !this.#form) return;
+    if (!this.#form) return;
+    const { ledger, arrival, ref } = this.#form;
+    ledger.resume();
+    trailMemory(ref).write(returnTo(arrival, trailMemory(ref).read()));
+    if (this.#freshness.status === "stale") return;
     this.#form = { ...this.#form, others: undefined };
     this.#freshness = rendered({ token: this.#lock?.memory.read().token, hasVersion: this.#freshness.hasVersion, isFromCache: true });
     this.render();
   }
 
-  /** @param {Widget | Element} where @param {boolean} isChange */
-  #onActivity(where, isChange) {
-    if (!this.editable) return;
-    this.#form?.edits.onActivity(where, isChange);
-    if (this.#lock?.handle.status !== "idle" || this.#form?.edits.exist()) this.#lock?.handle.touch();
+  /** @param {Element} [source] of the request */
+  #noteSubmission(source) {
+    if (!this.#form) return;
+    const { edits, ledger, ref } = this.#form;
+    const submission = (this.#form.submission = Math.max(Date.now(), (trailMemory(ref).read().submission ?? 0) + 1));
+    this.#actions?.reset();
+    edits.submit(submission, source);
+    trailMemory(ref).write({ submission, submitted: { isKept: ledger.keepsAll() } });
   }
 
   /** @param {Line | undefined} failure */
@@ -328,9 +417,10 @@ export class RtmLockElement extends BaseElement {
     this.#news.confirming++;
     this.#report(undefined);
     const { warnOnly, failOpen } = this.#modes;
-    const ticket = warnOnly ? undefined : await this.ticket().catch(() => undefined);
+    if (this.#form?.former) await this.#form.fetched;
+    const ticket = warnOnly ? undefined : await this.#ticket().catch(() => undefined);
     const maySave = !!ticket || (this.editable && (warnOnly || failOpen));
-    if (maySave) this.#form?.edits.onSubmit(source, ticket ? this.#lock?.handle.state.grant?.fencingToken : undefined);
+    if (maySave) this.#noteSubmission(source);
     this.#news.confirming--;
     this.#report(maySave ? undefined : { text: this.editable ? "noTicket" : "notSaved" });
     return maySave ? (ticket ?? "") : undefined;
@@ -339,7 +429,7 @@ export class RtmLockElement extends BaseElement {
   /** @param {Action} action */
   async #act(action) {
     if (!this.#lock) return;
-    if (action === "reload") return this.#reload();
+    if (action === "reload") return this.#reloadOnRequest();
     const { handle } = this.#lock;
     if (this.#form) this.#form.hasClaimed = ["ask", "takeOver", "moveHere"].includes(action);
     /** @type {Record<Exclude<Action, "reload">, () => unknown>} */
@@ -362,16 +452,29 @@ export class RtmLockElement extends BaseElement {
     }
   }
 
-  #reload() {
+  #reloadOnRequest() {
     if (!this.#form) return;
-    const { edits } = this.#form;
-    edits.keep();
-    if (!edits.areKept() && this.#news.failure?.text !== "noStorage") return this.#report({ text: "noStorage" });
-    if (!this.dispatchEvent(new CustomEvent("rtm-lock-reload", { bubbles: true, cancelable: true }))) return;
+    if (!this.#form.ledger.keepsAll() && this.#news.failure?.text !== "noStorage") return this.#report({ text: "noStorage" });
+    this.#reload(this.#form, "button");
+  }
+
+  /** @param {Form} form */
+  #reloadByItself(form) {
+    Object.assign(form, { mayReload: false, isLoading: true });
+    const isUnderWay = this.#reload(form, form.arrival.mayHaveOldValues ? "oldValues" : "turn");
+    setTimeout(() => {
+      form.isLoading = false;
+      this.render();
+    }, isUnderWay ? RELOAD_MS : 0);
+  }
+
+  /** @param {Form} form @param {import("./arrival.js").OwnReload} type @returns whether the browser or the app is replacing the form */
+  #reload(form, type) {
+    if (!this.dispatchEvent(new CustomEvent("rtm-lock-reload", { bubbles: true, cancelable: true }))) return true;
+    if ((type !== "button" && !comesWithPage(this)) || !loadAgain(type)) return false;
     // The next page takes the lock along, so it gets time to load.
-    Object.assign(this.#form, { isReplaced: true, hasClaimed: true, staleSince: Date.now() });
+    Object.assign(form, { hasClaimed: true, staleSince: Date.now(), mayReload: false });
     this.render();
-    // Unlike `reload`, this does not repeat a POST. With a fragment, it would only scroll.
-    location.replace(location.href.split("#")[0]);
+    return true;
   }
 }

@@ -1,31 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a form leaves in `sessionStorage` for the next form of the same tab, user and lock. */
+/** What the elements leave in `sessionStorage` for the next page of the tab. None of it is the content of a field. */
+import { tryTo } from "../base/storage.js";
+/** @import { LockRef } from "../rtm-locks.js" */
+
+/** @template T @typedef {{ read: () => T, write: (change: T) => void }} Memory */
+
+/** @param {string} kind @param {string[]} names @returns {Memory<object>} */
+function createMemory(kind, ...names) {
+  const key = `rtm-locks:${kind}:${JSON.stringify(names)}`;
+  const read = () => tryTo(() => JSON.parse(sessionStorage.getItem(key) ?? "")) ?? {};
+  return { read, write: (change) => tryTo(() => sessionStorage.setItem(key, JSON.stringify({ ...read(), ...change }))) };
+}
+
+/** The fencing token of the user's latest grant. @param {string} userId @param {LockRef} lock @returns {Memory<{ token?: number }>} */
+export const grantMemory = (userId, { channel, lockName }) => createMemory("form", userId, channel, lockName);
 
 /**
- * @typedef {object} Remembered
- * @property {number} [token] the fencing token of the latest grant
- * @property {import("./freshness.js").Contents} [left] those of the form when the user left it
+ * Not by user: a browser restores fields before the user is known.
+ * @param {LockRef} lock @returns {Memory<import("./arrival.js").Trail & { submission?: number }>}
  */
+export const trailMemory = ({ channel, lockName }) => createMemory("trail", channel, lockName);
 
-/** @param {string} userId @param {import("../rtm-locks.js").LockRef} lock */
-export function createMemory(userId, { channel, lockName }) {
-  const key = `rtm-locks:form:${JSON.stringify([userId, channel, lockName])}`;
+/** @type {Memory<{ isDown?: boolean }>} */
+export const serviceMemory = createMemory("service");
 
-  /** @returns {Remembered} */
-  const read = () => {
-    try {
-      return JSON.parse(sessionStorage.getItem(key) ?? "{}");
-    } catch {
-      return {};
-    }
-  };
-
-  /** The storage may be full or forbidden. @param {Remembered} change */
-  const write = (change) => {
-    try {
-      sessionStorage.setItem(key, JSON.stringify({ ...read(), ...change }));
-    } catch {}
-  };
-
-  return { read, write };
-}
+/** @type {Memory<{ type?: import("./arrival.js").OwnReload }>} */
+export const reloadMemory = createMemory("reload");

@@ -1,19 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How the document was opened. After Back, and in Firefox after a reload, a browser fills fields with the values that they had before. */
+import { reloadMemory } from "./memory.js";
 
-const type = globalThis.document && Reflect.get(performance.getEntriesByType("navigation")[0] ?? {}, "type");
-let isFirstRendering = true;
+const entry = /** @type {PerformanceNavigationTiming | undefined} */ (globalThis.document && performance.getEntriesByType("navigation")[0]);
+const ownReload = entry && reloadMemory.read().type;
+if (ownReload) reloadMemory.write({ type: undefined });
 
-/** The origin of the next rendering. Only the first one of a document comes with it. */
-export function takeOrigin() {
-  const origin = { isFromHistory: type === "back_forward", mayBeRestored: type === "back_forward" || type === "reload" };
-  // The other elements of the document start in the same task.
-  if (isFirstRendering) setTimeout(() => (isFirstRendering = false));
-  return isFirstRendering ? origin : { isFromHistory: false, mayBeRestored: false };
+/** @type {import("./arrival.js").Navigation | undefined} */
+let navigation = entry && { type: (entry.type !== "back_forward" && ownReload) || entry.type, isRedirected: entry.redirectCount > 0 };
+
+/** Resolves when the browser has restored the fields. @type {Promise<unknown>} */
+export const restoration = new Promise((resolve) => {
+  if (!entry) resolve(undefined);
+  else if (document.readyState === "complete") setTimeout(resolve);
+  else addEventListener("pageshow", () => setTimeout(resolve), { once: true });
+}).then(() => (navigation = undefined));
+
+/** Nothing once the document has loaded: a form that appears later has not come with it. */
+export const currentNavigation = () => navigation;
+
+/** @returns {string | undefined} */
+export const currentEntry = () => Reflect.get(globalThis, "navigation")?.currentEntry?.key;
+
+/** Whether the document's address and referrer are those that a submission of this form would have. @param {Element | undefined} form */
+export function mayFollowSubmissionOf(form) {
+  const action = form?.getAttribute("action");
+  const { pathname } = new URL(action || document.referrer || "/", document.baseURI);
+  // A referrer policy can leave only the origin, or nothing.
+  return pathname === location.pathname || (!action && pathname === "/");
 }
 
-/** Resolves when the browser has restored the fields. @returns {Promise<unknown>} */
-export const restoration = () => new Promise((resolve) => {
-  if (document.readyState === "complete") setTimeout(resolve);
-  else addEventListener("pageshow", () => setTimeout(resolve), { once: true });
-});
+/** @param {import("./arrival.js").OwnReload} type @returns whether the page is being loaded again */
+export function loadAgain(type) {
+  reloadMemory.write({ type });
+  // A page that cannot know of this might reload too, without end.
+  if (type !== "button" && reloadMemory.read().type !== type) return false;
+  // Unlike `reload`, this neither repeats a POST nor restores fields. With a fragment, it would only scroll.
+  location.replace(location.href.split("#")[0]);
+  return true;
+}

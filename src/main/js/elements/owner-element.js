@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `<rtm-lock-owner>`. It is no live region, because a list of them would keep a screen reader talking. */
+import { createDrafts } from "../handle/drafts.js";
 import { BaseElement } from "./base-element.js";
+import { removeSaved } from "./ledger.js";
+import { trailMemory } from "./memory.js";
 import { watchClient } from "./page-client.js";
 import { format } from "./texts.js";
 import { ownerView } from "./view.js";
@@ -25,6 +28,7 @@ export class RtmLockOwnerElement extends BaseElement {
         this.#view = ownerView(owner, outage);
         this.render();
       };
+      if (rtm && this.takeConfirmation()) removeSaved(createDrafts(rtm, "field", lock), trailMemory(lock).read().submission);
       const previous = unsubscribe;
       unsubscribe = rtm?.lock.owner(lock).subscribe(show);
       previous?.();

@@ -4,10 +4,11 @@
  * after the last element has gone: with Turbo, another user can sign in without a page load.
  */
 import RTM from "../rtm-locks.js";
+import { serviceMemory } from "./memory.js";
 /** @import { LinkStateEvent } from "../rtm-locks.js" */
 /** @import { Line } from "./view.js" */
 
-/** @typedef {{ rtm?: RTM, outage?: Line }} Link */
+/** @typedef {{ rtm?: RTM, outage?: Line, wasDown?: boolean }} Link `wasDown`: for the previous page, while this one has no answer */
 
 const TOKEN_TIMEOUT_MS = 10_000;
 const TOKEN_RETRY_MS = 1000;
@@ -68,9 +69,11 @@ async function fetchToken(url, named, ended) {
 function use(rtm) {
   rtm.addEventListener("linkState", (/** @type {LinkStateEvent} */ { currentState, reason }) => {
     if (link.rtm !== rtm || currentState === "CONNECTING") return;
+    if (currentState === "CONNECTED" || !rtm.online) serviceMemory.write({ isDown: !rtm.online });
     publish({ rtm, outage: rtm.online ? undefined : (link.outage ?? { text: "unreachable", reason }) });
   });
-  publish({ rtm, outage: rtm.online ? undefined : { text: "unreachable" } });
+  const wasDown = rtm.linkState !== "CONNECTED" && serviceMemory.read().isDown;
+  publish({ rtm, outage: rtm.online ? undefined : { text: "unreachable" }, wasDown });
 }
 
 /** @param {Element} element @param {AbortSignal} ended */

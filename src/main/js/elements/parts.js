@@ -16,6 +16,7 @@ import { safely } from "./safely.js";
  * @property {string} kind parts of one kind can take each other's values
  * @property {string} key
  * @property {boolean} isPositional its key may mean something else once the data has changed
+ * @property {boolean} isPrivate its value must not be stored
  * @property {() => string} label
  *
  * @typedef {{ adapter: Adapter, widget: Widget }} Attached
@@ -27,6 +28,15 @@ const RETRIES_MAX = 150;
 
 /** The row of a list in a field's name: `items-0-` in Django, `order[items][0]` in Rails and PHP, `items[0]` in Spring. */
 const ROW = /^.*[-_.[]\d+[-_.\]](?=.)/;
+
+/** A button "Show" changes the type of a password field, so secret fields are remembered. @type {WeakSet<Element>} */
+const secrets = new WeakSet();
+
+/** @param {Element} element */
+function isPrivate(element) {
+  if (isSecret(element)) secrets.add(element);
+  return secrets.has(element) || [element, formOf(element)].some((each) => each?.closest("[data-rtm-no-draft]"));
+}
 
 /** @param {Field[]} fields @returns {Map<string | undefined, string[]>} by row, the hidden values that say which record it shows */
 function identitiesOfRows(fields) {
@@ -99,10 +109,9 @@ export function createPartFinder(host, onEdit, onChange, signal) {
     const isTaken = (/** @type {Field} */ field) =>
       widgets.some(([element, { widget }]) => widget.field === field || element.contains(field));
     const free = fields.filter((field) => !isTaken(field));
-    const stored = free.filter((field) => !isSecret(field));
     const forms = [...new Set([...host.querySelectorAll("form"), null])];
-    const groups = forms.flatMap((form) => [...groupByName(stored.filter((field) => formOf(field) === form)).values()]);
-    const unnamed = stored.filter((field) => !field.name && isVisible(field)).map((field) => [field]);
+    const groups = forms.flatMap((form) => [...groupByName(free.filter((field) => formOf(field) === form)).values()]);
+    const unnamed = free.filter((field) => !field.name && isVisible(field)).map((field) => [field]);
     const found = [
       ...widgets.map(([element, { adapter, widget }]) => ({ element, widget, kind: adapter.selector, fields: undefined })),
       ...[...groups, ...unnamed].map((all) => ({ element: all[0], widget: nativeWidget(all), kind: all[0].type, fields: all })),
@@ -122,6 +131,7 @@ export function createPartFinder(host, onEdit, onChange, signal) {
         name,
         key: JSON.stringify([forms.indexOf(/** @type {never} */ (formOf(source))), place, rows.get(row)]),
         isPositional: peers.length > 1 || (all.length > 1 && !all.every(isChoice)) || (!!row && !rows.has(row)),
+        isPrivate: [element, source, ...all].some(isPrivate),
         label: () => (all.length > 1 && legendOf(source)) || labelOf(source) || labelOf(element) || legendOf(source) || "",
       };
     });

@@ -60,6 +60,13 @@ function undoOf(field) {
   return () => void (field.type === "file" || Reflect.get(field, property) === value || Reflect.set(field, property, value));
 }
 
+/** A command of an editor changes it even while it is read-only. @param {Part} part @returns {() => void} */
+function undoOfWidget({ widget }) {
+  const read = () => safely(() => JSON.stringify(widget.read()));
+  const json = read();
+  return () => void (json && read() !== json && safely(() => widget.write?.(JSON.parse(json))));
+}
+
 /** Whether a button stands in a toolbar, or with a value that has no field of its own to show it. @param {Element} button */
 function belongsToWidget(button) {
   const wrappers = [button.parentElement, button.parentElement?.parentElement];
@@ -69,7 +76,7 @@ function belongsToWidget(button) {
 }
 
 /** @param {Event} event */
-const isHarmlessKey = (event) =>
+const isShortcut = (event) =>
   event instanceof KeyboardEvent && (/^(Tab|Escape|F\d+)$/.test(event.key) || event.ctrlKey || event.metaKey);
 
 /** @param {HTMLElement} host @param {AbortSignal} signal */
@@ -79,6 +86,8 @@ export function createReadOnly(host, signal) {
   const undos = new Map();
   /** The widgets that lock themselves, with what each has been told. @type {Map<Widget, { element: Element, isLocked: boolean }>} */
   let told = new Map();
+  /** @type {Part[]} */
+  let widgets = [];
   let isFormLocked = false;
 
   const locksItself = (/** @type {Element} */ inner) => [...told.values()].some(({ element }) => element.contains(inner));
@@ -101,14 +110,17 @@ export function createReadOnly(host, signal) {
 
   /** The app's own button may do anything but change a value. */
   const undoAfterClick = () => {
-    const all = fieldsOf(host).map(undoOf);
+    const all = [...widgets.map(undoOfWidget), ...fieldsOf(host).map(undoOf)];
     setTimeout(() => isFormLocked && all.forEach((undo) => undo()));
   };
 
   /** @param {Event} event @param {Element} target @returns whether the browser may still react to it, if it has to be stopped */
   const judge = (event, target) => {
+    // An editor has shortcuts of its own. The browser's, such as that for copying, still work.
+    const isInEditor = !locksItself(target) && widgets.some(({ element }) => element.contains(target));
+    if (isShortcut(event)) return isInEditor ? { isCancelled: false } : undefined;
     // The submission is stopped later, with an explanation.
-    if (isHarmlessKey(event) || target.closest(SUBMIT_BUTTON)) return undefined;
+    if (target.closest(SUBMIT_BUTTON)) return undefined;
     const control = target.closest(`[${MARKER}][aria-disabled]`);
     if (control && undos.has(control)) return event.isTrusted || !/^(input|change)$/.test(event.type) ? { isCancelled: true } : undefined;
     const isInForm = formOf(target) || undos.has(target) || !host.querySelector("form");
@@ -140,6 +152,7 @@ export function createReadOnly(host, signal) {
         if (target instanceof Element && attributeName === attributeOf(target)) target.removeAttribute(MARKER);
       const before = told;
       isFormLocked = isLocked;
+      widgets = parts.filter(({ fields }) => !fields);
       told = new Map(parts.filter(({ widget }) => widget.setReadOnly).map(({ widget, element }) => [widget, { element, isLocked }]));
       const controls = new Set(controlsOf(host).filter((control) => !locksItself(control)));
       for (const control of undos.keys()) if (!controls.has(control)) unlock(control);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A form as the server has rendered it, and as it would render it now. */
-import { VERSION_FIELD, defaultsOf, fieldsOf, groupByName, isGuardedBy, isSecret, isVisible } from "./fields.js";
+import { VERSION_FIELD, defaultsOf, fieldsOf, groupByName, isGuardedBy, isVisible } from "./fields.js";
 
 /** @typedef {ReturnType<typeof renderingOf>} Rendering */
 
@@ -17,14 +17,13 @@ const hashOf = (/** @type {string} */ text) => [...text].reduce((hash, char) => 
 /** @param {Element} host */
 export function renderingOf(host) {
   const { form, version } = identityOf(host);
-  const groups = [...groupByName(fieldsOf(host).filter((field) => !isSecret(field)))];
-  /** By name, as JSON. */
-  const defaults = new Map(groups.map(([name, all]) => [name, JSON.stringify(all.flatMap(defaultsOf))]));
-  /** Hidden fields, such as a CSRF token, differ between renderings of the same data. */
-  const visible = new Map(groups.filter(([, all]) => all.some(isVisible)).map(([name]) => [name, defaults.get(name)]));
+  const groups = [...groupByName(fieldsOf(host).filter((field) => !/^(password|file)$/.test(field.type)))];
+  /** By name, as JSON. Hidden fields, such as a CSRF token, differ between renderings of the same data. */
+  const visible = new Map(groups.filter(([, all]) => all.some(isVisible))
+    .map(([name, all]) => [name, JSON.stringify(all.flatMap(defaultsOf))]));
   /** Equal for renderings of the same data. */
   const basis = version ?? hashOf(`${[...visible]}`);
-  return { form, version, defaults, visible, basis };
+  return { form, version, visible, basis };
 }
 
 /** Unlike `DOMParser`, this works under a policy that requires Trusted Types. @param {string} url @returns {Promise<Document | null>} */
@@ -38,6 +37,9 @@ const fetchPage = (url) => new Promise((resolve, reject) => {
   request.onloadend = () => (request.status === 200 ? resolve(request.response) : reject(new Error(`${url}: status ${request.status}`)));
   request.send();
 });
+
+/** Whether loading the page again brings the form back, which it does not for a dialog. @param {Element} host */
+export const comesWithPage = (host) => new URL(host.getAttribute("src") ?? location.href, document.baseURI).pathname === location.pathname;
 
 /** Asks the server. Rejects if it does not say. @param {Element} host */
 export async function latestRenderingOf(host) {

@@ -46,6 +46,8 @@ export const texts = {
   retry: "Try again",
   reload: "Load the latest version",
   drafts: "Your unsaved changes",
+  earlierDrafts: "Your earlier text",
+  changedSince: "This field has changed since. Copy what you still need.",
   unlabelledDraft: "Other text",
   sentDraft: "{label} (submitted, and may have been saved)",
   emptyDraft: "(empty)",

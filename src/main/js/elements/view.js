@@ -27,6 +27,10 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {boolean} [offersTakeOver]
  * @property {boolean} [hasAsked]
  * @property {number} [confirming] how many requests wait for their ticket
+ * @property {boolean} [isReplaceable] loading the latest version would cost the user nothing
+ * @property {boolean} [hasWaited] for the lock, since the form was rendered
+ * @property {boolean} [mayHaveOldValues] see arrival.js
+ * @property {boolean} [isLoading] the element has just begun to load the latest version by itself
  * @property {boolean} [mayLoseEdits] not all that the user has entered is stored for the next page
  *
  * @typedef {object} View
@@ -38,6 +42,7 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {Action[]} actions
  * @property {number} [endsAt] the end of a countdown
  * @property {number} [releaseAt] when a stale form gives up the lock, or its place in the queue
+ * @property {boolean} [loadsLatest] the element should do so without asking
  */
 
 /** The buttons, in the order in which they are shown. */
@@ -74,7 +79,10 @@ const isDown = ({ handle, outage }) => (handle?.error ? !!Reflect.get(handle.err
 export const otherEditors = ({ owner, userId }) => [...new Set(owner?.users)].filter((user) => user !== userId);
 
 /** @param {Situation} situation */
-function whileStale({ handle, staleSince = 0, hasClaimed, formerOwner, mayLoseEdits }) {
+function whileStale(situation) {
+  const { handle, staleSince = 0, hasClaimed, formerOwner, mayLoseEdits, isReplaceable, hasWaited, mayHaveOldValues } = situation;
+  const loadsLatest = isReplaceable && (mayHaveOldValues || (!!handle?.grant && (hasWaited || hasClaimed)));
+  if (loadsLatest || situation.isLoading) return view("checking", { text: "checking" }, { loadsLatest });
   const shown = view("stale", { text: mayLoseEdits ? "staleNotKept" : "stale" }, { actions: ["reload"] });
   if (!handle || handle.status === "idle") return shown;
   const hasTurn = handle.grant && (hasClaimed || handle.waiters.some(({ userId }) => userId === formerOwner));
@@ -88,7 +96,7 @@ function whileOnlyWarning(situation) {
   const { owner, outage } = situation;
   if (outage || owner?.stale || owner?.status === "error") return view("unlocked", { text: "unlocked" }, { editable: true });
   if (owner?.status !== "ready") return view("connecting", { text: "connecting" }, { editable: true });
-  const names = otherEditors(situation).map((user) => nameOf(user, user === owner.owner ? owner.profile : undefined));
+  const names = otherEditors(situation).map((user) => nameOf(user, owner.profiles?.[owner.users.indexOf(user)]));
   const warnings = /** @type {Line[]} */ (names.map((name) => ({ text: "alsoEditing", name })));
   return view("editing", { text: "editingOpenly" }, { editable: true, warnings });
 }

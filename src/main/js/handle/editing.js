@@ -11,6 +11,7 @@
  * | pending, waiting | refused for good, `load` fails, or `release` | idle; edits made while pending wait for the answer first |
  * | pending | `isCurrent` says no, and there is no `load` | idle |
  * | held | `saveAfterMs` after an edit, the page is hidden, a task begins, or somebody begins to take the lock over | held: saves |
+ * | held | `save`, which with `autosave: false` is the only occasion to save | held: saves |
  * | held | something else in the page has written, or a save conflicts | held: refreshes; pending while `load` replaces the app's text |
  * | held | `release`, `give`, closed, `logout`, or idle for `idleMs` while somebody waits | ending: saves |
  * | held | its latest end is near | ending: saves; held again if the end is withdrawn |
@@ -27,6 +28,7 @@ import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
 import { guarded } from "../base/events.js";
 import { deferred, ignore } from "../base/promises.js";
 import { NO_DRAFTS, createDraftList } from "./draft-list.js";
+import { createSaveRequests } from "./save-requests.js";
 import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
 import { createTicketGrace } from "./ticket-grace.js";
 import { createTimetable } from "./timetable.js";
@@ -76,6 +78,9 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
   const draftList = createDraftList(drafts, (draft) => guarded(options.onDraft ?? ignore)(draft), onChange);
   const unregister = writers.register(lock);
   const ticketGrace = createTicketGrace(now, advance);
+  const saveRequests = createSaveRequests(now);
+  /** The place in the queue for which `preview` was called last. @type {{ position: number } | undefined} */
+  let previewed;
   let [isEnding, isGiving, isTakingOver, isReporting, isAwaitingTurn] = [false, false, false, false, false];
   /** Not before the first load, which may find that a draft was saved after all. */
   let showsDrafts = false;
@@ -88,9 +93,10 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
   const { edits } = copy;
   const { isUnsaved } = edits;
   const waits = () => options.wait !== false;
-  const owesSave = () => isUnsaved() && !!options.save;
+  const maySave = () => !!options.save && (options.autosave !== false || saveRequests.exist());
+  const owesSave = () => isUnsaved() && maySave();
   /** Of a text that the app keeps and saves by itself, the handle cannot know that. */
-  const isSurelyUnsaved = () => owesSave() || (isUnsaved() && copy.hasEditedValue());
+  const isSurelyUnsaved = () => isUnsaved() && (!!options.save || copy.hasEditedValue());
   const isWaiting = () => !!claim && (claim.state.position > 0 || claim.state.isQueued);
   const isDeparting = () => leaving?.why === "RELEASE" || leaving?.why === "CLOSE";
   const shownGrant = () => (copy.replacingUnder() || grant?.signal.reason ? undefined : grant);
@@ -135,6 +141,7 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
   /** @param {Grant} under @param {RtmError} error */
   function onConflict(under, error) {
     trouble = { ...trouble, error };
+    saveRequests.failAll();
     if (leaving) leaving.hasConflict = true;
     // The callback may call `touch`.
     isReporting = true;
@@ -149,6 +156,7 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
    */
   const abandonEdits = () => {
     if (!isSurelyUnsaved()) return false;
+    saveRequests.failAll();
     const isNews = edits.report();
     if (copy.hasEditedValue() || !waits()) copy.giveUp();
     showsDrafts = true;
@@ -189,7 +197,7 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
   const watcher = {
     onWrite: advance,
     onTask() {
-      if (!options.save) return copy.expectWrite();
+      if (!maySave()) return copy.expectWrite();
       if (!isUnsaved()) return;
       edits.hurry();
       takeTurn();
@@ -232,7 +240,7 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
    */
   const drop = (staysReserved) => {
     const [left, departure] = [claim, leaving];
-    const keepsEdits = departure?.why === "IDLE" && !options.save;
+    const keepsEdits = departure?.why === "IDLE" && !maySave();
     const isSaved = !isSurelyUnsaved() && !departure?.hasConflict;
     claim = taken = grant = leaving = undefined;
     isTakingOver = false;
@@ -286,19 +294,38 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
       // A grant in doubt ends, or the next attempt finds it valid. An owner does not lose its lock for one failure.
       if (!mine.signal.aborted && (!grant || !options.load)) return stop(error);
       if (grant) trouble = { ...trouble, error };
+      saveRequests.failAll();
       edits.fail();
     }
   };
 
   /** @param {Grant} mine */
-  const save = (mine) => copy.save(mine, (error) => grant === mine && (trouble = { lost: trouble.lost, error }));
+  const save = (mine) => copy.save(mine, (error) => {
+    if (grant === mine) trouble = { lost: trouble.lost, error };
+    if (error) saveRequests.failAll();
+  });
+
+  const answerSaveRequests = () => {
+    saveRequests.resolveSaved();
+    const canSave = edits.isSaving() || (!!options.save && !!claim && !isWaiting());
+    if (!saveRequests.exist() || (canSave && now() < saveRequests.deadline())) return;
+    trouble = { ...trouble, error: trouble.error ?? notSaved() };
+    saveRequests.failAll();
+  };
+
+  const preview = () => {
+    if (!claim || taken || !isWaiting()) return void (previewed = undefined);
+    if (!options.preview || !options.load || previewed?.position === claim.state.position) return;
+    const mine = (previewed = { position: claim.state.position });
+    copy.preview(() => previewed === mine).catch((error) => previewed === mine && (trouble = { ...trouble, error })).then(onChange);
+  };
 
   /** What the copy needs a turn for now. */
   const dueWork = () => {
     if (grant && !options.save && !copy.hasValue()) copy.acceptWrites();
     if (!taken || taken.signal.reason || edits.isPaused() || (leaving && !isUnsaved())) return undefined;
     if (copy.needsRefresh(taken)) return refresh;
-    return grant && options.save && edits.isDue(!!leaving || isEnding) ? save : undefined;
+    return grant && maySave() && edits.isDue(!!leaving || isEnding || saveRequests.exist()) ? save : undefined;
   };
 
   const takeTurn = () => {
@@ -432,8 +459,10 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
     const needsGrant = !taken && (!leaving || (owesSave() && startedAt < leaving.until));
     if (claim?.state.grant && needsGrant && !claim.isAwaitingLastSave(member)) take(claim.state.grant);
     copy.followOption(!!taken);
+    preview();
+    answerSaveRequests();
     if (taken && !grant && !copy.needsRefresh(taken)) showGrant(taken);
-    const moments = grant ? watch(grant) : [];
+    const moments = [...(grant ? watch(grant) : []), saveRequests.deadline()];
     if (dueWork()) takeTurn();
     if (taken) moments.push(...edits.moments());
     if (leaving && !mustFinishSaving(leaving)) {
@@ -442,7 +471,7 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
     }
     if (leaving) moments.push(leaving.until, ticketGrace.endsAt());
     clearTimeout(timer);
-    if (claim) timer = startTimer(advance, Math.min(...moments.filter((moment) => moment > startedAt)) - now());
+    if (claim || saveRequests.exist()) timer = startTimer(advance, Math.min(...moments.filter((moment) => moment > startedAt)) - now());
     if (status() === "held" || status() === "idle") {
       acquiring?.resolve(grant ?? null);
       acquiring = undefined;
@@ -470,6 +499,7 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
       position: claim?.state.position ?? 0,
       waiters: (grant && claim?.state.waiters) ?? NO_WAITERS,
       unsaved: isUnsaved(),
+      saving: saveRequests.exist(),
       takingOver: !!claim?.isTakingOver(),
       expiresAt: grant && timetable.shown.expiresAt,
       endsAt: grant && timetable.shown.endsAt,
@@ -501,6 +531,13 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
       const left = leave(why);
       if (why === "CLOSE") left.then(unregister);
       return left;
+    },
+
+    save() {
+      const result = saveRequests.add(edits.mark());
+      edits.forgetFailures();
+      advance();
+      return result;
     },
 
     touch() {

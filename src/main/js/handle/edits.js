@@ -35,6 +35,12 @@ export function createEdits(now) {
       made++;
     },
 
+    /** @returns {() => boolean} whether the edits made until now have been saved or dropped */
+    mark() {
+      const count = made;
+      return () => settled >= count;
+    },
+
     drop: () => void (settled = made),
     hurry: () => void (saveAt = latestSaveAt = retryAt = 0),
     forgetFailures: () => void (retryAt = failures = 0),

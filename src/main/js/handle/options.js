@@ -12,9 +12,9 @@ import { asRef } from "../base/values.js";
  * @property {ClaimOptions | RtmError} acquire its options, or why they are refused
  */
 
-const CALLBACKS = ["isCurrent", "load", "save", "onLost", "onConflict", "onDraft", NEXT_RENDER];
+const CALLBACKS = ["isCurrent", "load", "preview", "save", "onLost", "onConflict", "onDraft", NEXT_RENDER];
 const DURATIONS = ["idleMs", "idleWarningMs", "saveAfterMs"];
-const FLAGS = ["manual", "wait"];
+const FLAGS = ["autosave", "manual", "wait"];
 const OWN = [...CALLBACKS, ...DURATIONS, ...FLAGS, "value"];
 
 /** @param {import("../api/handle-port.js").HandlePort} port @param {import("../base/internal.js").Json} given @returns {HandleSettings} */

@@ -223,6 +223,14 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       rebase({ value: offered.value, json: offered.json });
     },
 
+    /** Shows the stored value to a user who waits. The next grant loads it again. @param {() => boolean} isWanted */
+    async preview(isWanted) {
+      const stored = contentOf(fieldOf(await options().preview?.(lock), "value"));
+      if (!isWanted() || isUnsaved() || !stored.json || stored.json === base.json) return;
+      [version, seenStamp] = [undefined, undefined];
+      rebase(stored);
+    },
+
     /** @param {Grant} under */
     needsRefresh(under) {
       const { isCurrent, load } = options();

@@ -172,7 +172,7 @@ export const VIEWERS = { key: (lock) => identityOf(asRef(lock)), create: viewers
 
 // useLock
 
-/** @typedef {Pick<LockHandle, "acquire" | "release" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give">} Actions */
+/** @typedef {Omit<LockHandle, "state" | "status" | "subscribe" | "update">} Actions */
 
 const refuse = () => Promise.reject(new Error("useLock has no client or no lock"));
 
@@ -180,6 +180,7 @@ const refuse = () => Promise.reject(new Error("useLock has no client or no lock"
 const NO_ACTIONS = {
   acquire: async () => null,
   release: async () => true,
+  save: async () => true,
   edit() {},
   touch() {},
   takeOver() {},
@@ -234,7 +235,7 @@ export function lockStore(rtm, firstOptions, rerender) {
     rendered = undefined;
   };
 
-  const { release, cancelTakeOver, ask, give } = handle;
+  const { release, save, cancelTakeOver, ask, give } = handle;
   /** @type {Actions} */
   const actions = {
     acquire: () => started().acquire(),
@@ -242,6 +243,7 @@ export function lockStore(rtm, firstOptions, rerender) {
     touch,
     takeOver: (how) => started().takeOver(how),
     release,
+    save,
     cancelTakeOver,
     ask,
     give,

@@ -156,15 +156,13 @@ class DjangoAdminTest {
         chooseTag(alice, "outdoor");
         bob.evaluate("document.querySelector('rtm-lock').setAttribute('take-over', '0')");
         part(bob, "take-over").click();
-        expectState(bob, "stale");
-        look(bob, "stale");
-        part(bob, "reload").click();
         expectState(bob, "editing");
         bob.fill("[name=name]", "Bob's lamp");
         save(bob, "[name=_continue]", "was changed successfully");
         part(bob, "hand-over").click();
 
         expectState(alice, "stale");
+        look(alice, "stale");
         part(alice, "reload").click();
         expectState(alice, "editing");
         assertThat(part(alice, "draft-text")).hasText(new String[] {"indoor, sale, outdoor", "Navy"});

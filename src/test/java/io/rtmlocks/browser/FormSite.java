@@ -4,6 +4,7 @@ package io.rtmlocks.browser;
 import static io.rtmlocks.gateway.RunningNode.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rtmlocks.browser.StoredRecord.Outcome;
 import io.rtmlocks.browser.lifecycle.AppSite;
 import io.rtmlocks.gateway.RunningNode;
 import io.vertx.core.MultiMap;
@@ -17,13 +18,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A site with one record and its edit form, under a strict Content Security Policy. It saves every POST that has a title. */
+/**
+ * A site with two edit forms, under a strict Content Security Policy. {@code /edit} has all kinds of field, and saves the title of every
+ * POST that has one. {@code /record} has a {@link StoredRecord}.
+ */
 final class FormSite {
 
     private static final int INVALID = 422;
     private static final int SEE_OTHER = 303;
+    private static final int SERVER_ERROR = 500;
 
     final List<MultiMap> posts = new CopyOnWriteArrayList<>();
+    final StoredRecord record = new StoredRecord();
 
     volatile String title = "Minutes";
     volatile int tokenStatus = 200;
@@ -65,6 +71,10 @@ final class FormSite {
         router.get("/list").handler(request -> sendPage(request, resource("forms/list.html")));
         router.get("/edit").handler(request -> sendForm(request, title, "First draft"));
         router.post("/edit").handler(BodyHandler.create(false)).handler(this::save);
+        router.route("/record").handler(BodyHandler.create(false)).handler(this::serveRecord);
+        router.get("/bundled/:file")
+                .handler(request ->
+                        request.response().sendFile(NpmPackages.BUNDLED + "/dist/" + request.pathParam("file")));
         port = await(node.vertx().createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
                 .actualPort();
     }
@@ -87,6 +97,26 @@ final class FormSite {
                     .setStatusCode(SEE_OTHER)
                     .putHeader("Location", "/edit")
                     .end();
+        }
+    }
+
+    private void serveRecord(RoutingContext request) {
+        MultiMap fields = request.request().formAttributes();
+        Outcome outcome = fields.isEmpty() ? null : record.save(fields);
+        if (outcome == Outcome.SAVED) {
+            request.response()
+                    .setStatusCode(SEE_OTHER)
+                    .putHeader("Location", "/record")
+                    .end();
+        } else if (outcome == Outcome.FAILED) {
+            request.response().setStatusCode(SERVER_ERROR);
+            sendPage(request, "Server error");
+        } else {
+            if (outcome == null) {
+                // After Back, the browser fetches the latest version and restores the fields.
+                request.response().putHeader("Cache-Control", "no-store");
+            }
+            sendPage(request, record.render(fields).replace("LOCK_ATTRIBUTES", lockAttributes));
         }
     }
 

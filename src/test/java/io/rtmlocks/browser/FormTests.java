@@ -95,9 +95,17 @@ abstract class FormTests {
         expectState(page, "stale");
     }
 
+    Page openRecord(String user, String state) {
+        return open("/record", user, state);
+    }
+
     Page open(String user, String state) {
+        return open("/edit", user, state);
+    }
+
+    private Page open(String path, String user, String state) {
         Page page = newPage(user);
-        page.navigate(site.url("/edit"));
+        page.navigate(site.url(path));
         expectState(page, state);
         return page;
     }

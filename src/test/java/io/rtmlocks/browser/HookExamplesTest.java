@@ -56,7 +56,7 @@ class HookExamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Editor.jsx", "Field.jsx", "Card.jsx"})
+    @ValueSource(strings = {"Editor.jsx", "Profile.jsx", "Field.jsx", "Card.jsx"})
     void example_isShort(String name) throws Exception {
         Assertions.assertThat(ExampleApp.examples().get(name).lines()).hasSizeLessThan(25);
     }
@@ -117,9 +117,12 @@ class HookExamplesTest {
             assertThat(alice.getByText("Save")).isDisabled();
             assertEditing(alice, text);
         }
+        alice.locator("textarea").press("x");
+        alice.locator("textarea").press("Backspace");
         alice.locator("textarea").fill("Never saved");
         Page bob = open("bob", port, "profile", Map.of("id", "alice"));
         assertThat(bob.getByRole(AriaRole.STATUS)).hasText("alice is editing.");
+        assertThat(bob.locator("textarea")).hasValue("Second");
 
         revoke(alice, "profiles", "alice");
         assertEditing(bob, "Second");
@@ -169,6 +172,7 @@ class HookExamplesTest {
 
         Page phone = open("bob", port, "editor", Map.of("id", "minutes"));
         assertThat(phone.locator("section")).containsText("Your other tab is editing.");
+        assertThat(phone.locator("textarea")).hasValue("Last words.");
         bob.locator("textarea").fill("To be continued.");
         phone.getByText("Take over").click();
         assertEditing(phone, "To be continued.");

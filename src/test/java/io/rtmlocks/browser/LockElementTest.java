@@ -186,9 +186,7 @@ class LockElementTest extends FormTests {
 
         bob.evaluate("document.querySelector('rtm-lock').setAttribute('take-over', '0')");
         part(bob, "take-over").click();
-        expectState(bob, "stale");
         assertThat(part(alice, "warning")).containsText("no longer the editor");
-        part(bob, "reload").click();
         expectState(bob, "editing");
         bob.evaluate("document.querySelector('rtm-lock').remove()");
         expectState(alice, "stale");
@@ -238,10 +236,11 @@ class LockElementTest extends FormTests {
     }
 
     @Test
-    void savedText_isNoDraft_evenIfTheServerHasChangedIt() {
+    void confirmedText_isNoDraft_evenIfTheServerHasChangedIt() {
         Page alice = open("alice", "editing");
         alice.fill("[name=title]", "Saved");
         alice.fill("[name=body]", "The site does not store this field");
+        site.lockAttributes = "saved";
 
         alice.click("[value=continue]");
 
@@ -350,6 +349,7 @@ class LockElementTest extends FormTests {
     void staleForm_passesTheLockOn() {
         site.versionField = VERSION.formatted(1);
         Page alice = open("alice", "editing");
+        alice.fill("[name=body]", "Typed");
         site.versionField = VERSION.formatted(2);
         makeStale(alice);
 
@@ -385,7 +385,8 @@ class LockElementTest extends FormTests {
         bob.evaluate("document.querySelector('rtm-lock').remove()");
         Page carol = open("carol", "reading");
         assertThat(carol.locator("[name=body]")).isEditable();
-        carol.locator("[name=body]").evaluate("(field) => ((field.value = 'From a picker'), field.focus())");
+        carol.locator("h1").evaluate("(picker) => void (picker.onclick = () => (form.body.value = 'From a picker'))");
+        carol.click("h1");
         expectState(carol, "editing");
         assertThat(site.posts).noneMatch(post -> post.get("lock_ticket").isEmpty());
     }

@@ -20,6 +20,8 @@ final class NpmPackages {
     private static final Path FOLDER =
             Path.of("target/npm", System.getProperty("rtm.test.fork", "0")).toAbsolutePath();
 
+    static final Path BUNDLED = FOLDER.resolve("bundled");
+
     /** By the first part of a file's path. */
     private static final Map<String, String> PACKAGES = Map.ofEntries(
             Map.entry("htmx.org", "htmx.org@4.0.1"),
@@ -74,6 +76,16 @@ final class NpmPackages {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Builds the app in {@code forms/bundled} with its dependencies. */
+    static void bundle() throws IOException {
+        Files.createDirectories(BUNDLED);
+        for (String file : List.of("package.json", "app.js")) {
+            Files.writeString(BUNDLED.resolve(file), FormSite.resource("forms/bundled/" + file));
+        }
+        run(BUNDLED, List.of("npm", "install", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"));
+        run(BUNDLED, List.of("npm", "run", "build"));
     }
 
     private static Path folderOf(String name) {

@@ -49,7 +49,7 @@ class WidgetsTest extends FormTests {
         alice.close();
 
         site.versionField = "<input type='hidden' name='lock_version' value='2'>";
-        bob.reload();
+        bob.navigate(site.url("/edit?again"));
         expectState(ready(bob), "editing");
         assertThat(part(bob, "draft-label")).hasText(new String[] {
             "TinyMCE",

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
 /** Runs the Django app of lock-a-form.md, as it is printed there, in each browser. */
@@ -122,6 +122,7 @@ class FormGuideTest {
             keepsTheLockWhileSaving(alice);
             refusesTheStaleForm(alice, bob);
             refusesTheFormerOwner(bob, alice);
+            restoresNoOldText(alice);
         } finally {
             browser.quit();
         }
@@ -141,10 +142,9 @@ class FormGuideTest {
 
     private static void refusesTheStaleForm(Window alice, Window bob) {
         alice.type("body", "Typed by Alice");
-        alice.press("hand-over");
-        bob.awaitState("stale");
         String oldVersion = bob.value("lock_version");
-        bob.loadLatest();
+        alice.press("hand-over");
+        bob.awaitState("editing");
         assertThat(bob.value("title")).isEqualTo("By Alice");
 
         String response = bob.post("data.set('lock_ticket', await %s.ticket()); data.set('lock_version', '%s');"
@@ -171,6 +171,19 @@ class FormGuideTest {
         alice.save();
         assertThat(alice.text()).doesNotContain(REFUSAL);
         assertThat(List.of(alice.value("title"), alice.value("body"))).containsExactly("By Bob", "Typed by Alice");
+    }
+
+    /** Firefox fills a form with its previous values after a reload. */
+    private static void restoresNoOldText(Window alice) {
+        alice.awaitState("editing");
+        alice.type("title", "Old text");
+        alice.post("data.set('title', 'Newer'); data.set('lock_ticket', await %s.ticket());".formatted(ELEMENT));
+
+        alice.leavePage(() -> alice.run("setTimeout(() => location.reload())"));
+
+        alice.awaitState("editing");
+        alice.awaitBar("Old text");
+        assertThat(alice.value("title")).isEqualTo("Newer");
     }
 
     /** One user's window. */
@@ -218,8 +231,8 @@ class FormGuideTest {
         }
 
         void type(String field, String text) {
-            run("document.forms[0].elements.%s.value = ''".formatted(field));
-            browser.findElement(By.name(field)).sendKeys(text);
+            run("const field = document.forms[0].elements.%s; field.focus(); field.select()".formatted(field));
+            new Actions(browser).sendKeys(text).perform();
         }
 
         void press(String part) {
@@ -237,7 +250,7 @@ class FormGuideTest {
             awaitState("editing");
         }
 
-        private void leavePage(Runnable action) {
+        void leavePage(Runnable action) {
             run("document.body.id = 'left'");
             action.run();
             await("document.body.id === '' && document.readyState === 'complete'");

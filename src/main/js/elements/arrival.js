@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the way in which a rendering has arrived says about its values. Pure. */
+/** @import { Basis } from "./ledger.js" */
+
+/**
+ * @typedef {"button" | "turn" | "oldValues"} OwnReload why an element has loaded the latest version
+ * @typedef {{ type: NavigationTimingType | OwnReload, isRedirected?: boolean }} Navigation
+ *
+ * What the earlier renderings of a lock's form in this tab have recorded.
+ * @typedef {object} Trail
+ * @property {Basis | null} [basis] of the latest one; null if its fields had the values of other data
+ * @property {string} [entry] its place in the tab's history
+ * @property {boolean} [isMixed] they were not all of the same data
+ * @property {{ isKept: boolean }} [submitted] it has been submitted, with or without drafts of all its edits
+ *
+ * @typedef {ReturnType<typeof arrive>} Arrival
+ */
+
+/**
+ * @param {Trail} trail
+ * @param {{ basis: Basis, version?: string }} rendering
+ * @param {object} way
+ * @param {Navigation} [way.navigation] absent if a script has inserted the form
+ * @param {string} [way.entry] absent if the browser does not name the entries of its history
+ * @param {boolean} [way.isCopy] of an earlier form, as in Turbo's cache
+ * @param {boolean} [way.isInPlace] the fields of the previous rendering are still there, as after morphing
+ */
+export function arrive(trail, { basis, version }, { navigation, entry, isCopy, isInPlace }) {
+  const { basis: previous, isMixed, submitted } = trail;
+  const isLatestEntry = !!entry && entry === trail.entry;
+  const isBack = navigation?.type === "back_forward";
+  const isReload = navigation?.type === "reload";
+  const isOtherData = previous !== undefined && previous !== basis;
+  const isFromCache = isBack || !!isCopy;
+  const mayHaveOldValues = isBack ? previous !== basis || (!!isMixed && !isLatestEntry) : isReload && isOtherData;
+  const isSurelyFresh = version !== undefined && !isFromCache;
+  return {
+    /** For the next rendering. @type {Trail} */
+    trail: { basis: mayHaveOldValues ? null : basis, entry, isMixed: isMixed || isOtherData, submitted: undefined },
+    isFromCache,
+    isFromHistory: isBack,
+    isForTurn: navigation?.type === "turn",
+    /** The browser may fill it with the values of other data. Nothing tells those from what the app's scripts fill in. */
+    mayHaveOldValues,
+    /** Undefined if only the server can say. */
+    isFresh: isInPlace || mayHaveOldValues ? false : isSurelyFresh || undefined,
+    /** It may be the answer to a submission from a page on which the element did not run. */
+    isUnrecorded: navigation?.type === "navigate" && !navigation.isRedirected && !submitted,
+    /** It may show submitted values of which there is no draft. */
+    hasUnreadEdits: submitted?.isKept === false && !navigation?.isRedirected && !isOtherData,
+  };
+}
+
+/** A page is back from the browser's cache, with its script running. @param {Arrival} arrival @param {Trail} trail @returns {Trail} */
+export const returnTo = (arrival, { isMixed }) => ({ ...arrival.trail, isMixed });

@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The record of what the user has changed in one rendering of a form, and the rules for the drafts of earlier ones. Pure: it is told what
+ * the fields show and who has changed them, and knows no DOM and no clock.
+ *
+ * An *edit* has `before`, the field's value before the user's first change, and `value`, that after the latest. It exists while the two
+ * differ. It becomes a *draft* when its rendering ends, or when anything but the user replaces its value. A draft is compared with
+ * `stored`, the value with which the field is rendered now:
+ *
+ * | `stored` equals | the draft |
+ * | --- | --- |
+ * | its value, and this is a fresh rendering of newer data | is deleted |
+ * | its value otherwise, as after a validation error | is an edit again, with the same `before` |
+ * | `before`, or what the user had submitted on the way to its value | is offered with "Use" |
+ * | anything else | is shown for copying |
+ *
+ * Apart from that, a draft goes only when the app confirms its save, the user discards it, or it expires.
+ */
+import { isSecretName, looksLikePaymentData } from "./secrets.js";
+/** @import { Drafts } from "../handle/drafts.js" */
+
+/**
+ * @typedef {string | number} Basis equal for renderings of the same data
+ *
+ * @typedef {object} FieldId
+ * @property {string} key
+ * @property {string} kind fields of one kind can take each other's values
+ * @property {string} [name]
+ *
+ * @typedef {FieldId & { value: unknown, isPrivate?: boolean, isPositional?: boolean, label: () => string, text: () => string }} Reading
+ *
+ * Who has changed a value: the user, a script in answer to an earlier action of the user, the button "Use", or anything else.
+ * @typedef {"user" | "answer" | "use" | "script"} Cause
+ *
+ * @typedef {object} Change
+ * @property {string} label
+ * @property {unknown} value
+ * @property {string} text
+ * @property {Basis} basis of the rendering in which it began
+ * @property {unknown} [before] absent if it is unknown
+ * @property {{ id: number, value: unknown }} [sent] the latest submission of its field
+ *
+ * @typedef {FieldId & Change} Edit
+ *
+ * @typedef {object} Verdict
+ * @property {Edit} draft
+ * @property {boolean} canUse
+ * @property {boolean} hasChanged its field shows something on which it is not based
+ * @property {boolean} isUnsaved for certain
+ * @property {boolean} mayBeSaved it was submitted, and the data has changed since
+ * @property {boolean} isOfThisData
+ */
+
+export const idOf = (/** @type {FieldId} */ { key, kind }) => `${kind} ${key}`;
+
+/** @param {unknown} a @param {unknown} b */
+const isSame = (a, b) => JSON.stringify(a) === JSON.stringify(b);
+
+const normalize = (/** @type {unknown} */ value) =>
+  JSON.stringify(value, (_, each) => (typeof each === "string" ? each.replace(/\r\n?/g, "\n").trim() : each));
+
+/** Equal apart from surrounding space and line ends, which backends change. @param {unknown} a @param {unknown} b */
+const isAlike = (a, b) => normalize(a) === normalize(b);
+
+const lettersOf = (/** @type {string} */ text) => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
+
+/** Whether a script has only formatted the user's text, or added to it. @param {Edit} edit @param {Reading} reading */
+const survivesIn = ({ text, before }, reading) =>
+  !isSame(reading.value, before) && !!lettersOf(text) && lettersOf(reading.text()).includes(lettersOf(text));
+
+/** @param {Edit} edit */
+const revealsSecret = ({ label, text, value, before }) =>
+  isSecretName(label) || [text, JSON.stringify([value, before])].some(looksLikePaymentData);
+
+const wasSent = (/** @type {Edit} */ { sent, value }) => isSame(sent?.value, value);
+
+/** @param {Edit} edit @param {unknown} stored */
+const isBasedOn = ({ before, sent }, stored) => isAlike(before, stored) || isAlike(sent?.value, stored);
+
+/** @param {Drafts | undefined} drafts @returns {Edit[]} */
+const listOf = (drafts) => drafts?.list().map((json) => JSON.parse(json)) ?? [];
+
+/** The app has confirmed that it has saved a submission. @param {Drafts} drafts @param {number | undefined} submission */
+export function removeSaved(drafts, submission) {
+  for (const draft of listOf(drafts)) if (wasSent(draft) && draft.sent?.id === submission) drafts.remove(JSON.stringify(draft));
+}
+
+/**
+ * @param {{ basis: Basis }} rendering
+ * @param {{ isFresh?: boolean, hasUnreadEdits?: boolean }} arrival see arrival.js
+ */
+export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
+  /** The latest reading of each field. @type {Map<string, Reading>} */
+  const fields = new Map();
+  /** @type {Map<string, Edit>} */
+  const edits = new Map();
+  /** @type {Set<string>} */
+  const privateKeys = new Set();
+  /** The edits that a later page of the tab has dealt with. @type {WeakSet<Edit>} */
+  const settled = new WeakSet();
+  /** New drafts that are not in the store yet. @type {Edit[]} */
+  const replaced = [];
+  /** Absent until the user is known. @type {Drafts | undefined} */
+  let drafts;
+
+  /** Scripts keep tokens in hidden fields. @param {Edit} edit */
+  const isPublic = ({ key, kind }) => !privateKeys.has(key) && kind !== "hidden";
+  const openEdits = () => [...edits.values()].filter((edit) => !settled.has(edit));
+  const discard = (/** @type {Edit} */ draft) => drafts?.remove(JSON.stringify(draft));
+  const storedIn = (/** @type {Reading} */ field) => (edits.has(idOf(field)) ? edits.get(idOf(field))?.before : field.value);
+
+  const backUp = () => {
+    if (!drafts) return;
+    for (const draft of replaced.splice(0).filter(isPublic)) drafts.add(JSON.stringify(draft));
+    drafts.backUp(openEdits().filter(isPublic).map((edit) => JSON.stringify(edit)));
+  };
+
+  /** @param {Reading} reading @param {Pick<Edit, "basis" | "before" | "sent">} history @returns {Edit} */
+  const editOf = ({ key, kind, name, value, label, text }, { basis, before, sent }) => {
+    const edit = { key, kind, name, label: label(), value, text: text().trimEnd(), basis, before, sent };
+    if (revealsSecret(edit)) privateKeys.add(key);
+    return edit;
+  };
+
+  const put = (/** @type {Edit} */ edit) => (isSame(edit.value, edit.before) ? edits.delete(idOf(edit)) : edits.set(idOf(edit), edit));
+
+  /** @param {Edit} edit @param {unknown} stored */
+  const rebase = (edit, stored) => put({ ...edit, before: stored, basis: rendering.basis, sent: undefined });
+
+  const setAside = (/** @type {Edit} */ edit) => {
+    edits.delete(idOf(edit));
+    if (!settled.has(edit)) replaced.push(edit);
+  };
+
+  /** An earlier release may have stored it, or a page on which its field was not private yet. @param {Edit} draft */
+  const isSecret = (draft) => revealsSecret(draft) || [...fields.values()].some(({ key, isPrivate }) => isPrivate && key === draft.key);
+
+  /** The first two rows of the table. @param {Edit} draft @returns whether the form shows its value */
+  const absorb = (draft) => {
+    const own = fields.get(idOf(draft));
+    // A new row of a list has another key once it is saved.
+    const field = own ?? [...fields.values()].find(({ name }) => name && name === draft.name && wasSent(draft));
+    if (!field) return false;
+    const isInUse = edits.has(idOf(draft)) && isAlike(field.value, draft.value);
+    if (!isInUse && !isAlike(storedIn(field), draft.value)) return false;
+    const isSaved = !isInUse && draft.basis !== rendering.basis && isFresh;
+    if (isSaved === undefined) return true;
+    if (!isSaved && !own) return false;
+    if (!isSaved) put(editOf(field, (isInUse && edits.get(idOf(draft))) || draft));
+    discard(draft);
+    backUp();
+    return true;
+  };
+
+  /** The last two rows. @param {Edit} draft @returns {Verdict} */
+  const judge = (draft) => {
+    const isOfThisData = draft.basis === rendering.basis;
+    const found = fields.get(idOf(draft));
+    const field = found?.isPositional && !isOfThisData ? undefined : found;
+    const isRecorded = draft.before !== undefined;
+    const canUse = !!field && (isRecorded ? isBasedOn(draft, storedIn(field)) : isOfThisData);
+    const mayBeSaved = wasSent(draft) && !isOfThisData;
+    const isUnsaved = isRecorded ? !mayBeSaved : isOfThisData;
+    return { draft, canUse, hasChanged: !!field && isRecorded && !canUse, isUnsaved, mayBeSaved, isOfThisData };
+  };
+
+  return {
+    discard,
+    isEdited: (/** @type {FieldId} */ field) => edits.has(idOf(field)),
+    hasEdits: () => hasUnreadEdits || openEdits().length > 0,
+    /** Whether the next page will have all that the user has entered. */
+    keepsAll: () => !hasUnreadEdits && openEdits().every((edit) => drafts?.isStored() && drafts.has(JSON.stringify(edit))),
+    /** The user has typed, which counts as an edit if there is no value that would say so. @param {FieldId} [field] */
+    noteTyping: (field) => void (hasUnreadEdits ||= !field || !fields.has(idOf(field))),
+    /** @param {boolean} isAsStored whether the server renders the same now */
+    verify: (isAsStored) => void (isFresh ??= isAsStored),
+
+    /** @param {Drafts} store of the user and the lock */
+    open(store) {
+      drafts = store;
+      backUp();
+    },
+
+    /** @param {Reading} reading @param {() => Cause} findCause @returns {Cause | undefined} nothing if the value has not changed */
+    observe(reading, findCause) {
+      const [previous, edit] = [fields.get(idOf(reading)), edits.get(idOf(reading))];
+      fields.set(idOf(reading), reading);
+      if (reading.isPrivate && !privateKeys.has(reading.key)) {
+        privateKeys.add(reading.key);
+        backUp();
+      }
+      if (!previous || isSame(previous.value, reading.value)) return undefined;
+      const cause = findCause();
+      const isReplaced = edit && cause !== "user" && (cause === "use" || !survivesIn(edit, reading));
+      if (isReplaced) setAside(edit);
+      if (cause !== "script" || (edit && !isReplaced)) put(editOf(reading, edit ?? { before: previous.value, basis: rendering.basis }));
+      backUp();
+      return cause;
+    },
+
+    /** A field has left the page. If the user did that, as with the steps of a wizard, its edit goes on. @param {FieldId} field */
+    remove(field, isByUser = false) {
+      const edit = edits.get(idOf(field));
+      if (edit && isByUser) return;
+      fields.delete(idOf(field));
+      if (edit) setAside(edit);
+      backUp();
+    },
+
+    /** Keeps a value that the user may have entered where nothing recorded it. @param {FieldId} id */
+    keepUnrecorded(id) {
+      const field = fields.get(idOf(id));
+      if (field && !edits.has(idOf(id))) put(editOf(field, { basis: rendering.basis }));
+      backUp();
+    },
+
+    /** @param {number} id of the submission @param {(field: FieldId) => boolean} contains */
+    submit(id, contains) {
+      for (const edit of [...edits.values()].filter(contains)) put({ ...edit, sent: { id, value: edit.value } });
+      backUp();
+    },
+
+    /** The app has saved a submission. @param {number | undefined} submission */
+    confirm(submission) {
+      for (const edit of [...edits.values()]) if (edit.sent && edit.sent.id === submission) rebase(edit, edit.sent.value);
+      if (drafts) removeSaved(drafts, submission);
+      backUp();
+    },
+
+    /**
+     * The stored value of a field has changed, and the field has not been rendered anew.
+     * @param {FieldId} id @param {unknown} stored
+     * @returns whether what it shows is based on that value
+     */
+    reconcile(id, stored) {
+      const edit = edits.get(idOf(id));
+      if (!edit) return isAlike(fields.get(idOf(id))?.value, stored);
+      if (isAlike(edit.value, stored)) edits.delete(idOf(id));
+      else if (isBasedOn(edit, stored)) rebase(edit, stored);
+      else return false;
+      backUp();
+      return true;
+    },
+
+    /** The page is back from the browser's cache. What the user has submitted here must not become a draft a second time. */
+    resume() {
+      for (const edit of edits.values()) if (isPublic(edit) && wasSent(edit) && !drafts?.has(JSON.stringify(edit))) settled.add(edit);
+      isFresh = false;
+      backUp();
+    },
+
+    /** Applies the table. @returns {Verdict[]} the drafts to show, the oldest first */
+    review() {
+      listOf(drafts).filter(isSecret).forEach(discard);
+      return listOf(drafts).reverse().filter((draft) => !absorb(draft)).reverse().map(judge);
+    },
+
+    /** The rendering is gone. */
+    end: () => drafts?.giveUp(),
+  };
+}
+
+/** @typedef {ReturnType<typeof createLedger>} Ledger */

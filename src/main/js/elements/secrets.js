@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Recognizes credentials and payment data, which no draft may contain. Pure. A false alarm costs only the draft of one field. */
+
+const CREDENTIAL = /pass ?(word|phrase|code)|\b(passwd|pwd|otp|one time code|secret|api key)\b/;
+const PAYMENT = /\b(cvv|cvc|csc|iban|security code|credit ?card|(card|cc|account|routing) ?(number|num|no|exp\w*))\b/;
+const CARD_NUMBER = /\b[2-6](?:\d{13,18}|\d{3}(?:[ -]\d{4}){3}|\d{3}[ -]\d{6}[ -]\d{4,5})\b/g;
+const IBAN = /\b[A-Z]{2}\d{2}(?: ?[A-Z\d]{4}){2,7}(?: ?[A-Z\d]{1,3})?\b/g;
+
+/** @param {string} name of a field in any spelling, such as `cardNumber` or `user[new_password1]` */
+export function isSecretName(name) {
+  const words = name.replace(/([a-z])([A-Z])/g, "$1 $2").toLowerCase().replace(/[^a-z]+/g, " ");
+  return CREDENTIAL.test(words) || PAYMENT.test(words);
+}
+
+/** @param {string} number */
+function passesLuhnCheck(number) {
+  const terms = [...number.replace(/\D/g, "")].reverse().map((digit, i) => Number(digit) * (i % 2 ? 2 : 1));
+  return terms.reduce((sum, term) => sum + (term > 9 ? term - 9 : term), 0) % 10 === 0;
+}
+
+/** @param {string} iban */
+function passesIbanCheck(iban) {
+  const digits = `${iban.slice(4)}${iban.slice(0, 4)}`.replaceAll(" ", "").replace(/[A-Z]/g, (letter) => `${parseInt(letter, 36)}`);
+  return [...digits].reduce((rest, digit) => (rest * 10 + Number(digit)) % 97, 0) === 1;
+}
+
+/** A number that stands alone counts even with a typing error. Within a text, its check digits have to be right. @param {string} text */
+export const looksLikePaymentData = (text) => /^([2-6]\d{13,18}|[a-z]{2}\d{2}[a-z]{0,4}\d{10,26})$/i.test(text.replace(/[\s-]/g, ""))
+  || !!text.match(CARD_NUMBER)?.some(passesLuhnCheck) || !!text.match(IBAN)?.some(passesIbanCheck);

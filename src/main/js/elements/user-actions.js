@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells the user's changes from those of scripts, by reading the form before and after each of the user's events. Editors differ too much
+ * in the events that they fire for anything else to work.
+ *
+ * | a part changes | the cause |
+ * | --- | --- |
+ * | during an action that can reach it, or while its frame has the focus | user |
+ * | later, and it is the widget in which the user acted last | answer |
+ * | later with an announcement, as from a popup, and the user's latest action was not in another part | answer |
+ * | later with an announcement, and it is a native field of a form that the user has changed, as from an address lookup | answer |
+ * | otherwise | script |
+ */
+import { isGuardedBy } from "./fields.js";
+/** @import { Cause } from "./ledger.js" */
+/** @import { Part } from "./parts.js" */
+
+/**
+ * @typedef {object} Watched
+ * @property {() => Part[]} parts
+ * @property {() => boolean} isEditable
+ * @property {() => boolean} hasEdits
+ * @property {(parts: Part[], causeOf: (part: Part) => Cause, origin?: Part) => void} read
+ * @property {(part: Part | undefined) => void} onTyping whether or not a value changes
+ * @property {() => void} onActivity
+ */
+
+/** Reading an editor with a long text is too slow for each keystroke, so an action in a widget lasts for so long. */
+const WIDGET_ACTION_MS = 250;
+const TYPING_EVENTS = ["beforeinput", "input", "paste", "cut", "drop"];
+const OTHER_EVENTS = ["change", "keydown", "keypress", "keyup", "pointerdown", "pointerup", "mousedown", "click", "dblclick", "touchend"];
+/** What follows one of these is not the user's change, even in the middle of an action. */
+const REPLACING_EVENTS = ["reset", "turbo:before-morph-element", "htmx:beforeSwap", "htmx:before:swap"];
+const NO_TEXT = "a, button, summary, [type=submit], [type=button]";
+
+/** @param {Event} event @param {Element} target */
+function isTyping(event, target) {
+  if (!(event instanceof KeyboardEvent)) return TYPING_EVENTS.includes(event.type) || target.matches("canvas");
+  return /^(\S|Backspace|Delete)$/u.test(event.key) && !event.ctrlKey && !event.metaKey && !target.matches(NO_TEXT);
+}
+
+/** @param {HTMLElement} host @param {Watched} form @param {AbortSignal} signal */
+export function watchUserActions(host, form, signal) {
+  const root = /** @type {Document | ShadowRoot} */ (host.getRootNode());
+  /** Without a part, it was on a button, or in a picker outside the form. @type {{ part?: Part, cause: Cause } | undefined} */
+  let latest;
+  /** Set while the latest action lasts. @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+  let hasTypedElsewhere = false;
+
+  /** @param {Element} target */
+  const partAt = (target) => form.parts().find(({ element, widget, fields }) =>
+    element.contains(target) || widget.field === target || fields?.some((field) => field === target));
+
+  /** An action in a native field can fill in others, such as a slug. @param {Part | undefined} origin @param {Part} part */
+  const reaches = (origin, part) => !origin || (origin.fields ? !!part.fields : origin.element === part.element);
+  const hasFocusInFrame = (/** @type {Part} */ { element }) =>
+    !!root.activeElement?.matches("iframe") && element.contains(root.activeElement);
+
+  /** @param {Part} part @returns {Cause} */
+  const causeOf = (part, isAnnounced = false) => {
+    if (timer && latest && reaches(latest.part, part)) return latest.cause;
+    if (!form.isEditable()) return "script";
+    if (hasFocusInFrame(part)) return "user";
+    if (latest?.part?.element === part.element) return isAnnounced || !part.fields ? "answer" : "script";
+    return isAnnounced && latest && (!latest.part || (part.fields && form.hasEdits())) ? "answer" : "script";
+  };
+
+  const readAround = (/** @type {Part | undefined} */ origin) =>
+    form.read(form.parts().filter((part) => reaches(origin, part)), causeOf, origin);
+
+  const finish = () => {
+    if (!timer) return;
+    readAround(latest?.part);
+    clearTimeout(timer);
+    timer = undefined;
+  };
+
+  /** What follows has nothing to do with the user's actions so far. */
+  const reset = () => {
+    finish();
+    latest = undefined;
+  };
+
+  /** @param {Part | undefined} part @param {{ cause?: Cause, hasChanged?: boolean }} how with `hasChanged`, it is too late to read first */
+  const begin = (part, { cause = "user", hasChanged = false }) => {
+    if (timer && latest?.cause === cause && latest.part?.element === part?.element) return;
+    if (hasChanged && part) form.read([part], () => cause);
+    finish();
+    if (!hasChanged) readAround(part);
+    latest = { part, cause };
+    timer = setTimeout(finish, part && !part.fields ? WIDGET_ACTION_MS : 0);
+  };
+
+  /** A script says that a part may have changed. @param {Part | undefined} part */
+  const announce = (part) => {
+    if (!part) return;
+    if (form.isEditable() && hasFocusInFrame(part)) {
+      begin(part, { hasChanged: true });
+      form.onTyping(part);
+    } else if (!timer || !reaches(latest?.part, part)) form.read([part], () => causeOf(part, true), latest?.part);
+    if (form.isEditable()) form.onActivity();
+  };
+
+  /** @param {Event} event */
+  const onEvent = (event) => {
+    const { type, target, isTrusted } = event;
+    if (!(target instanceof Element) || target === host) return;
+    const [part, isGuarded, hasChanged] = [partAt(target), isGuardedBy(host, target), type === "input" || type === "change"];
+    if (!isTrusted) return hasChanged ? announce(part) : undefined;
+    // A browser that restores a field fires `input` too, but does not focus it.
+    hasTypedElsewhere ||= !isGuarded && TYPING_EVENTS.includes(type) && !!target.closest(":focus");
+    if (!form.isEditable()) return;
+    begin(part, { hasChanged });
+    if (hasChanged && part?.fields) form.read([part], causeOf);
+    if (isGuarded && isTyping(event, target)) form.onTyping(part);
+    if (isGuarded) form.onActivity();
+  };
+
+  for (const type of [...TYPING_EVENTS, ...OTHER_EVENTS]) root.addEventListener(type, onEvent, { capture: true, signal });
+  for (const type of REPLACING_EVENTS) root.addEventListener(type, reset, { capture: true, signal });
+  root.addEventListener("reset", () => setTimeout(readAround), { signal });
+  // The user enters a frame, whose events do not arrive here.
+  addEventListener("blur", () => form.read(form.parts().filter(hasFocusInFrame), () => (timer ? "user" : "script")), { signal });
+
+  return {
+    announce,
+    finish,
+    reset,
+    isActing: () => !!timer,
+    /** Whether a reload would cost the user text outside this element. */
+    hasTypedElsewhere: () => hasTypedElsewhere,
+    /** Notices what scripts have changed. */
+    refresh: () => void (timer || readAround(undefined)),
+
+    /** @param {Part} part @param {() => void} write puts a draft into it */
+    use(part, write) {
+      begin(part, { cause: "use" });
+      write();
+      finish();
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof watchUserActions>} UserActions */

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.WaitUntilState;
+import io.rtmlocks.Tags;
+import io.rtmlocks.browser.StoredRecord.Outcome;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What {@code <rtm-lock>} observes in Chromium, and what it does to the form. ledger.test.js has the rules themselves. */
+@Tag(Tags.BROWSER)
+class FormDraftsTest extends FormTests {
+
+    private static final String TITLE = "[name=title]";
+    private static final String BODY = "[name=body]";
+
+    @BeforeEach
+    void allowInlineScripts() {
+        site.hasPolicy = false;
+    }
+
+    @Test
+    void onlyTheUsersChanges_takeTheLock_andAreOffered() throws IOException {
+        site.lockAttributes = "lock-on-edit";
+        site.record.fields = StoredRecord.SCRIPTED_FIELDS + """
+                <button type="button" id="add">Add a note</button>
+                <template><textarea name="note" aria-label="Note" oninput="this.textContent = this.value"></textarea></template>
+                <script>add.onclick = () => form.append(document.querySelector("template").content)</script>""";
+        Page alice = openRecord("alice", "reading");
+        alice.click(TITLE);
+        alice.click("#add");
+        alice.click(BODY);
+        expectState(alice, "reading");
+        alice.fill("[name=note]", "A note");
+        alice.fill(TITLE, "A long title. ".repeat(500));
+        expectState(alice, "editing");
+
+        site.record.set("title", "By Bob");
+        site.record.set("body", "By Bob");
+        makeStale(alice);
+        assertThat(part(alice, "message")).containsText("will be kept");
+        part(alice, "reload").click();
+
+        assertThat(part(alice, "draft-label")).hasText(new String[] {"Title", "Note"});
+        assertThat(part(alice, "draft-note")).containsText("has changed since");
+        alice.setViewportSize(360, 640);
+        PageChecks.takeScreenshot(alice, "element-long-draft");
+        assertThat(PageChecks.allAxeViolations(alice)).isEqualTo(List.of());
+        assertThat(alice.locator(TITLE).boundingBox().y).isLessThan(640);
+        alice.click("#add");
+        part(alice, "use-draft").click();
+        assertThat(alice.locator("[name=note]")).hasValue("A note");
+    }
+
+    @Test
+    void back_neverPutsOldTextIntoANewVersion() {
+        site.lockAttributes = "warn-only";
+        Page alice = openRecord("alice", "editing");
+        alice.fill(BODY, "Old text");
+        alice.navigate(site.url("/list"));
+        site.record.set("body", "By Bob");
+
+        alice.evaluate("history.back()");
+
+        expectState(alice, "editing");
+        assertThat(alice.locator(BODY)).hasValue("By Bob");
+        assertThat(part(alice, "draft-text")).hasText("Old text");
+        assertThat(part(alice, "use-draft")).hasCount(0);
+    }
+
+    @Test
+    void waiter_getsTheCurrentForm_unlessAReloadWouldCostText() {
+        Page alice = openRecord("alice", "editing");
+        Page bob = openRecord("bob", "waiting");
+        site.record.set("body", "Newer");
+        alice.fill("#search", "Outside the form");
+
+        part(alice, "hand-over").click();
+        expectState(bob, "editing");
+        assertThat(bob.locator(BODY)).hasValue("Newer");
+
+        part(bob, "hand-over").click();
+        expectState(alice, "stale");
+    }
+
+    @Test
+    void failedSave_isKept_andNeitherUseNorAMorphDestroysText() {
+        site.head = "<script src='/turbo.js'></script><meta name='turbo-refresh-method' content='morph'>";
+        site.record.outcome = Outcome.FAILED;
+        Page alice = openRecord("alice", "editing");
+        alice.fill(BODY, "Failed");
+        alice.click("#save");
+        assertThat(alice.locator("form")).hasCount(0);
+        site.record.outcome = Outcome.SAVED;
+        site.record.set("title", "By a job");
+        alice.navigate(site.url("/record"));
+
+        expectState(alice, "editing");
+        alice.fill(BODY, "Newer");
+        part(alice, "use-draft").click();
+        assertThat(alice.locator(BODY)).hasValue("Failed");
+        assertThat(part(alice, "draft-text")).hasText("Newer");
+        morph(alice);
+        assertThat(part(alice, "draft-text")).hasText(new String[] {"Newer", "Failed"});
+
+        part(alice, "discard-draft").first().click();
+        part(alice, "use-draft").click();
+        alice.click("#save");
+        alice.waitForCondition(() -> !storageOf(alice).contains("Failed"));
+        assertThat(site.record.get("body")).isEqualTo("Failed");
+    }
+
+    @Test
+    void fieldThatAMorphLeavesOut_makesTheFormStale() {
+        site.head = "<script src='/turbo.js'></script><meta name='turbo-refresh-method' content='morph'>";
+        site.record.fields = "<textarea name='body' id='body' data-turbo-permanent>{body}</textarea>";
+        site.lockAttributes = "warn-only";
+        Page alice = openRecord("alice", "editing");
+        alice.fill(BODY, "Old text");
+        site.record.set("body", "By Bob");
+
+        morph(alice);
+
+        part(alice, "reload").click();
+        assertThat(part(alice, "draft-text")).hasText("Old text");
+    }
+
+    private static void morph(Page page) {
+        page.evaluate("document.activeElement.blur(), Turbo.visit(location.href, { action: 'replace' })");
+    }
+
+    @Test
+    void storage_hasNoSecrets_andNothingAfterAConfirmationOrASignOut() {
+        site.record.fields += """
+                <input type="password" name="a"><input name="b"><input name="cvc"><p data-rtm-no-draft><input name="c"></p>
+                <button type="button" id="show" onclick="form.a.type = 'text'">Show</button>""";
+        Page alice = openRecord("alice", "editing");
+        alice.click("#show");
+        for (String name : List.of("a", "cvc", "c")) {
+            alice.fill("[name=" + name + "]", "private");
+        }
+        alice.locator("[name=b]").pressSequentially("4111 1111 1111 1111");
+        alice.fill(BODY, "public");
+        assertThat(storageOf(alice)).contains("public").doesNotContain("private", "4111 ");
+
+        alice.locator("rtm-lock").evaluate("async (lock) => (await lock.ticket(), lock.confirmSave())");
+        assertThat(storageOf(alice)).doesNotContain("public");
+
+        alice.fill(BODY, "at sign-out");
+        alice.evaluate("import(document.querySelector('script[type=module]').src).then((sdk) => sdk.clearDrafts())");
+        alice.fill(TITLE, "Posted title");
+        assertThat(storageOf(alice)).doesNotContain("at sign-out");
+        alice.locator("rtm-lock").evaluate("(lock) => lock.ticket()");
+        alice.navigate(site.url("/list"));
+        assertThat(storageOf(alice)).contains("Posted title");
+        alice.locator("rtm-lock-owner[name='7']")
+                .evaluate("(owner) => (owner.setAttribute('saved', ''), owner.after(owner.cloneNode()))");
+        alice.waitForCondition(() -> !storageOf(alice).contains("Posted title"));
+    }
+
+    @Test
+    void textFromBeforeTheScript_isKept_andThatOfAnUnreadableWidgetIsNotPromised() {
+        site.record.fields += "<div><template shadowrootmode='open'><input id='inner'></template></div>";
+        Page alice = newPage("alice");
+        List<Route> scripts = new ArrayList<>();
+        alice.route("**/elements.min.js", scripts::add);
+        alice.navigate(site.url("/record"), new Page.NavigateOptions().setWaitUntil(WaitUntilState.COMMIT));
+        alice.fill(TITLE, "Early title");
+        alice.fill(BODY, "Early body");
+        alice.waitForCondition(() -> !scripts.isEmpty());
+        scripts.get(0).resume();
+        expectState(alice, "editing");
+        assertThat(storageOf(alice)).contains("Early title", "Early body");
+
+        alice.fill("#inner", "Out of reach");
+        site.record.set("title", "By Bob");
+        makeStale(alice);
+
+        assertThat(part(alice, "message")).containsText("Copy what you entered");
+    }
+
+    @Test
+    void failOpen_waitsForASilentServiceOnlyOnce() {
+        site.lockAttributes = "fail-open url='/rtm'";
+        Page alice = openRecord("alice", "unlocked");
+
+        // A socket that never answers, and no timeout that would end the wait.
+        alice.addInitScript("window.WebSocket = class extends EventTarget { close() {} }; window.setTimeout = () => 0");
+        alice.reload();
+
+        expectState(alice, "unlocked");
+    }
+
+    private static String storageOf(Page page) {
+        return (String) page.evaluate("JSON.stringify(sessionStorage)");
+    }
+}

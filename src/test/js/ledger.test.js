@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The rules for the drafts of `<rtm-lock>`, one by one. form-simulation.test.js combines them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { arrive } from "../../main/js/elements/arrival.js";
+import { createLedger } from "../../main/js/elements/ledger.js";
+import { isSecretName, looksLikePaymentData } from "../../main/js/elements/secrets.js";
+import { TabStorage } from "./page.js";
+import { sdkModules } from "./sdk-modules.js";
+
+const HOUR_MS = 3_600_000;
+const newModules = sdkModules(["sessionStorage", "Date"]);
+
+/** A tab whose pages have a form with one field. */
+function newTab() {
+  const tab = { storage: new TabStorage(), now: 1, content: () => [...tab.storage.entries.values()].join() };
+  tab.open = (basis, shown, { lockName = "7", ...arrival } = {}) => {
+    const { createDrafts, clearDrafts } = newModules({ sessionStorage: tab.storage, Date: { now: () => tab.now } })("handle/drafts.js");
+    const ledger = createLedger({ basis }, { isFresh: true, ...arrival });
+    const set = (value, cause = "user", more = {}) =>
+      ledger.observe({ key: "body", kind: "text", value, label: () => "Body", text: () => value, ...more }, () => cause);
+    set(shown, "script");
+    ledger.open(createDrafts({ userId: "alice" }, "field", { channel: "documents", lockName }));
+    const offers = () => ledger.review().map(({ draft, canUse, isUnsaved, hasChanged }) =>
+      `${draft.text}: ${canUse ? "use" : "copy"}${isUnsaved ? ", unsaved" : ""}${hasChanged ? ", changed" : ""}`);
+    return { ...ledger, set, offers, clearDrafts, send: (id) => ledger.submit(id, () => true) };
+  };
+  return tab;
+}
+
+const SUBMIT = Symbol("submit");
+
+for (const [name, steps, stored, expected] of [
+  ["thatIsUndone_doesNotExist", ["mine", "old"], "theirs", []],
+  ["thatIsStored_isDeleted", [" a\nb "], "a\r\nb", []],
+  ["ofAnUnchangedField_canBeUsed", ["m", "mine"], "old", ["mine: use, unsaved"]],
+  ["ofAFailedSave_outlivesANewVersion", ["mine", SUBMIT], "old", ["mine: use"]],
+  ["ofAChangedField_isForCopying", ["mine"], "theirs", ["mine: copy, unsaved, changed"]],
+  ["thatWasSubmitted_isNotCalledUnsaved", ["mine", SUBMIT], "corrected", ["mine: copy, changed"]],
+  ["typedDuringASave_canBeUsed", ["mine", SUBMIT, "more"], "mine", ["more: use, unsaved"]],
+]) test(`draft_${name}`, () => {
+  const tab = newTab();
+  const page = tab.open(1, "old");
+  for (const step of steps) (step === SUBMIT ? page.send(1) : page.set(step));
+  assert.deepEqual(tab.open(2, stored).offers(), expected);
+  assert.equal(tab.storage.length, expected.length);
+});
+
+test("validationError_goesOnWithTheSameBefore_alsoWithoutAVersion", () => {
+  for (const [basis, isFresh] of [[1, true], ["hash", undefined]]) {
+    const tab = newTab();
+    tab.open(1, "old").set("invalid");
+    const page = tab.open(basis, "invalid", { isFresh });
+    assert.deepEqual(page.offers(), []);
+    page.set("valid");
+    page.verify(false);
+    assert.deepEqual([page.offers(), tab.open(2, "old").offers()], [[], ["valid: use, unsaved"]]);
+  }
+});
+
+test("confirmation_removesOnlyItsOwnSubmission", () => {
+  const tab = newTab();
+  for (const [id, text] of ["failed", "9.5"].entries()) {
+    const page = tab.open(1, "old");
+    page.set(text);
+    page.send(id);
+  }
+  const page = tab.open(2, "9.50");
+  page.confirm(1);
+  assert.deepEqual(page.offers(), ["failed: copy, changed"]);
+});
+
+test("script_makesNoEdit_mayFormatOne_andLeavesADraftOfWhatItReplaces", () => {
+  const page = newTab().open(1, "");
+  page.set("5", "script");
+  assert.equal(page.hasEdits(), false);
+  page.set("1234");
+  page.set("1,234.00", "script");
+  assert.deepEqual([page.hasEdits(), page.offers()], [true, []]);
+  page.set("5", "script");
+  assert.deepEqual([page.hasEdits(), page.offers()], [false, ["1,234.00: use, unsaved"]]);
+});
+
+test("pageFromTheCache_doesNotBringASavedDraftBack", () => {
+  const tab = newTab();
+  const first = tab.open(1, "old");
+  first.set("mine");
+  first.send(1);
+  tab.open(2, "mine").offers();
+  first.resume();
+  assert.deepEqual(tab.open(3, "old").offers(), []);
+});
+
+test("draftOfRelease030_isKept_andUsedOnlyWithItsOwnData", () => {
+  const tab = newTab();
+  tab.open(1, "old").set("placeholder");
+  const entryOf = (text) =>
+    ({ editor: "gone", json: JSON.stringify({ key: "body", kind: "text", label: "Body", value: text, text, basis: 1, sentUnder: 5 }) });
+  tab.storage.setItem(tab.storage.key(0), JSON.stringify(["mine", "4111 1111 1111 1111"].map(entryOf)));
+  assert.deepEqual([tab.open(1, "old").offers(), tab.open(2, "old").offers()], [["mine: use, unsaved"], ["mine: copy"]]);
+  assert.doesNotMatch(tab.content(), /4111/);
+});
+
+test("privateValue_isNeitherStoredNorPromised_evenLater", () => {
+  for (const [value, more] of [["hunter2", { isPrivate: true }], ["4111111111111111"], ["123", { label: () => "Security code" }]]) {
+    const tab = newTab();
+    const page = tab.open(1, "");
+    page.set(value[0]);
+    assert.equal(page.keepsAll(), true);
+    page.set(value, "user", more);
+    page.set(value.slice(0, 2));
+    assert.deepEqual([tab.content(), page.hasEdits(), page.keepsAll()], ["", true, false]);
+  }
+});
+
+test("draft_outlivesACardNumberInItsField_andTheHiddenFieldOfAnEditorThatStarts", () => {
+  const tab = newTab();
+  tab.open(1, "old").set("mine");
+  const page = tab.open(1, "old");
+  page.set("old", "script", { kind: "hidden" });
+  page.set("4111111111111111");
+  assert.deepEqual(page.offers(), ["mine: use, unsaved"]);
+});
+
+test("drafts_expire_alsoThoseOfOtherLocks_butNotTheEditsOfAnOpenPage", () => {
+  const tab = newTab();
+  const page = tab.open(1, "old");
+  page.set("mine");
+  tab.now += 23 * HOUR_MS;
+  assert.equal(tab.open(1, "old").offers().length, 1);
+  tab.now += 2 * HOUR_MS;
+  assert.equal(page.keepsAll(), true);
+  tab.open(1, "", { lockName: "8" });
+  assert.equal(tab.content(), "");
+});
+
+test("clearDrafts_lastsUntilTheNextChange_andSparesTheAppsData", () => {
+  const tab = newTab();
+  tab.storage.setItem("cart", "apples");
+  tab.open(1, "", { lockName: "8" }).set("other");
+  const page = tab.open(1, "old");
+  page.set("mine");
+  page.clearDrafts();
+  page.resume();
+  assert.deepEqual([tab.content(), page.keepsAll()], ["apples", false]);
+  page.set("more");
+  assert.equal(page.keepsAll(), true);
+});
+
+test("secrets_areToldFromOrdinaryData", () => {
+  const names = ["user[new_password1]", "cardNumber", "cc-exp", "CVC", "one-time-code", "payee_iban"];
+  assert.deepEqual([...names, "passenger", "secretary", "card_title", "card_notes", "discard_no"].filter(isSecretName), names);
+  const texts = ["4111 1111 1111 1112", "Charge 3782 822463 10005 today", "To DE89 3704 0044 0532 0130 00.", "gb82west12345698765432"];
+  const ordinary = ["4006381333931", "978-3-16-148410-0", "+49 30 1234567890", "Order 4111111111111112", "2027-01-05 10:00:00"];
+  assert.deepEqual([...texts, ...ordinary].filter(looksLikePaymentData), texts);
+});
+
+for (const [name, type, trail, expected] of [
+  ["backToTheSameData", "back_forward", { basis: 2 }, false],
+  ["backToOtherData", "back_forward", { basis: 1 }, true],
+  ["backToAnEarlierVisit", "back_forward", { basis: 2, isMixed: true, entry: "later" }, true],
+  ["backToTheLatestVisit", "back_forward", { basis: 2, isMixed: true, entry: "this" }, false],
+  ["aReloadOfOldValues", "reload", arrive({ basis: 1 }, { basis: 2 }, { navigation: { type: "reload" } }).trail, true],
+  ["backToAPageWithoutTheScript", "back_forward", {}, true],
+  ["aReloadOfOtherData", "reload", { basis: 1 }, true],
+  ["aReloadOfTheSameData", "reload", { basis: 2, isMixed: true }, false],
+  ["theElementsOwnReload", "oldValues", { basis: 1 }, false],
+  ["aLink", "navigate", { basis: 1 }, false],
+]) test(`oldValues_after_${name}`, () => {
+  assert.equal(arrive(trail, { basis: 2 }, { navigation: { type }, entry: "this" }).mayHaveOldValues, expected);
+});
