@@ -124,7 +124,12 @@ function codeMirror6(element) {
 
 /** @type {Adapter["attach"]} */
 const tiptap = ({ editor }) => editor?.getJSON && {
-  read: () => editor.getJSON(),
+  read() {
+    const json = editor.getJSON();
+    const last = json.content?.slice(1).at(-1);
+    // The first click adds an empty paragraph after a final list or heading.
+    return last?.type === "paragraph" && !last.content ? { ...json, content: json.content.slice(0, -1) } : json;
+  },
   text: () => editor.getText({ blockSeparator: "\n" }),
   // Tiptap 2 takes the second argument as a flag.
   write: (content) => editor.commands.setContent(content, { emitUpdate: true }),

@@ -84,7 +84,7 @@ export function watchUserActions(host, form, signal) {
 
   /** @param {Part | undefined} part @param {{ cause?: Cause, hasChanged?: boolean }} how with `hasChanged`, it is too late to read first */
   const begin = (part, { cause = "user", hasChanged = false }) => {
-    if (timer && latest?.cause === cause && latest.part?.element === part?.element) return;
+    if (timer && latest?.part?.element === part?.element) return;
     if (hasChanged && part) form.read([part], () => cause);
     finish();
     if (!hasChanged) readAround(part);
@@ -111,7 +111,8 @@ export function watchUserActions(host, form, signal) {
     // A browser that restores a field fires `input` too, but does not focus it.
     hasTypedElsewhere ||= !isGuarded && TYPING_EVENTS.includes(type) && !!target.closest(":focus");
     if (!form.isEditable()) return;
-    begin(part, { hasChanged });
+    // A checkbox has its new value as soon as the click begins.
+    begin(part, { hasChanged: hasChanged || (type === "click" && target.matches("[type=checkbox], [type=radio]")) });
     if (hasChanged && part?.fields) form.read([part], causeOf);
     if (isGuarded && isTyping(event, target)) form.onTyping(part);
     if (isGuarded) form.onActivity();
@@ -135,6 +136,7 @@ export function watchUserActions(host, form, signal) {
 
     /** @param {Part} part @param {() => void} write puts a draft into it */
     use(part, write) {
+      finish();
       begin(part, { cause: "use" });
       write();
       finish();

@@ -70,6 +70,7 @@ class BundledWidgetsSuite extends FormTests {
     @ValueSource(strings = {".tiptap", ".lexical", ".view-lines"})
     void lockOnEdit_ignoresClicks_andNoticesAPaste(String editor) {
         site.lockAttributes = "lock-on-edit";
+        site.record.set("tiptap", "<h2>A final heading</h2>");
         Page alice = ready(openRecord("alice", "reading"));
         SELECTORS.forEach(alice::click);
         alice.click(editor);
