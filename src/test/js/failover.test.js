@@ -76,6 +76,15 @@ test("clientsOfACrowdedNode_giveEachAttemptLonger", inWorld(async (world) => {
   await spareAfter(world, 2000);
 }));
 
+test("waiterOnASlowLine_givesEachAttemptLonger_thoughItHasHadNoReply", inWorld(async (world) => {
+  const rtm = (await world.page()).client({ url: URLS[0] });
+  rtm.lock.acquireLock({ ...LOCK, retry: true });
+  await world.time.advance(900);
+  await world.last.welcome();
+  await spareAfter(world, 7500);
+  await spareAfter(world, 1800);
+}));
+
 test("ownLoginThatClosesTheOldConnection_endsNoGrant", inWorld(async (world) => {
   const { rtm, grant } = await owner(world);
   const spare = await spareAfter(world, 4900);

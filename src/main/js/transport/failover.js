@@ -70,8 +70,8 @@ export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripM
   };
 
   const stepMs = () => {
-    // Either measurement may have met a stall.
-    const lineMs = Math.min(2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs());
+    // Either measurement may have met a stall. A waiter that has had no reply yet knows only the first.
+    const lineMs = Math.min(2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs() || Infinity);
     const slowMs = hasLocks() ? Math.min(SLOW_STEP_MS, Math.max(lineMs, spreadMs / 2)) : SLOW_STEP_MS;
     return Math.max(STEP_MS, slowMs, Math.min(OUTAGE_STEP_MS, (since(overdueSince) - MOVE_MS) / 2));
   };

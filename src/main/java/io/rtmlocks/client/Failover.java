@@ -164,10 +164,9 @@ final class Failover {
     }
 
     private long stepMillis() {
-        // Either measurement may have met a stall.
-        long lineMillis = Math.min(
-                2 * login.tookMillis,
-                ROUND_TRIPS_PER_STEP * session.locks().requests().roundTripMillis());
+        // Either measurement may have met a stall. A waiter that has had no reply yet knows only the first.
+        long tripsMillis = ROUND_TRIPS_PER_STEP * session.locks().requests().roundTripMillis();
+        long lineMillis = Math.min(2 * login.tookMillis, tripsMillis == 0 ? Long.MAX_VALUE : tripsMillis);
         long slowMillis = session.needsConnection()
                 ? Math.min(SLOW_STEP_MILLIS, Math.max(lineMillis, spreadMillis / 2))
                 : SLOW_STEP_MILLIS;

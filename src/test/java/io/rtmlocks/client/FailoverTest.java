@@ -124,6 +124,17 @@ class FailoverTest {
     }
 
     @Test
+    void waiterOnASlowLine_givesEachAttemptLonger_thoughItHasHadNoReply() {
+        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
+        node.loop.advance(900);
+        node.welcome(false);
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.expect("acquireLock");
+        spareAfter(7_500);
+        spareAfter(1_800);
+    }
+
+    @Test
     void reconnectOnASlowLine_isNotCutShortByItsSpares() {
         Grant grant = owner();
         node.hangUp(1006);
