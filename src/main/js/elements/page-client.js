@@ -67,9 +67,10 @@ async function fetchToken(url, named, ended) {
 
 /** @param {RTM} rtm */
 function use(rtm) {
-  rtm.addEventListener("linkState", (/** @type {LinkStateEvent} */ { currentState, reason }) => {
+  rtm.addEventListener("linkState", (/** @type {LinkStateEvent} */ { currentState, previousState, reason }) => {
     if (link.rtm !== rtm || currentState === "CONNECTING") return;
-    if (currentState === "CONNECTED" || !rtm.online) serviceMemory.write({ isDown: !rtm.online });
+    // Only the outcome of an attempt counts, because a page that leaves goes offline too.
+    if (previousState === "CONNECTING" && !reason.startsWith("the page is ")) serviceMemory.write({ isDown: !rtm.online });
     publish({ rtm, outage: rtm.online ? undefined : (link.outage ?? { text: "unreachable", reason }) });
   });
   const wasDown = rtm.linkState !== "CONNECTED" && serviceMemory.read().isDown;

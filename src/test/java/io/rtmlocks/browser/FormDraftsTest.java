@@ -200,6 +200,18 @@ class FormDraftsTest extends FormTests {
         expectState(alice, "unlocked");
     }
 
+    @Test
+    void failOpen_doesNotTakeLeavingAPageForAnOutage() {
+        site.lockAttributes = "fail-open";
+        Page alice = openRecord("alice", "editing");
+
+        alice.addInitScript("window.WebSocket = class extends EventTarget { close() {} }; window.setTimeout = () => 0");
+        alice.reload();
+
+        expectState(alice, "connecting");
+        assertThat(storageOf(alice)).containsPattern("isDown\\W+false");
+    }
+
     private static String storageOf(Page page) {
         return (String) page.evaluate("JSON.stringify(sessionStorage)");
     }
