@@ -37,17 +37,19 @@ def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[
     A value that somebody saves between the two builds is left out too. That changes the version, so nothing is overwritten.
     """
     started = time.time()
-    first, second = ({entry for form in build() for entry in _entries(form, ignored, started)} for _ in range(2))
-    stable = sorted(first & second)
+    first = {entry for form in build() for entry in _entries(form, ignored, started)}
+    second = {entry: form.instance for form in build() for entry in _entries(form, ignored, started)}
+    stable = sorted(first & second.keys())
     for entry in stable:
         if entry.is_initial:
-            _report_if_restless(entry)
+            _report_if_restless(entry, second[entry])
     return [*stable]
 
 
-def _report_if_restless(entry: Entry) -> None:
-    """A value that changes every second is the same in both builds, and makes every form stale."""
-    seen = _values_seen(entry.field, entry.pk, int(time.time()) // 60)
+def _report_if_restless(entry: Entry, record: Model) -> None:
+    """A value that changes every second is the same in both builds, and makes every form stale. A change of the row explains a new one."""
+    row = version_of([_plain(vars(record).get(field.attname)) for field in record._meta.concrete_fields])
+    seen = _values_seen(entry.field, row, int(time.time()) // 60)
     if entry.digest not in seen:
         seen.add(entry.digest)
         if len(seen) == RESTLESS_VALUES_PER_MINUTE:
@@ -59,7 +61,7 @@ def _report_if_restless(entry: Entry) -> None:
 
 
 @lru_cache(maxsize=1000)
-def _values_seen(field: str, pk: str, minute: int) -> set[str]:
+def _values_seen(field: str, row: str, minute: int) -> set[str]:
     return set()
 
 

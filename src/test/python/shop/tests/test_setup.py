@@ -96,6 +96,22 @@ class ReportTest(ShopTest):
                 self.open_form()
         self.assertRegex(log.output[0], "shop.Product.stamp keeps changing.*lock_ignored_fields")
 
+    def test_initial_value_that_users_save_is_not_logged(self):
+        class Derived(ModelForm):
+            title = CharField()
+
+            def __init__(self, *args, **kwargs):
+                super().__init__(*args, **kwargs)
+                self.initial["title"] = self.instance.name.upper()
+
+        self.serve(form=Derived)
+        with patch("rtm_locks.form_values.logger") as logger:
+            for number in range(5):
+                self.lamp.name = f"Lamp {number}"
+                self.lamp.save()
+                self.open_form()
+        logger.warning.assert_not_called()
+
     def test_asynchronous_view_is_logged(self):
         async def view(request):
             pass
