@@ -128,7 +128,8 @@ public final class ReverseProxy implements AutoCloseable {
         Path rules = Files.writeString(directory.resolve("rules.conf"), FIREWALL_RULES);
         String firewall = "modsecurity on; modsecurity_rules_file " + rules + ";\n";
         return "load_module " + FIREWALL_MODULE + ";\n"
-                + AROUND_NGINX.formatted(directory, firewall + nginx(certificate));
+                + AROUND_NGINX.formatted(
+                        directory, firewall + nginx(certificate).replace("# modsecurity", "modsecurity"));
     }
 
     /** This Caddy asks no certificate authority, and takes commands on a socket of its own. */
