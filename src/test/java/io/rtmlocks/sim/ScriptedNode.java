@@ -17,6 +17,7 @@ import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.ReplicatedLogFactory;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.time.NodeClocks;
+import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Random;
@@ -130,6 +131,12 @@ final class ScriptedNode {
         return map.leaders().keySet().equals(hostedBootstraps.keySet())
                 && map.leaderTransfers(node -> !map.unfitNodes().contains(node)).isEmpty()
                 && core.shards().replicas().values().stream().allMatch(ReplicaStatus::isVoter);
+    }
+
+    /** Tells the other nodes first, as a real node does, so that they hand no shard back. */
+    Future<Void> drain() {
+        membership.sendReports(true);
+        return core.drain();
     }
 
     ClusterHealth health() {

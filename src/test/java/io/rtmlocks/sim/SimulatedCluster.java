@@ -117,7 +117,7 @@ public final class SimulatedCluster {
     }
 
     public void drain(int number) {
-        resultOf(nodes.get(number).core().drain());
+        resultOf(nodes.get(number).drain());
     }
 
     /** Shuts a node down without draining it. */
