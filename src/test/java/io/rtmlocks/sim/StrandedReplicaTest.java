@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.raft.EffectiveGroup;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A group of three shrinks to two, and its leader loses its state while the other remaining voter does not know of the commit. */
@@ -40,12 +41,15 @@ class StrandedReplicaTest {
         simulation
                 .nodes()
                 .forEach(each -> each.remove(followers.get(1).process().name()));
-        for (int millis = 0;
-                millis < 5_000 && EffectiveGroup.of(remaining.log()).index() == 0;
-                millis++) {
-            simulation.runFor(1);
+        // After each task, because the commit can follow within the same millisecond.
+        AtomicBoolean hasRestarted = new AtomicBoolean();
+        for (int millis = 0; millis < 5_000 && !hasRestarted.get(); millis++) {
+            simulation.runFor(1, () -> {
+                if (EffectiveGroup.of(remaining.log()).index() > 0 && !hasRestarted.getAndSet(true)) {
+                    leader.restartReplica();
+                }
+            });
         }
-        leader.restartReplica();
 
         assertThat(EffectiveGroup.of(remaining.log()).voters()).hasSize(2);
         assertThat(remaining.group().voters()).hasSize(3);
