@@ -183,7 +183,9 @@ final class ApplyContext {
 
     /** The final step of the command. Most commands concern no waiter, and never ask for it. */
     Settlement settlement() {
-        settlement = settlement == null ? new Settlement(this) : settlement;
+        if (settlement == null) {
+            settlement = hasExplicitGrants() ? new Settlement(this) : new LegacySettlement(this);
+        }
         return settlement;
     }
 

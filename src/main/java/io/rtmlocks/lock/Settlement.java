@@ -2,7 +2,6 @@
 package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,46 +25,34 @@ import org.jspecify.annotations.Nullable;
  * 4. waits that only the order of the queues keeps in a cycle pass the waiters before them; if any did, step 3 follows again
  * 5. sessions in the remaining cycles get DEADLOCK
  * </pre>
- *
- * <p>Replicas of earlier releases do steps 1 to 3 in the middle of a command, and know no step 4. Until the table has {@link
- * FormatVersion#EXPLICIT_GRANTS} this one does the same, or the replicas would differ.
  */
-final class Settlement {
-
-    /** The {@link FormatVersion} since which sessions get {@code DEADLOCK}. */
-    private static final int DEADLOCK_SINCE = 13;
+sealed class Settlement permits LegacySettlement {
 
     private static final Comparator<Effect.Deadlocked> REPORT_ORDER =
             Comparator.comparing(Effect.Deadlocked::sessionId).thenComparingLong(Effect.Deadlocked::requestId);
 
-    private final ApplyContext context;
-    private final boolean isDeferring;
+    final ApplyContext context;
     private final Deque<Lock> locksToGrant = new ArrayDeque<>();
     private final Map<Lock, Lock.FormerOwner> formerOwners = new HashMap<>();
     private final Map<Lock, Owner> movedGrants = new HashMap<>();
 
     // Where a new cycle of waits may be
     private final Set<Lock> changedLocks = new LinkedHashSet<>();
-    private final Set<Session> changedSessions = new HashSet<>();
+    final Set<Session> changedSessions = new HashSet<>();
 
     private @Nullable Waiter heir;
 
     Settlement(ApplyContext context) {
         this.context = context;
-        this.isDeferring = context.hasExplicitGrants();
     }
 
     /** The lock may have room for waiters, or its take-over may be due. */
     void touch(Lock lock) {
-        if (isDeferring) {
-            grantLater(lock);
-        } else {
-            lock.grantToWaiters(context);
-        }
+        grantLater(lock);
     }
 
-    /** As {@link #touch}, where earlier releases wait for the end of the command as well. */
-    void grantLater(Lock lock) {
+    /** As {@link #touch}, for the places where {@link LegacySettlement} also waits for the end of the command. */
+    final void grantLater(Lock lock) {
         if (locksToGrant.peekLast() != lock) {
             context.openScans.beforeChange(lock);
             locksToGrant.add(lock);
@@ -79,12 +66,12 @@ final class Settlement {
      */
     void onOwnerGone(Lock lock, Lock.FormerOwner former, @Nullable Waiter newHeir) {
         formerOwners.put(lock, former);
-        if (isDeferring) {
-            heir = newHeir;
-        } else if (newHeir != null) {
-            newHeir.grant(lock, context);
-        }
+        serveFirst(lock, newHeir);
         touch(lock);
+    }
+
+    void serveFirst(Lock lock, @Nullable Waiter waiter) {
+        heir = waiter;
     }
 
     /** An owner has left the lock to another session of its user, which waits at the head of the queue. */
@@ -100,9 +87,7 @@ final class Settlement {
 
     /** The notice of the take-over is over, or its caller is back. */
     void onTakeOverDue(TakeOver takeOver) {
-        if (isDeferring || takeOver.complete(context)) {
-            touch(takeOver.caller.lock);
-        }
+        touch(takeOver.caller.lock);
     }
 
     /** @return the owner that has left the lock in this command */
@@ -112,25 +97,21 @@ final class Settlement {
 
     /** The lock has other owners than before, or another waiter is the first. */
     void scheduleCycleCheck(Lock lock) {
-        if (isDeferring) {
-            changedLocks.add(lock);
-        }
+        changedLocks.add(lock);
     }
 
     /** The session owns or waits for more than before. */
     void scheduleCycleCheck(Session session) {
-        if (context.knows(DEADLOCK_SINCE) && !session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
+        if (!session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
             context.openScans.beforeChangeOfWaits(session);
             changedSessions.add(session);
         }
     }
 
     void run() {
-        if (isDeferring) {
-            for (Lock lock : List.copyOf(locksToGrant)) {
-                if (lock.takeOver != null) {
-                    boolean unused = lock.takeOver.complete(context);
-                }
+        for (Lock lock : List.copyOf(locksToGrant)) {
+            if (lock.takeOver != null) {
+                boolean unused = lock.takeOver.complete(context);
             }
         }
         if (heir != null) {
@@ -138,20 +119,24 @@ final class Settlement {
         }
         WaitGraph graph;
         do {
-            while (!locksToGrant.isEmpty()) {
-                Lock lock = locksToGrant.remove();
-                scheduleCycleCheck(lock);
-                lock.grantToWaiters(context);
-            }
-            graph = WaitGraph.around(changedSessions, changedLocks, isDeferring);
+            grantTouchedLocks();
+            graph = WaitGraph.around(changedSessions, changedLocks, true);
         } while (resolveCycles(graph));
         reportCycles(graph);
+    }
+
+    final void grantTouchedLocks() {
+        while (!locksToGrant.isEmpty()) {
+            Lock lock = locksToGrant.remove();
+            scheduleCycleCheck(lock);
+            lock.grantToWaiters(context);
+        }
     }
 
     /** @return whether a wait was granted */
     private boolean resolveCycles(WaitGraph graph) {
         boolean hasGranted = false;
-        if (isDeferring && !context.grantsPaused) {
+        if (!context.grantsPaused) {
             for (Waiter waiter : graph.waitersOnCycles()) {
                 if (graph.mayPass(waiter)) {
                     waiter.grant(null, context);
@@ -162,7 +147,7 @@ final class Settlement {
         return hasGranted;
     }
 
-    private void reportCycles(WaitGraph graph) {
+    final void reportCycles(WaitGraph graph) {
         List<Effect.Deadlocked> events = new ArrayList<>();
         graph.deadlocks().forEach((waiter, owner) -> {
             if (!waiter.isToldOfDeadlock) {

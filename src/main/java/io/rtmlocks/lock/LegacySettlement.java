@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.version.FormatVersion;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays commands that were logged before {@link FormatVersion#EXPLICIT_GRANTS}, which must have the same outcome as they had then. Steps
+ * 1 to 3 of {@link Settlement} happen in the middle of the command, and there is no step 4.
+ */
+final class LegacySettlement extends Settlement {
+
+    /** The {@link FormatVersion} since which sessions get {@code DEADLOCK}. */
+    private static final int DEADLOCK_SINCE = 13;
+
+    LegacySettlement(ApplyContext context) {
+        super(context);
+    }
+
+    @Override
+    void touch(Lock lock) {
+        lock.grantToWaiters(context);
+    }
+
+    @Override
+    void serveFirst(Lock lock, @Nullable Waiter waiter) {
+        if (waiter != null) {
+            waiter.grant(lock, context);
+        }
+    }
+
+    @Override
+    void onTakeOverDue(TakeOver takeOver) {
+        if (takeOver.complete(context)) {
+            touch(takeOver.caller.lock);
+        }
+    }
+
+    @Override
+    void scheduleCycleCheck(Session session) {
+        if (context.knows(DEADLOCK_SINCE)) {
+            super.scheduleCycleCheck(session);
+        }
+    }
+
+    @Override
+    void run() {
+        grantTouchedLocks();
+        reportCycles(WaitGraph.around(changedSessions, Set.of(), false));
+    }
+}
