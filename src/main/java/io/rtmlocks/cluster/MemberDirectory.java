@@ -141,6 +141,10 @@ final class MemberDirectory extends HazelcastClusterManager {
                 .findAny();
     }
 
+    List<Member> present() {
+        return present.stream().map(HazelcastConfig::memberOf).toList();
+    }
+
     /** These members get messages even if Hazelcast no longer lists them. */
     void setPresent(List<com.hazelcast.cluster.Member> members) {
         List<com.hazelcast.cluster.Member> previous = present;

@@ -61,8 +61,6 @@ public final class Membership {
     /** The members that Hazelcast has named last, the oldest first. It cannot be asked while the node stops. */
     private Map<Member, com.hazelcast.cluster.Member> listed = Map.of();
 
-    private List<Member> present = List.of();
-
     private Membership(HazelcastInstance hazelcast, JoinAuthenticator authenticator, MemberDirectory directory) {
         this.directory = directory;
         this.hazelcast = hazelcast;
@@ -276,9 +274,9 @@ public final class Membership {
     }
 
     private void update(Predicate<Member> hasPulse, Consumer<List<Member>> listener) {
+        List<Member> present = directory.present();
         List<Member> next = PresentMembers.next(present, List.copyOf(listed.keySet()), hasPulse);
         if (!next.equals(present)) {
-            present = next;
             directory.setPresent(next.stream()
                     .map(each -> directory.entryOf(each).orElseGet(() -> listed.get(each)))
                     .toList());
