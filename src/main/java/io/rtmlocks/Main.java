@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks;
 
-import io.rtmlocks.cli.NativeText;
 import io.rtmlocks.cli.RootCommand;
 import io.rtmlocks.cli.UnsafeWarning;
+import io.rtmlocks.cli.process.NativeText;
 import io.rtmlocks.config.LogSettings;
 import java.io.FileDescriptor;
 import java.io.InputStream;

@@ -3,9 +3,9 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.node.DataRestore;
 import io.rtmlocks.node.StoredNode;
+import io.rtmlocks.storage.FileReport;
 import io.rtmlocks.storage.FolderBackup;
 import io.rtmlocks.storage.FolderCheck;
-import io.rtmlocks.storage.FolderCheck.FileReport;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.StorageException;
 import java.nio.file.Path;

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import io.rtmlocks.cli.process.ChildProcess;
+import io.rtmlocks.cli.process.InheritedDescriptors;
+import io.rtmlocks.cli.process.ProcessSignals;
+import io.rtmlocks.cli.process.Watchdog;
+import io.rtmlocks.cli.process.WatchdogProcess;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.config.ExecVariable;
+import io.rtmlocks.wire.Field;
 import io.rtmlocks.wire.NameRules;
-import io.rtmlocks.wire.RequestFrame;
 import io.rtmlocks.wire.UnicodeText;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -227,7 +232,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         try {
             // Before the acquire, which may take the lock from its owner, or keep it from other machines for the
             // minimum hold.
-            watchdog.awaitReady();
+            awaitReady(watchdog);
             Grant grant = acquisition.acquire(client, names, acquireOptions(), !noWait);
             awaitReplacement(watchdog, grant);
             begin(locked);
@@ -249,9 +254,17 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         return status;
     }
 
+    private static void awaitReady(Watchdog watchdog) throws FailedException, InterruptedException {
+        try {
+            watchdog.awaitReady();
+        } catch (IOException e) {
+            throw new FailedException(ExitStatus.NO_WATCHDOG, String.valueOf(e.getMessage()));
+        }
+    }
+
     /** The watchdog may have died during the wait for the lock. */
     private void awaitReplacement(Watchdog watchdog, Grant grant) throws FailedException, InterruptedException {
-        watchdog.awaitReady();
+        awaitReady(watchdog);
         if (grant.validFor().isZero()) {
             throw new FailedException(ExitStatus.LOCK_LOST, "Lost " + lock + " before the command could start.");
         }
@@ -346,8 +359,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         if (noWait && takeOver != null && !takeOver.isZero()) {
             throw usageError("--no-wait cannot wait for a notice period: use --take-over 0s");
         }
-        if (note != null && UnicodeText.length(note) > RequestFrame.MESSAGE_LENGTH_MAX) {
-            throw usageError("--note has more than " + RequestFrame.MESSAGE_LENGTH_MAX + " characters");
+        if (note != null && UnicodeText.length(note) > Field.MESSAGE_LENGTH_MAX) {
+            throw usageError("--note has more than " + Field.MESSAGE_LENGTH_MAX + " characters");
         }
         if (busyStatus < 0 || busyStatus > EXIT_STATUS_MAX) {
             throw usageError("--conflict-exit-code " + busyStatus + ": expected 0 to " + EXIT_STATUS_MAX);

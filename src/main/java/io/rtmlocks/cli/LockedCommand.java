@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import io.rtmlocks.cli.process.ChildProcess;
+import io.rtmlocks.cli.process.ProcessSignals;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import io.rtmlocks.cli.process.InheritedDescriptors;
 import io.rtmlocks.config.ConfigException;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.version.FormatVersion;

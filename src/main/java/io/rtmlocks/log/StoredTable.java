@@ -12,6 +12,7 @@ import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;
+import io.rtmlocks.wire.SnapshotWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -79,7 +80,7 @@ public final class StoredTable {
 
     /** The table in the parts in which it is stored. */
     public static List<SnapshotPart> parts(Snapshot table) {
-        return SnapshotCodec.encode(table, PIECE_BYTES);
+        return SnapshotWriter.encode(table, PIECE_BYTES);
     }
 
     /** The same as bytes. Each part is encoded when it is written. */

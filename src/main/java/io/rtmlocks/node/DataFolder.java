@@ -12,6 +12,8 @@ import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.storage.Disk;
 import io.rtmlocks.storage.DurableLog;
+import io.rtmlocks.storage.FolderDisk;
+import io.rtmlocks.storage.LogOwner;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.storage.StorageException;
@@ -19,7 +21,6 @@ import io.rtmlocks.storage.StorageException.DamagedShardException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import io.rtmlocks.storage.StorageSettings;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
@@ -82,7 +83,7 @@ final class DataFolder extends VerticleBase {
      * @throws StorageException if the folder is in use, cannot be read, or was written by another node or with settings that do not fit
      */
     static DataFolder open(Config config) throws StorageException {
-        return open(config, Disk.ofFolder(folderOf(config)), StorageSettings.DEFAULTS);
+        return open(config, FolderDisk.create(folderOf(config)), StorageSettings.DEFAULTS);
     }
 
     /** As {@link #open(Config)}, on this disk. */

@@ -12,15 +12,15 @@ import io.rtmlocks.log.ReplayedTable;
 import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.StoredReplica;
-import io.rtmlocks.storage.Disk;
 import io.rtmlocks.storage.DurableLog;
+import io.rtmlocks.storage.FolderDisk;
+import io.rtmlocks.storage.LogOwner;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import io.rtmlocks.storage.StorageSettings;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import io.rtmlocks.wire.BadMessageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,7 +191,7 @@ public final class DataRestore {
         }
         CountDownLatch written = new CountDownLatch(tables.size() + 1);
         try (DurableLog disk = DurableLog.open(
-                Disk.ofFolder(folder),
+                FolderDisk.create(folder),
                 new LogOwner(owner.cluster(), node),
                 StorageSettings.DEFAULTS,
                 new StorageListener() {})) {

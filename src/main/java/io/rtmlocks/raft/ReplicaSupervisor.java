@@ -6,7 +6,7 @@ import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.log.TableFetch;
 import io.rtmlocks.raft.ReplicaStorage.DiscardReason;
-import io.rtmlocks.storage.ShardStorage.LogUnavailableException;
+import io.rtmlocks.storage.LogUnavailableException;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.ShardClock;
 import java.util.List;

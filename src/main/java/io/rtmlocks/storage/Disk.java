@@ -3,7 +3,6 @@ package io.rtmlocks.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -14,15 +13,6 @@ import java.util.List;
  * needs {@link #syncFolder}. Methods are called from several threads, those of one file from one at a time.
  */
 public interface Disk {
-
-    /**
-     * A folder of the file system.
-     *
-     * @param folder created for its owner alone, if there is none
-     */
-    static Disk ofFolder(Path folder) throws StorageException {
-        return FolderDisk.create(folder);
-    }
 
     /**
      * Keeps other processes out until {@link #close}.

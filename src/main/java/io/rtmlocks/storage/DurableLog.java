@@ -2,7 +2,6 @@
 package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.StorageListener.StorageStatus;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;

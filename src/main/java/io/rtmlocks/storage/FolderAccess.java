@@ -52,7 +52,7 @@ public final class FolderAccess {
     private static boolean isOfLog(Path file) {
         String name = file.getFileName().toString();
         return LogFile.isNumbered(name)
-                || List.of(FolderDisk.LOCK, LogFile.RESERVE).contains(name);
+                || List.of(LogFile.LOCK, LogFile.RESERVE).contains(name);
     }
 
     private static boolean isUsable(Path path) {

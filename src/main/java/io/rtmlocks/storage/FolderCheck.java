@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,30 +25,6 @@ public record FolderCheck(
     /** The format version of the folder: the only one that there is. */
     public static final int FORMAT_VERSION = LogFile.FORMAT_VERSION;
 
-    /**
-     * Something that was found in a file of the log.
-     *
-     * @param file its name in the folder
-     * @param detail where and what, in a sentence
-     */
-    public record FileReport(String file, Finding finding, String detail) {
-
-        /** The condition of a file. */
-        public enum Finding {
-            /** As it should be. */
-            GOOD,
-            /** Harmless: cut off or deleted when the log is opened. */
-            UNFINISHED,
-            /** Bytes changed or vanished after they were written. */
-            DAMAGED
-        }
-
-        @Override
-        public String toString() {
-            return file + ": " + detail;
-        }
-    }
-
     /** Whether all shards open. */
     public boolean isWhole() {
         return hidden == null && shards.values().stream().allMatch(shard -> shard.damage() == null);
@@ -71,7 +46,7 @@ public record FolderCheck(
     public static FolderCheck of(Path folder) throws StorageException {
         Disk disk = FolderDisk.readOnly(folder);
         try {
-            if (disk.list().contains(FolderDisk.LOCK)) {
+            if (disk.list().contains(LogFile.LOCK)) {
                 disk.lock();
             }
             Disk log = LocalDigitsFolder.viewOf(disk);

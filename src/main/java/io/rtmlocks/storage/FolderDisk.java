@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
  * A folder of the file system. It is created and renamed so that a power cut does not take its name, and with it the files inside: the name
  * of a folder is durable when the folder above it is synced.
  */
-final class FolderDisk implements Disk {
-    static final String LOCK = "lock";
-
+public final class FolderDisk implements Disk {
     private static final FileAttribute<?>[] OWNER_ALONE = {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
     };
@@ -59,7 +57,7 @@ final class FolderDisk implements Disk {
     }
 
     /** Creates the folder, for its owner alone, unless it exists. */
-    static FolderDisk create(Path folder) throws StorageException {
+    public static FolderDisk create(Path folder) throws StorageException {
         FolderAccess.check(folder);
         try {
             createFolder(folder.toAbsolutePath(), isPosix(folder) ? OWNER_ALONE : new FileAttribute<?>[0]);
@@ -120,8 +118,8 @@ final class FolderDisk implements Disk {
     @Override
     public void lock() throws IOException {
         FileChannel channel = isReadOnly
-                ? FileChannel.open(folder.resolve(LOCK), READ)
-                : FileChannel.open(folder.resolve(LOCK), CREATE, WRITE);
+                ? FileChannel.open(folder.resolve(LogFile.LOCK), READ)
+                : FileChannel.open(folder.resolve(LogFile.LOCK), CREATE, WRITE);
         try {
             if (channel.tryLock(0, Long.MAX_VALUE, isReadOnly) != null) {
                 lock = channel;

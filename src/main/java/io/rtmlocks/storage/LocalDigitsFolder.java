@@ -3,7 +3,6 @@ package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.LogRecord.Found;
 import io.rtmlocks.storage.Segment.SegmentScan;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.ShardStorage.LogUnavailableException;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +26,7 @@ record LogFile(long number, long bytes, LogOwner owner) {
     static final String UNFINISHED = ".new";
 
     static final String RESERVE = "reserve";
+    static final String LOCK = "lock";
 
     /** RTMLOCKS. */
     private static final long MAGIC = 0x52544D4C4F434B53L;
@@ -109,7 +109,7 @@ record LogFile(long number, long bytes, LogOwner owner) {
     /** Whether a file looks like a segment or a snapshot, by its name or by its first bytes, but does not have the name of one. */
     static boolean isMisnamed(Disk disk, String name) {
         // Closing a second channel to the lock file would release the lock.
-        if (isNumbered(name) || name.endsWith(UNFINISHED) || name.equals(RESERVE) || name.equals(FolderDisk.LOCK)) {
+        if (isNumbered(name) || name.endsWith(UNFINISHED) || name.equals(RESERVE) || name.equals(LOCK)) {
             return false;
         }
         try {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.FolderCheck.FileReport.Finding;
+import io.rtmlocks.storage.FileReport.Finding;
 import io.rtmlocks.storage.Segment.OpenSegment;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.FolderCheck.FileReport;
-import io.rtmlocks.storage.FolderCheck.FileReport.Finding;
+import io.rtmlocks.storage.FileReport.Finding;
 import io.rtmlocks.storage.LogRecord.Checkpoint;
 import io.rtmlocks.storage.LogRecord.Found;
 import io.rtmlocks.storage.LogRecord.Kind;
 import io.rtmlocks.storage.Segment.SegmentScan;
 import io.rtmlocks.storage.ShardContents.LogEntry;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -84,7 +82,9 @@ final class LogReader {
         this.disk = disk;
         this.owner = owner;
         readSegments();
-        shards.forEach((shard, replay) -> contents.put(shard, ShardContents.of(disk, owner, replay, failedReads::add)));
+        shards.forEach((shard, replay) -> contents.put(
+                shard,
+                ShardContents.of(disk, owner, replay.state, replay.entries(), replay.damage(), failedReads::add)));
     }
 
     private void readSegments() throws IOException {

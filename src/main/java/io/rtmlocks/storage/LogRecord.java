@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.ShardState.SnapshotMark;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +46,28 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
 
         static @Nullable Kind of(int code) {
             return code >= 1 && code <= ALL.length ? ALL[code - 1] : null;
+        }
+    }
+
+    /**
+     * The valid snapshot of a shard.
+     *
+     * @param file number of its file, 0 if there is none
+     */
+    record SnapshotMark(long term, long index, long file) {
+        String fileName() {
+            return LogFile.snapshotName(file);
+        }
+
+        LogRecord toRecord(int shard) {
+            byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(file).array();
+            return new LogRecord(Kind.SNAPSHOT, shard, term, index, payload);
+        }
+    }
+
+    static void checkBytes(byte[] bytes, int bytesMax) {
+        if (bytes.length > bytesMax) {
+            throw new IllegalArgumentException(bytes.length + " bytes are more than " + bytesMax);
         }
     }
 

@@ -3,8 +3,8 @@ package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.LogRecord.Checkpoint;
 import io.rtmlocks.storage.LogRecord.Kind;
+import io.rtmlocks.storage.LogRecord.SnapshotMark;
 import io.rtmlocks.storage.Segment.OpenSegment;
-import io.rtmlocks.storage.ShardState.SnapshotMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,6 @@
 package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.LogRecord.Found;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

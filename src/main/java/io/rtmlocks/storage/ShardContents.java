@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-import io.rtmlocks.storage.LogReader.ShardReplay;
 import io.rtmlocks.storage.LogRecord.Found;
 import io.rtmlocks.storage.LogRecord.Kind;
-import io.rtmlocks.storage.ShardState.SnapshotMark;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
+import io.rtmlocks.storage.LogRecord.SnapshotMark;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -47,9 +45,13 @@ public record ShardContents(
      * Reads the shard's snapshot, to check it. Only a missing file and wrong bytes are damage: a read that fails says nothing about the
      * file, and {@link #snapshotPieces} checks it again.
      */
-    static ShardContents of(Disk disk, LogOwner owner, ShardReplay replay, Consumer<IOException> onFailedRead) {
-        String damage = replay.damage();
-        ShardState state = replay.state;
+    static ShardContents of(
+            Disk disk,
+            LogOwner owner,
+            ShardState state,
+            List<LogEntry> entries,
+            @Nullable String damage,
+            Consumer<IOException> onFailedRead) {
         boolean hasSnapshot = damage == null && state.snapshot().file() != 0;
         StoredSnapshot snapshot = hasSnapshot ? new StoredSnapshot(disk, owner, state.snapshot()) : null;
         try {
@@ -63,7 +65,7 @@ public record ShardContents(
         } catch (IOException e) {
             onFailedRead.accept(e);
         }
-        return new ShardContents(snapshot, replay.entries(), Map.copyOf(state.values), damage);
+        return new ShardContents(snapshot, entries, Map.copyOf(state.values), damage);
     }
 
     /** Index of the last entry in the snapshot, 0 if there is no snapshot. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
+import io.rtmlocks.storage.LogRecord.SnapshotMark;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,22 +32,6 @@ final class ShardState {
     private SnapshotMark snapshot = NO_SNAPSHOT;
     private long sequence;
     private int clears;
-
-    /**
-     * The valid snapshot of a shard.
-     *
-     * @param file number of its file, 0 if there is none
-     */
-    record SnapshotMark(long term, long index, long file) {
-        String fileName() {
-            return LogFile.snapshotName(file);
-        }
-
-        LogRecord toRecord(int shard) {
-            byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(file).array();
-            return new LogRecord(LogRecord.Kind.SNAPSHOT, shard, term, index, payload);
-        }
-    }
 
     ShardState(int shard) {
         this.shard = shard;

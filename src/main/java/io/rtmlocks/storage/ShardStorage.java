@@ -83,7 +83,7 @@ public final class ShardStorage {
             throw new IllegalArgumentException(String.format(
                     Locale.ROOT, "entry %d does not follow %d in shard %d", entry.index(), lastIndex, shard));
         }
-        checkBytes(entry.payload(), log.settings.entryBytesMax());
+        LogRecord.checkBytes(entry.payload(), log.settings.entryBytesMax());
         write(Kind.ENTRY, entry.term(), entry.index(), entry.payload());
         lastIndex = entry.index();
     }
@@ -118,7 +118,7 @@ public final class ShardStorage {
         if (key < 0 || key > StorageSettings.STATE_KEY_MAX) {
             throw new IllegalArgumentException("key " + key + " is not in 0 to " + StorageSettings.STATE_KEY_MAX);
         }
-        checkBytes(value, StorageSettings.STATE_BYTES_MAX);
+        LogRecord.checkBytes(value, StorageSettings.STATE_BYTES_MAX);
         write(Kind.STATE, 0, key, value);
     }
 
@@ -213,26 +213,11 @@ public final class ShardStorage {
         }
     }
 
-    static void checkBytes(byte[] bytes, int bytesMax) {
-        if (bytes.length > bytesMax) {
-            throw new IllegalArgumentException(bytes.length + " bytes are more than " + bytesMax);
-        }
-    }
-
     private void execute(Runnable action) {
         try {
             executor.execute(action);
         } catch (RejectedExecutionException e) {
             // The shard's owner has ended: nobody waits for the action.
-        }
-    }
-
-    /** The log does not take the record: it failed, is closed, or too much waits for the disk. */
-    public static final class LogUnavailableException extends IllegalStateException {
-        private static final long serialVersionUID = 1;
-
-        LogUnavailableException(String message) {
-            super(message);
         }
     }
 }

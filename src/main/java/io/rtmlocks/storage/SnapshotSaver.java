@@ -2,7 +2,7 @@
 package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.LogRecord.Kind;
-import io.rtmlocks.storage.ShardState.SnapshotMark;
+import io.rtmlocks.storage.LogRecord.SnapshotMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -85,7 +85,7 @@ final class SnapshotSaver {
                 if (log.isEnded()) {
                     return false;
                 }
-                ShardStorage.checkBytes(piece, log.settings.entryBytesMax());
+                LogRecord.checkBytes(piece, log.settings.entryBytesMax());
                 out.write(Kind.SNAPSHOT_PIECE, snapshot.shard(), piece);
             }
             out.write(Kind.SNAPSHOT_END, snapshot.shard(), LogRecord.NO_PAYLOAD);

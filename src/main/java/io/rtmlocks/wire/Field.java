@@ -18,6 +18,12 @@ public record Field(
         @Nullable Object defaultValue,
         String description) implements Check {
 
+    /** The largest integer that every client can hold exactly. */
+    public static final long SAFE_INTEGER_MAX = (1L << 53) - 1;
+
+    /** The most characters of a message, a note or a reason, which one person writes for another. */
+    public static final int MESSAGE_LENGTH_MAX = 200;
+
     /** @return null if none of the fields has this name */
     public static @Nullable Field named(String name, List<Field> fields) {
         for (Field field : fields) {

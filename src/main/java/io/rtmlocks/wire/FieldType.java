@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import static io.rtmlocks.wire.RequestFrame.SAFE_INTEGER_MAX;
-
 import io.rtmlocks.lock.model.Metadata;
 import java.util.HashSet;
 import java.util.List;
@@ -48,13 +46,13 @@ sealed interface FieldType {
         }
 
         boolean isUnlimited() {
-            return min == -SAFE_INTEGER_MAX;
+            return min == -Field.SAFE_INTEGER_MAX;
         }
     }
 
     /** Applications keep a fencing token as text where numbers have too few digits, and get it as text from forms and headers. */
     record FencingToken() implements FieldType {
-        static final Range RANGE = new Range(1, SAFE_INTEGER_MAX);
+        static final Range RANGE = new Range(1, Field.SAFE_INTEGER_MAX);
 
         @Override
         public void check(FrameFields fields, String name, Object value) throws BadFrameException {
@@ -66,7 +64,7 @@ sealed interface FieldType {
 
     /** The revision that a storage or one of its keys must have. */
     record Revision() implements FieldType {
-        static final Range RANGE = new Range(Metadata.ANY_REVISION, SAFE_INTEGER_MAX);
+        static final Range RANGE = new Range(Metadata.ANY_REVISION, Field.SAFE_INTEGER_MAX);
 
         @Override
         public void check(FrameFields fields, String name, Object value) throws BadFrameException {
@@ -78,7 +76,7 @@ sealed interface FieldType {
 
     /** The number of entries on a page, which only the query of a URL has. It stays a text. */
     record PageSize(Range range) implements FieldType {
-        private static final Text TEXT = new Text(RequestFrame.MESSAGE_LENGTH_MAX, false);
+        private static final Text TEXT = new Text(Field.MESSAGE_LENGTH_MAX, false);
 
         @Override
         public void check(FrameFields fields, String name, Object value) throws BadFrameException {
@@ -213,6 +211,9 @@ sealed interface FieldType {
 
     /** A list of items of a storage. */
     record Items(boolean mayBeEmpty, List<Field> members) implements FieldType {
+        static final Field KEY = new Field("key", new Text(Text.UNLIMITED, true), false, null, "");
+        static final Field VALUE = new Field("value", new Text(Text.UNLIMITED, false), false, null, "");
+
         @Override
         public void check(FrameFields fields, String name, Object value) throws BadFrameException {
             if (!(value instanceof List<?> items) || (items.isEmpty() && !mayBeEmpty)) {
@@ -228,8 +229,8 @@ sealed interface FieldType {
 
         /** A key or value of the wrong type is reported before one that is missing. */
         private void checkItem(FrameFields item, String name) throws BadFrameException {
-            item.check(RequestFields.KEY);
-            item.check(RequestFields.VALUE);
+            item.check(KEY);
+            item.check(VALUE);
             for (Field member : members) {
                 if (member.isRequired() && !item.has(member)) {
                     throw item.malformed("an item of '" + name + "' has no '" + member.name() + "'");

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import io.rtmlocks.lock.model.ChannelKey;
-import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Operation;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 record FrameFields(
         Map<String, Object> values, long id, @Nullable Operation operation) {
 
+    /** A value that fits no request. The description is for an error, such as "a list". */
+    record Unusable(String description) {}
+
+    static final int NAME_LENGTH_MAX = 128;
     private static final int SHOWN_LENGTH_MAX = 40;
 
     // Checking. The loops use an index, so that a valid request allocates no iterators.
@@ -148,11 +150,6 @@ record FrameFields(
         return new FrameFields(value instanceof Map ? (Map<String, Object>) value : Map.of(), id, operation);
     }
 
-    ChannelKey channel() {
-        boolean isStream = FieldType.ChannelKind.isStream(get(RequestFields.CHANNEL_TYPE));
-        return new ChannelKey(isStream ? ChannelType.STREAM : ChannelType.MESSAGE, name(RequestFields.CHANNEL));
-    }
-
     // Errors
 
     /** @param expected such as "'ttl' must be an integer" */
@@ -171,7 +168,7 @@ record FrameFields(
         if (value instanceof List<?> list) {
             return list.isEmpty() ? "an empty list" : "a list";
         }
-        if (value instanceof FrameReader.Unusable unusable) {
+        if (value instanceof Unusable unusable) {
             return unusable.description();
         }
         return value instanceof Map ? "an object" : Objects.toString(value, "missing");

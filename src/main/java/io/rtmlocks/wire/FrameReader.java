@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.wire.FrameFields.Unusable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameReader {
 
-    /** @param description for an error, such as "a list" */
-    record Unusable(String description) {}
-
     private static final Unusable NULL = new Unusable("null");
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
@@ -47,13 +45,12 @@ final class FrameReader {
 
     private static final int DEPTH_MAX = 8;
     private static final int NUMBER_LENGTH_MAX = 32;
-    static final int NAME_LENGTH_MAX = 128;
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(DEPTH_MAX)
                     .maxNumberLength(NUMBER_LENGTH_MAX)
-                    .maxNameLength(NAME_LENGTH_MAX)
+                    .maxNameLength(FrameFields.NAME_LENGTH_MAX)
                     .build())
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -150,7 +147,7 @@ final class FrameReader {
     /** Such a number comes from a double, which has lost digits if it is beyond the safe integers. */
     private static Object wholeNumber(JsonParser parser) throws IOException {
         double number = parser.getDoubleValue();
-        boolean isWhole = number == Math.rint(number) && Math.abs(number) <= RequestFrame.SAFE_INTEGER_MAX;
+        boolean isWhole = number == Math.rint(number) && Math.abs(number) <= Field.SAFE_INTEGER_MAX;
         return isWhole ? (Object) (long) number : new Unusable(parser.getText());
     }
 }

@@ -39,7 +39,7 @@ final class PlainFrameReader {
         }
         do {
             String name = string();
-            if (name == null || name.length() > FrameReader.NAME_LENGTH_MAX || !skip(':')) {
+            if (name == null || name.length() > FrameFields.NAME_LENGTH_MAX || !skip(':')) {
                 return false;
             }
             Object value = value();

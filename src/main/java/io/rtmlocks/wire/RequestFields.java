@@ -5,10 +5,12 @@ import static io.rtmlocks.wire.ErrorCode.CHANNEL_NOT_LEGAL;
 import static io.rtmlocks.wire.ErrorCode.LOCK_NAME_NOT_LEGAL;
 import static io.rtmlocks.wire.ErrorCode.MALFORMED;
 import static io.rtmlocks.wire.ErrorCode.USER_ID_NOT_LEGAL;
-import static io.rtmlocks.wire.RequestFrame.MESSAGE_LENGTH_MAX;
-import static io.rtmlocks.wire.RequestFrame.SAFE_INTEGER_MAX;
+import static io.rtmlocks.wire.Field.MESSAGE_LENGTH_MAX;
+import static io.rtmlocks.wire.Field.SAFE_INTEGER_MAX;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.Check.Condition;
@@ -43,6 +45,7 @@ import java.util.stream.Stream;
 public final class RequestFields {
 
     private static final int TOKEN_LENGTH_MAX = 8 * 1024;
+    private static final int LOGIN_ATTEMPT_MAX = 1_000;
     private static final int LOCK_NAMES_MAX = 100;
     private static final long WAIT_MILLIS_MAX = 3_600_000;
     private static final long HOLD_SECONDS_MAX = 31_536_000;
@@ -62,7 +65,7 @@ public final class RequestFields {
                     + " limits its length.");
     static final Field RESUME_TOKEN = text("resumeToken", TOKEN_LENGTH_MAX)
             .means("[Resumes](protocol/sessions.md#resume-a-session) a session of this `userId`.");
-    static final Field ATTEMPT = integer("attempt", 1, RequestFrame.LOGIN_ATTEMPT_MAX)
+    static final Field ATTEMPT = integer("attempt", 1, LOGIN_ATTEMPT_MAX)
             .means("[Numbers the logins](protocol/sessions.md#resume-a-session) that use the same `resumeToken`. A"
                     + " login that arrives after a later attempt is refused.");
     static final Field RELOAD_MS = integer("reloadMs", 0, 60_000)
@@ -207,9 +210,8 @@ public final class RequestFields {
 
     // Storage
 
-    static final Field KEY =
-            identifier("key", Text.UNLIMITED).means("The key, which consists of 1 to 32 printable ASCII characters.");
-    static final Field VALUE = text("value", Text.UNLIMITED).means("Any string.");
+    static final Field KEY = Items.KEY.means("The key, which consists of 1 to 32 printable ASCII characters.");
+    static final Field VALUE = Items.VALUE.means("Any string.");
     static final Field REVISION = revision("revision")
             .means("The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is"
                     + " checked.");
@@ -477,6 +479,11 @@ public final class RequestFields {
                 .map(check -> check instanceof Conditional conditional ? conditional.check() : check)
                 .flatMap(check -> check instanceof Field field ? Stream.of(field) : Stream.empty())
                 .distinct();
+    }
+
+    static ChannelKey channelOf(FrameFields fields) {
+        boolean isStream = ChannelKind.isStream(fields.get(CHANNEL_TYPE));
+        return new ChannelKey(isStream ? ChannelType.STREAM : ChannelType.MESSAGE, fields.name(CHANNEL));
     }
 
     // Shorthands for the table

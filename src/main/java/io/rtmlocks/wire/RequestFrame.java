@@ -80,15 +80,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestFrame {
 
-    /** The largest integer that every client can hold exactly. */
-    public static final long SAFE_INTEGER_MAX = (1L << 53) - 1;
-
-    /** The most characters of a message, a note or a reason, which one person writes for another. */
-    public static final int MESSAGE_LENGTH_MAX = 200;
-
-    /** The highest {@code attempt} of a login. */
-    public static final int LOGIN_ATTEMPT_MAX = 1_000;
-
     private final FrameFields fields;
     private final Operation operation;
 
@@ -105,7 +96,8 @@ public final class RequestFrame {
     public static RequestFrame read(String text) throws BadFrameException {
         Map<String, Object> values = new HashMap<>();
         String reason = FrameReader.read(text, values);
-        long id = values.get("id") instanceof Long number && number >= 1 && number <= SAFE_INTEGER_MAX ? number : 0;
+        long id =
+                values.get("id") instanceof Long number && number >= 1 && number <= Field.SAFE_INTEGER_MAX ? number : 0;
         Operation operation = values.get("op") instanceof String op ? Operation.ofOp(op) : null;
         FrameFields fields = new FrameFields(values, id, operation);
         if (reason != null) {
@@ -192,7 +184,7 @@ public final class RequestFrame {
 
     /** @return the channel, its type checked before its name */
     public ChannelKey channel() throws BadFrameException {
-        return fields.check(OF_CHANNEL).channel();
+        return RequestFields.channelOf(fields.check(OF_CHANNEL));
     }
 
     /** @return whether a request to subscribe, which {@link #toRequest} has checked, asks for compact events */
@@ -207,7 +199,7 @@ public final class RequestFrame {
      * @throws IllegalStateException for an operation that concerns no channel
      */
     public Request toRequest() throws BadFrameException {
-        ChannelKey channel = fields.check(RequestFields.of(operation)).channel();
+        ChannelKey channel = RequestFields.channelOf(fields.check(RequestFields.of(operation)));
         return switch (operation) {
             case SUBSCRIBE ->
                 new Request.Subscribe(

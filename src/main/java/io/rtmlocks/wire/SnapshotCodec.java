@@ -25,11 +25,6 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Writes a whole snapshot at once, see {@link SnapshotWriter#finish}. */
-    public static List<SnapshotPart> encode(Snapshot snapshot, int targetPartBytes) {
-        return new SnapshotWriter(snapshot, targetPartBytes).finish().parts();
-    }
-
     /** @param parts all parts in order */
     public static Snapshot decode(List<SnapshotPart> parts) throws BadMessageException {
         BinaryReader in = new BinaryReader(join(parts));

@@ -92,6 +92,11 @@ public final class SnapshotWriter {
         this.out = new BinaryWriter(header.version()).value(header, SnapshotCodec.HEADER);
     }
 
+    /** Writes a whole snapshot at once, see {@link #finish}. */
+    public static List<SnapshotPart> encode(Snapshot snapshot, int targetPartBytes) {
+        return new SnapshotWriter(snapshot, targetPartBytes).finish().parts();
+    }
+
     private void addJournal(Snapshot.Header header, int size, Iterator<JournalEntry> entries) {
         if (header.journal() != null) {
             sections.add(new Section<>(size, entries, entry -> SnapshotCodec.JOURNAL_ENTRY.encode(out, entry)));

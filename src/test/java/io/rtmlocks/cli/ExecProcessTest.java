@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
+import io.rtmlocks.cli.process.InheritedDescriptors;
+import io.rtmlocks.cli.process.NativeCommand;
+import io.rtmlocks.cli.process.NativeText;
+import io.rtmlocks.cli.process.ProcessSignals;
+import io.rtmlocks.cli.process.ProcessStatus;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import java.io.ByteArrayOutputStream;

@@ -3,6 +3,9 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.cli.process.ChildProcess;
+import io.rtmlocks.cli.process.ProcessSignals;
+import io.rtmlocks.cli.process.Watchdog;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
@@ -28,7 +31,7 @@ class LockedCommandTest {
         }
 
         @Override
-        Set<ProcessHandle> terminate(Duration gracePeriod) {
+        public Set<ProcessHandle> terminate(Duration gracePeriod) {
             return running();
         }
     }

@@ -20,6 +20,7 @@ import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.FrozenFormats;
 import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.SnapshotWriter;
 import io.rtmlocks.wire.StoredTypes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -124,7 +125,7 @@ class EarlierReleaseTest {
             }
         }
         Snapshot upgraded = table.snapshot();
-        assertThat(SnapshotCodec.decode(SnapshotCodec.encode(upgraded, Integer.MAX_VALUE))
+        assertThat(SnapshotCodec.decode(SnapshotWriter.encode(upgraded, Integer.MAX_VALUE))
                         .toTable()
                         .snapshot())
                 .isEqualTo(upgraded);

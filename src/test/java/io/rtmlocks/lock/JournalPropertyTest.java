@@ -17,6 +17,7 @@ import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.SnapshotWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -110,7 +111,7 @@ class JournalPropertyTest {
             commands.learnFrom(effects);
             if (random.nextInt(50) == 0) {
                 Snapshot snapshot = table.snapshot();
-                table.reset(SnapshotCodec.decode(SnapshotCodec.encode(snapshot, 500)));
+                table.reset(SnapshotCodec.decode(SnapshotWriter.encode(snapshot, 500)));
                 assertThat(table.snapshot()).isEqualTo(snapshot);
             }
             List<Hold> changes = changesIn(effects);

@@ -12,8 +12,8 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BinaryCodec;
 import io.rtmlocks.wire.BinaryWriter;
-import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;
+import io.rtmlocks.wire.SnapshotWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class RecordedCommands {
                 snapshot.sessions().stream()
                         .map(RecordedCommands::withoutReplies)
                         .toList());
-        for (SnapshotPart part : SnapshotCodec.encode(withoutReplies, Integer.MAX_VALUE)) {
+        for (SnapshotPart part : SnapshotWriter.encode(withoutReplies, Integer.MAX_VALUE)) {
             checksum.update(part.bytes());
         }
         for (Effect effect : effects) {

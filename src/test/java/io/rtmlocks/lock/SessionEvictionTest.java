@@ -10,7 +10,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.SnapshotWriter;
 import org.junit.jupiter.api.Test;
 
 /** A table evicts sessions that have ended or stayed offline. */
@@ -78,7 +78,7 @@ class SessionEvictionTest {
     }
 
     private int stateBytes() {
-        return SnapshotCodec.encode(table.snapshot(), Integer.MAX_VALUE).stream()
+        return SnapshotWriter.encode(table.snapshot(), Integer.MAX_VALUE).stream()
                 .mapToInt(part -> part.bytes().length)
                 .sum();
     }

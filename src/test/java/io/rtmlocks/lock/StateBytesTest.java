@@ -19,6 +19,7 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.SnapshotCodec;
 import io.rtmlocks.wire.SnapshotPart;
+import io.rtmlocks.wire.SnapshotWriter;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
@@ -254,7 +255,7 @@ class StateBytesTest {
         private static List<SnapshotPart> fill(Workload workload) {
             TableFiller filler = new TableFiller();
             IntStream.range(0, workload.count).forEach(i -> workload.step.accept(filler, i));
-            return SnapshotCodec.encode(filler.table.snapshot(), 1 << 20);
+            return SnapshotWriter.encode(filler.table.snapshot(), 1 << 20);
         }
 
         private static long liveBytes() {

@@ -9,6 +9,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningCluster;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.storage.Disk;
+import io.rtmlocks.storage.FolderDisk;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -70,7 +71,7 @@ class ClusterRestartIT {
             assertThat(Node.start(new VertxOptions(), config).toCompletionStage())
                     .failsWithin(Duration.ofSeconds(30));
         }
-        Disk disk = Disk.ofFolder(folder);
+        Disk disk = FolderDisk.create(folder);
         assertThatCode(disk::lock).doesNotThrowAnyException();
         disk.close();
     }

@@ -9,6 +9,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.storage.Disk;
+import io.rtmlocks.storage.FolderDisk;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageSettings;
 import io.vertx.core.Future;
@@ -103,7 +104,7 @@ class MountedDiskNodeTest {
 
     private Future<Node> start(Vertx vertx, Config config) {
         try {
-            Disk disk = Disk.ofFolder(mounted.resolve("data"));
+            Disk disk = FolderDisk.create(mounted.resolve("data"));
             return Node.startAlone(vertx, config, DataFolder.open(config, disk, SETTINGS), null);
         } catch (StorageException e) {
             return Future.failedFuture(e);

@@ -13,7 +13,7 @@ import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.storage.Disk;
-import io.rtmlocks.storage.ShardStorage.LogUnavailableException;
+import io.rtmlocks.storage.LogUnavailableException;
 import io.rtmlocks.storage.SmallDisk;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageSettings;

@@ -11,14 +11,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.storage.DurableLog;
+import io.rtmlocks.storage.LogOwner;
+import io.rtmlocks.storage.LogUnavailableException;
 import io.rtmlocks.storage.ShardContents;
-import io.rtmlocks.storage.ShardStorage.LogUnavailableException;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.storage.SimulatedThreads;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageSettings;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -16,7 +16,7 @@ import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.SnapshotWriter;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -132,7 +132,7 @@ final class RaftMessages {
         SnapshotEntry snapshot = RaftModelCodec.snapshotEntry(
                 lastTerm,
                 lastIndex,
-                SnapshotCodec.encode(new LockTable(TableLimits.STANDARD).snapshot(), Integer.MAX_VALUE),
+                SnapshotWriter.encode(new LockTable(TableLimits.STANDARD).snapshot(), Integer.MAX_VALUE),
                 members);
         return MODEL.createInstallSnapshotRequestBuilder()
                 .setGroupId(0)

@@ -11,14 +11,14 @@ import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.sim.Stub;
 import io.rtmlocks.sim.VirtualScheduler;
 import io.rtmlocks.storage.DurableLog;
+import io.rtmlocks.storage.LogOwner;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.storage.SimulatedThreads;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageSettings;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.SnapshotCodec;
+import io.rtmlocks.wire.SnapshotWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +64,7 @@ class RestoredReplicaTest {
         List<?> chunks = (List<?>) RaftModelCodec.snapshotEntry(
                         1,
                         9,
-                        SnapshotCodec.encode(new LockTable(TableLimits.STANDARD).snapshot(), 1_000),
+                        SnapshotWriter.encode(new LockTable(TableLimits.STANDARD).snapshot(), 1_000),
                         members(8, LEADER, SELF))
                 .getOperation();
         chunks.forEach(chunk -> store.persistSnapshotChunk((SnapshotChunk) chunk));

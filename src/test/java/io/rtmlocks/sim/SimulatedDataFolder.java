@@ -4,13 +4,13 @@ package io.rtmlocks.sim;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.storage.Disk;
 import io.rtmlocks.storage.DurableLog;
+import io.rtmlocks.storage.LogOwner;
 import io.rtmlocks.storage.LogThreads;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import io.rtmlocks.storage.StorageSettings;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 

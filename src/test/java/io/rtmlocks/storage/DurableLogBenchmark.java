@@ -2,7 +2,6 @@
 package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.ShardContents.LogEntry;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -32,8 +31,8 @@ public final class DurableLogBenchmark {
         for (int callers : new int[] {1, 64, 1_024}) {
             Path own = folder.resolve("callers-" + callers);
             LogOwner owner = new LogOwner("benchmark", "node");
-            try (DurableLog log =
-                    DurableLog.open(Disk.ofFolder(own), owner, StorageSettings.DEFAULTS, new StorageListener() {})) {
+            try (DurableLog log = DurableLog.open(
+                    FolderDisk.create(own), owner, StorageSettings.DEFAULTS, new StorageListener() {})) {
                 System.out.printf("%5d callers: %,d/s%n", callers, measure(log, callers, seconds));
             }
         }

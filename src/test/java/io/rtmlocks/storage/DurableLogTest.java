@@ -8,7 +8,6 @@ import static io.rtmlocks.storage.TestLog.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.storage.ShardStorage.LogUnavailableException;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import java.util.ArrayList;
 import java.util.List;

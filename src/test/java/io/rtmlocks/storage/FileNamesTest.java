@@ -57,7 +57,7 @@ class FileNamesTest {
     @ValueSource(strings = {"ar-EG", "fa-IR"})
     void localDigits_areCheckedBackedUpAndConverted(String locale) throws IOException {
         Path folder = temporary.resolve("data");
-        Disk disk = Disk.ofFolder(folder);
+        Disk disk = FolderDisk.create(folder);
         copy(writtenIn(locale), disk);
 
         for (FolderCheck check :
@@ -149,7 +149,7 @@ class FileNamesTest {
         Files.writeString(temporary.resolve("notes 100%.txt"), "x".repeat(2_000));
 
         try (DurableLog log =
-                DurableLog.open(Disk.ofFolder(temporary), TestLog.OWNER, TestLog.SMALL, new StorageListener() {})) {
+                DurableLog.open(FolderDisk.create(temporary), TestLog.OWNER, TestLog.SMALL, new StorageListener() {})) {
             assertThat(log.shard(0, Runnable::run).restore().isEmpty()).isTrue();
         }
     }

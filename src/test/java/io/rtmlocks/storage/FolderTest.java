@@ -9,9 +9,8 @@ import static io.rtmlocks.storage.TestLog.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.storage.FolderCheck.FileReport.Finding;
+import io.rtmlocks.storage.FileReport.Finding;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -43,7 +42,7 @@ class FolderTest {
     }
 
     private DurableLog open() throws StorageException {
-        return DurableLog.open(Disk.ofFolder(folder), OWNER, SMALL, NOBODY);
+        return DurableLog.open(FolderDisk.create(folder), OWNER, SMALL, NOBODY);
     }
 
     private void write() throws Exception {
@@ -85,7 +84,7 @@ class FolderTest {
                 List<Callable<Disk>> starts = IntStream.range(0, nodes)
                         .<Callable<Disk>>mapToObj(node -> () -> {
                             together.await();
-                            return Disk.ofFolder(parent.resolve("n" + node));
+                            return FolderDisk.create(parent.resolve("n" + node));
                         })
                         .toList();
 
@@ -111,7 +110,8 @@ class FolderTest {
     void folderOfAnotherNode_isRefused() throws Exception {
         write();
 
-        assertThatThrownBy(() -> DurableLog.open(Disk.ofFolder(folder), new LogOwner("test", "node-2"), SMALL, NOBODY))
+        assertThatThrownBy(
+                        () -> DurableLog.open(FolderDisk.create(folder), new LogOwner("test", "node-2"), SMALL, NOBODY))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(
                         "belongs to node node-1 of cluster test, but this is node node-2 of cluster test");

@@ -32,7 +32,7 @@ public class FormatTest {
         copy(folder, temporary);
 
         try (DurableLog log =
-                DurableLog.open(Disk.ofFolder(temporary), TestLog.OWNER, TINY, new StorageListener() {})) {
+                DurableLog.open(FolderDisk.create(temporary), TestLog.OWNER, TINY, new StorageListener() {})) {
             assertHasFrozenContents(log);
         }
     }

@@ -14,7 +14,7 @@ public final class SmallDisk extends ForwardingDisk {
     private boolean hangs;
 
     public SmallDisk(Path folder) throws StorageException {
-        super(Disk.ofFolder(folder));
+        super(FolderDisk.create(folder));
     }
 
     public void setFull(boolean isFull) {

@@ -3,7 +3,6 @@ package io.rtmlocks.storage;
 
 import io.rtmlocks.storage.ShardContents.LogEntry;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
-import io.rtmlocks.storage.StorageSettings.LogOwner;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

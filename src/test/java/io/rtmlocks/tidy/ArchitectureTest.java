@@ -75,7 +75,8 @@ class ArchitectureTest {
             admin:             auth budget bus config gateway lock lock.journal lock.model shard telemetry text time wire
             node:              admin api auth budget bus cluster config gateway gateway.socket gateway.upstream gateway.web lock
                                lock.journal lock.model log ops raft shard storage telemetry time version webhook wire
-            cli:               admin auth client config gateway.web node ops storage telemetry text version wire
+            cli.process:       config
+            cli:               admin auth cli.process client config gateway.web node ops storage telemetry text version wire
             """);
 
     /** Package of a library → the only package of the project that may use it. */
@@ -99,7 +100,7 @@ class ArchitectureTest {
 
     /** They read what the kernel or the node itself has written. */
     private static final String READERS_OF_OTHER_FILES =
-            ".*\\.(cli\\.(InheritedDescriptors|NativeText|ProcessFamily|ProcessStatus)|log\\.EarlierGrants"
+            ".*\\.(cli\\.process\\.(InheritedDescriptors|NativeText|ProcessFamily|ProcessStatus)|log\\.EarlierGrants"
                     + "|ops\\.CompilerPriority|time\\.BootClock)(\\$.*)?";
 
     private static final Pattern STANDARD_STREAMS =
@@ -214,7 +215,7 @@ class ArchitectureTest {
     void commands_printOnlyThroughOutput() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.cli\\.(ConsoleCommand|RootCommand|WatchdogProcess)")
+                .haveNameNotMatching(".*\\.cli\\.(ConsoleCommand|RootCommand|process\\.WatchdogProcess)")
                 .should()
                 .accessTargetWhere(describe(
                         "gets a standard stream",

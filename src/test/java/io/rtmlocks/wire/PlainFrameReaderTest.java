@@ -16,7 +16,7 @@ class PlainFrameReaderTest {
             "{\"id\":7,\"op\":\"acquireLock\",\"channel\":\"room\",\"lockName\":\"Zürich 🔒\",\"retry\":true}",
             "{\"id\":999999999999999999,\"op\":\"releaseLock\",\"to\":\"\",\"keep\":false}",
             "{\"op\":\"heartbeat\",\"n\":0,\"nn\":10}",
-            "{\"" + "n".repeat(FrameReader.NAME_LENGTH_MAX) + "\":1}");
+            "{\"" + "n".repeat(FrameFields.NAME_LENGTH_MAX) + "\":1}");
 
     private static final String CHARACTERS = "{}[]\":,\\ \n\0\u007f\ud800-+.019eEnutf";
     private static final int MUTATIONS = 200_000;

@@ -27,10 +27,10 @@ class SnapshotCodecTest {
     void randomSnapshot_survivesRoundTripInParts() {
         SEEDS.forEach(seed -> {
             Snapshot snapshot = randomSnapshot(seed);
-            List<SnapshotPart> parts = SnapshotCodec.encode(snapshot, PART_BYTES);
+            List<SnapshotPart> parts = SnapshotWriter.encode(snapshot, PART_BYTES);
 
             assertThat(SnapshotCodec.decode(parts)).isEqualTo(snapshot);
-            assertThat(SnapshotCodec.encode(withoutCachedReplies(snapshot), PART_BYTES))
+            assertThat(SnapshotWriter.encode(withoutCachedReplies(snapshot), PART_BYTES))
                     .allMatch(part -> part.bytes().length <= PART_BYTES);
         });
     }
@@ -53,7 +53,7 @@ class SnapshotCodecTest {
     @Test
     void corruptedSnapshot_isRejectedOrDecoded() {
         DecoderFuzzer.run(
-                seed -> joinParts(SnapshotCodec.encode(randomSnapshot(seed), PART_BYTES)),
+                seed -> joinParts(SnapshotWriter.encode(randomSnapshot(seed), PART_BYTES)),
                 message -> SnapshotCodec.decode(List.of(() -> message)));
     }
 
@@ -75,7 +75,7 @@ class SnapshotCodecTest {
         int smallSnapshotBytes = bytesOf(new Snapshot(HEADER, List.of(channel), List.of(session)));
         Snapshot large = new Snapshot(HEADER, Collections.nCopies(1_000, channel), Collections.nCopies(1_000, session));
 
-        List<SnapshotPart> parts = SnapshotCodec.encode(large, 10 * smallSnapshotBytes);
+        List<SnapshotPart> parts = SnapshotWriter.encode(large, 10 * smallSnapshotBytes);
 
         assertThat(parts).hasSizeBetween(10, 1_000);
         assertThat(parts).allMatch(part -> part.bytes().length <= 12 * smallSnapshotBytes);
@@ -85,12 +85,12 @@ class SnapshotCodecTest {
     /** Several parts come one after the other, and start again if the sender fails meanwhile. */
     @Test
     void smallSnapshot_isOnePart() {
-        assertThat(SnapshotCodec.encode(randomSnapshot(1), Integer.MAX_VALUE)).hasSize(1);
-        assertThat(SnapshotCodec.encode(new Snapshot(HEADER, List.of(), List.of()), PART_BYTES))
+        assertThat(SnapshotWriter.encode(randomSnapshot(1), Integer.MAX_VALUE)).hasSize(1);
+        assertThat(SnapshotWriter.encode(new Snapshot(HEADER, List.of(), List.of()), PART_BYTES))
                 .hasSize(1);
     }
 
     private static int bytesOf(Snapshot snapshot) {
-        return joinParts(SnapshotCodec.encode(snapshot, PART_BYTES)).length;
+        return joinParts(SnapshotWriter.encode(snapshot, PART_BYTES)).length;
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -69,7 +69,7 @@ public final class NativeText {
         return parts;
     }
 
-    static String decode(byte[] bytes) {
+    public static String decode(byte[] bytes) {
         CharsetDecoder decoder = CHARSET.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CharBuffer text = CharBuffer.allocate((int) (bytes.length * Math.max(1.0, decoder.maxCharsPerByte())));
@@ -83,7 +83,7 @@ public final class NativeText {
         return text.flip().toString();
     }
 
-    static byte[] encode(String text) {
+    public static byte[] encode(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
         text.codePoints()
                 .forEach(each -> bytes.writeBytes(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
-import io.rtmlocks.cli.ConsoleCommand.FailedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * any      | {@link #dismiss}                  | dismissed | the process is killed
  * </pre>
  */
-final class Watchdog {
+public final class Watchdog {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     private final ProcessBuilder program;
@@ -41,13 +40,13 @@ final class Watchdog {
      * @param program see {@link WatchdogProcess#program}
      * @param messages to the user
      */
-    Watchdog(ProcessBuilder program, Consumer<String> messages) {
+    public Watchdog(ProcessBuilder program, Consumer<String> messages) {
         this.program = program;
         this.messages = messages;
     }
 
     /** Starts the process in the background. */
-    void start() {
+    public void start() {
         Thread supervisor = new Thread(this::supervise, "watchdog");
         supervisor.setDaemon(true);
         supervisor.start();
@@ -116,20 +115,18 @@ final class Watchdog {
     }
 
     /** Blocks until the process runs. */
-    synchronized void awaitReady() throws FailedException, InterruptedException {
+    public synchronized void awaitReady() throws IOException, InterruptedException {
         while (!isReady) {
             if (failure.isDone()) {
-                throw new FailedException(
-                        ExitStatus.NO_WATCHDOG,
-                        "The command was not started, because its watchdog could not start (" + failure.join()
-                                + "). Check that this user can start another Java process.");
+                throw new IOException("The command was not started, because its watchdog could not start ("
+                        + failure.join() + "). Check that this user can start another Java process.");
             }
             wait();
         }
     }
 
     /** Completes with the reason if a process could not be started. There is no watchdog from then on. */
-    CompletableFuture<String> failure() {
+    public CompletableFuture<String> failure() {
         return failure;
     }
 
@@ -166,7 +163,7 @@ final class Watchdog {
     }
 
     /** Ends the watchdog. From now on, the end of this process does not affect the command. */
-    void dismiss() {
+    public void dismiss() {
         Process last;
         synchronized (this) {
             isDismissed = true;

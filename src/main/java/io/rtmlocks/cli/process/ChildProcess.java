@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import io.rtmlocks.config.ExecVariable;
 import java.io.IOException;
@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A command that runs as a child process, and shares the standard streams and the other inherited descriptors of this process. */
-class ChildProcess extends ProcessFamily {
+public class ChildProcess extends ProcessFamily {
     /** How long a command may take to suspend itself. An editor, for example, first restores the terminal. */
     private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
 
     private final Process process;
     private final Watchdog watchdog;
 
-    ChildProcess(Process process, List<byte[]> environmentMarks, Watchdog watchdog) {
+    protected ChildProcess(Process process, List<byte[]> environmentMarks, Watchdog watchdog) {
         super(process.pid(), environmentMarks);
         this.process = process;
         this.watchdog = watchdog;
@@ -32,7 +32,7 @@ class ChildProcess extends ProcessFamily {
      * @param grace the time between SIGTERM and SIGKILL if this process dies
      * @throws IOException if the command does not exist or is not executable
      */
-    static ChildProcess start(
+    public static ChildProcess start(
             List<String> command,
             Map<String, String> extraVariables,
             InheritedDescriptors descriptors,
@@ -52,33 +52,33 @@ class ChildProcess extends ProcessFamily {
         return new ChildProcess(process, marks, watchdog);
     }
 
-    CompletableFuture<?> onExit() {
+    public CompletableFuture<?> onExit() {
         return process.onExit();
     }
 
     /** Waits for the command. Returns its exit status; 128 plus the signal number if a signal ended it. */
-    int exitStatus() throws InterruptedException {
+    public int exitStatus() throws InterruptedException {
         return process.waitFor();
     }
 
-    Watchdog watchdog() {
+    public Watchdog watchdog() {
         return watchdog;
     }
 
     /** Sends a signal to all processes of the command. */
-    void signalAll(ProcessSignals.Kind signal) {
+    public void signalAll(ProcessSignals.Kind signal) {
         ProcessSignals.send(signal, processIds());
     }
 
     /** Sends a signal to the command alone. It could end the command's children, which do not expect it. */
-    void signal(ProcessSignals.Kind signal) {
+    public void signal(ProcessSignals.Kind signal) {
         if (process.isAlive()) {
             ProcessSignals.send(signal, List.of(process.pid()));
         }
     }
 
     /** If the command suspends itself, suspends its other processes and this one as well. Otherwise they go on, with the lock. */
-    void followSuspension() throws InterruptedException {
+    public void followSuspension() throws InterruptedException {
         long endNanos = System.nanoTime() + SUSPEND_TIMEOUT.toNanos();
         // Where the system shows no status, the command counts as suspended. Elsewhere it lacks one because it has just
         // ended.
@@ -93,7 +93,7 @@ class ChildProcess extends ProcessFamily {
     }
 
     /** Suspends the processes of the command, and this one. */
-    void suspendAll() {
+    public void suspendAll() {
         ProcessSignals.suspendWith(processIds());
     }
 

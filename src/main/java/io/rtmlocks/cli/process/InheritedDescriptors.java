@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import java.io.File;
 import java.io.FileDescriptor;
@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * <p>Java closes them in every child process. So a shell in between opens them again through {@code /proc}, under the same numbers. That
  * works for files, folders, pipes and devices on Linux. A socket is passed on only if it is also a standard stream.
  */
-final class InheritedDescriptors {
-    static final InheritedDescriptors NONE = new InheritedDescriptors(List.of());
+public final class InheritedDescriptors {
+    public static final InheritedDescriptors NONE = new InheritedDescriptors(List.of());
 
     private static final Path PROCESS =
             Path.of("/proc", String.valueOf(ProcessHandle.current().pid()));
@@ -106,7 +106,7 @@ final class InheritedDescriptors {
     }
 
     /** To be called before this process opens files or connections of its own. */
-    static InheritedDescriptors ofThisProcess() {
+    public static InheritedDescriptors ofThisProcess() {
         String[] numbers = PROCESS.resolve("fd").toFile().list();
         boolean hasBash = hasBash();
         return new InheritedDescriptors(Stream.of(numbers == null ? new String[0] : numbers)
@@ -143,7 +143,7 @@ final class InheritedDescriptors {
      * A file that was opened again has a position of its own. This moves the parent's position behind what the command has appended, or the
      * parent would overwrite it.
      */
-    void skipWrittenBytes() {
+    public void skipWrittenBytes() {
         for (Descriptor each : descriptors) {
             if (each.mode() == WRITE_ONLY && (each.flags & APPEND) == 0 && Files.isRegularFile(each.path())) {
                 try {

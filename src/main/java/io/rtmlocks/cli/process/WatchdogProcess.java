@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * <p>It prints {@link #READY}, and reads two orders from standard input: the {@link #announcement} of the command, and then its process id.
  * The end of the input means that {@code exec} has died.
  */
-final class WatchdogProcess {
+public final class WatchdogProcess {
     static final String READY = "watchdog ready";
 
     /** Their options are meant for other programs. They may contradict those below, or name a port that {@code exec} already uses. */
@@ -36,7 +36,7 @@ final class WatchdogProcess {
     private WatchdogProcess() {}
 
     /** A small Java process, with the runtime and the classes of this one. */
-    static ProcessBuilder program() {
+    public static ProcessBuilder program() {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +15,11 @@ import java.util.Optional;
  * @param foregroundGroup the process group that gets what somebody types in the terminal of the process
  * @param startTicks when the process began, in ticks since the start of the machine
  */
-record ProcessStatus(String state, long parentId, long processGroup, long foregroundGroup, long startTicks) {
+public record ProcessStatus(String state, long parentId, long processGroup, long foregroundGroup, long startTicks) {
     private static final int FIELDS_MIN = 20;
 
     /** @return nothing if the process does not exist, or elsewhere than on Linux */
-    static Optional<ProcessStatus> of(long processId) {
+    public static Optional<ProcessStatus> of(long processId) {
         String text;
         try {
             text = Files.readString(Path.of("/proc", String.valueOf(processId), "stat"), StandardCharsets.ISO_8859_1);
@@ -38,11 +38,11 @@ record ProcessStatus(String state, long parentId, long processGroup, long foregr
                         Long.parseLong(fields[19])));
     }
 
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return state.equals("Z");
     }
 
-    boolean isSuspended() {
+    public boolean isSuspended() {
         return state.equals("T");
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * <p>A process is no descendant of the command any more when its parent has ended. On Linux it is found by its environment, or by its
  * process group if it belongs to another user.
  */
-class ProcessFamily {
+public class ProcessFamily {
     static final long POLL_MILLIS = 20;
 
     /** A process that runs as another user, or waits for a broken disk, survives SIGKILL. */
@@ -41,7 +41,7 @@ class ProcessFamily {
      * The processes of the command that are running, itself included. Parents come before their children: a script whose child got a signal
      * first would go on with its next line.
      */
-    synchronized Set<ProcessHandle> running() {
+    public synchronized Set<ProcessHandle> running() {
         List<ProcessHandle> descendants =
                 started.stream().flatMap(ProcessHandle::descendants).toList();
         started.addAll(descendants);
@@ -90,7 +90,7 @@ class ProcessFamily {
      *
      * @return processes that still run, because they belong to another user or wait for a broken disk
      */
-    Set<ProcessHandle> terminate(Duration gracePeriod) throws InterruptedException {
+    public Set<ProcessHandle> terminate(Duration gracePeriod) throws InterruptedException {
         running().forEach(ProcessHandle::destroy);
         long graceEnd = System.nanoTime() + gracePeriod.toNanos();
         while (System.nanoTime() < graceEnd && !running().isEmpty()) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * <p>Java encodes text by the locale, and leaves SIGQUIT blocked in its children. So {@code env} unblocks the signal where it can, and what
  * is not ASCII goes through a shell, spelled in octal. That shell also opens the {@link InheritedDescriptors}.
  */
-final class NativeCommand {
+public final class NativeCommand {
     private static final List<String> UNBLOCKING = List.of("env", "--default-signal=QUIT", "--");
     private static final Pattern SHELL_VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
@@ -33,7 +33,7 @@ final class NativeCommand {
      * @param command the program and its arguments, as {@link NativeText} decodes them
      * @param variables to add to the environment of this process
      */
-    static ProcessBuilder builder(
+    public static ProcessBuilder builder(
             List<String> command, Map<String, String> variables, InheritedDescriptors descriptors) {
         boolean isAscii = Stream.concat(command.stream(), variables.values().stream())
                 .allMatch(text -> text.chars().allMatch(c -> c < 0x80));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.cli;
+package io.rtmlocks.cli.process;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Catches the signals that other processes send to this one, and sends signals to other processes. */
-final class ProcessSignals {
+public final class ProcessSignals {
     /** What a signal means to a program. */
-    enum Meaning {
+    public enum Meaning {
         /** People and service managers send it to end a program. */
         END,
         /** A program may take it as an order. It ends a program that does not expect it. */
@@ -30,7 +30,7 @@ final class ProcessSignals {
      * The signals that Java can catch. The JVM keeps SIGQUIT and the signals of faults for itself, has no names for the real-time signals,
      * and causes SIGPIPE, SIGXFSZ and SIGCHLD itself.
      */
-    enum Kind {
+    public enum Kind {
         HUP(Meaning.END),
         INT(Meaning.END),
         TERM(Meaning.END),
@@ -56,7 +56,7 @@ final class ProcessSignals {
             this.meaning = meaning;
         }
 
-        Meaning meaning() {
+        public Meaning meaning() {
             return meaning;
         }
     }
@@ -66,14 +66,14 @@ final class ProcessSignals {
      *
      * @param isFromKeyboard whether somebody pressed Ctrl-C or Ctrl-Z: then all processes in the foreground of the terminal have got it
      */
-    record Received(Kind kind, boolean isFromKeyboard) {
+    public record Received(Kind kind, boolean isFromKeyboard) {
         /** The exit status that a shell reports for a process that the signal has ended. */
-        int exitStatus() {
+        public int exitStatus() {
             return EXIT_STATUS_BASE + numberOf(kind);
         }
 
         /** Ends this process at once. After Ctrl-C, a shell script that waits for it ends as well, as it would without Java. */
-        void endProcess() {
+        public void endProcess() {
             if (isFromKeyboard) {
                 AutoCloseable unused =
                         setHandler(kind, type -> type.getField("SIG_DFL").get(null));
@@ -88,7 +88,7 @@ final class ProcessSignals {
     private ProcessSignals() {}
 
     /** Gives the signals to a listener, each on a thread of its own, until the result is closed. */
-    static AutoCloseable listen(Consumer<Received> listener) {
+    public static AutoCloseable listen(Consumer<Received> listener) {
         List<AutoCloseable> handlers = Stream.of(Kind.values())
                 .map(kind -> setHandler(
                         kind,
@@ -162,7 +162,7 @@ final class ProcessSignals {
     }
 
     /** Whether this process belongs to the foreground of a terminal, which gets what somebody types there. */
-    static boolean isInForeground() {
+    public static boolean isInForeground() {
         long processId = ProcessHandle.current().pid();
         return ProcessStatus.of(processId)
                 .map(ProcessStatus::isInForeground)
@@ -182,12 +182,12 @@ final class ProcessSignals {
     }
 
     /** Sends a signal. Processes of other users do not get it. */
-    static void send(Kind signal, Collection<Long> processIds) {
+    public static void send(Kind signal, Collection<Long> processIds) {
         send(signal.name(), processIds);
     }
 
     /** Suspends these processes, and then this one, until they get SIGCONT. */
-    static void suspendWith(Collection<Long> processIds) {
+    public static void suspendWith(Collection<Long> processIds) {
         send(
                 "STOP",
                 Stream.concat(
