@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * NONE         | a node has a bootstrap that is not abandoned        | BOOTSTRAPPED with that one
  * NONE         | a majority votes in the bootstrap that this node    | BOOTSTRAPPED with that one
  *              |   abandoned last                                    |
- * NONE         | enough nodes to begin are up, none of them has a    | BOOTSTRAPPED with a new one
+ * NONE         | enough nodes to start are up, none of them has a    | BOOTSTRAPPED with a new one
  *              |   bootstrap, and this node has the first name       |
  * BOOTSTRAPPED | a node has one that supersedes this one             | BOOTSTRAPPED with that one
  * BOOTSTRAPPED | a majority of the nodes has another bootstrap       | BOOTSTRAPPED with that one
@@ -34,14 +34,14 @@ import org.jspecify.annotations.Nullable;
  *              |   replicas votes,                                   |
  *              |   and no disk has a copy, for QUORUM_LOST_MILLIS    | NONE, the bootstrap is abandoned
  *              |   and only this node's disk has, for                | BOOTSTRAPPED with one that supersedes
- *              |   RECOVERY_MILLIS                                   |   this one: goes on from the copy
+ *              |   RECOVERY_MILLIS                                   |   this one: recovers from the copy
  *              |   and another disk has                              | BOOTSTRAPPED as before
  * BOOTSTRAPPED | the same, but a replica has stopped                 | BOOTSTRAPPED as before
  * </pre>
  *
- * <p>A node that is down may have the other copies on its disk. So a shard goes on from a single copy, or without one, only when all nodes
- * are up. Several copies without a majority are left to the operator: the latest one counts, and {@code data restore} finds it. So is a
- * replica that has stopped: its files may hold the latest copy, and may load again once the fault is gone.
+ * <p>A shard recovers from a single copy, or starts empty, only when all nodes are up, because a node that is down may have a newer copy.
+ * Two cases are left to the operator. If several copies exist but form no majority, {@code data restore} picks the latest. If a replica has
+ * stopped, its files may hold the latest copy, and may load again once the fault is fixed.
  *
  * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
@@ -52,10 +52,10 @@ final class BootstrapProtocol {
 
     static final long QUORUM_LOST_MILLIS = 10_000;
 
-    /** Time for an operator to stop a node that has started before its disk was there. */
+    /** Gives an operator time to stop a node that started before its disk was mounted. */
     static final long RECOVERY_MILLIS = 30_000;
 
-    /** A stored voter counts until its replica votes. One that has run for this long without voting has lost its vote. */
+    /** How long a replica that was a voter before a restart still counts as one while it is being restored. */
     static final long RESTORE_MILLIS_MAX = 600_000;
 
     private static final long NEVER = -1;
@@ -82,8 +82,8 @@ final class BootstrapProtocol {
     /**
      * The state of the whole cluster, as this node sees it.
      *
-     * @param isComplete whether all nodes of the cluster are up, and may begin a shard without state
-     * @param isSizeReached whether there are enough nodes to begin
+     * @param isComplete whether all nodes of the cluster are up, and a shard may start empty
+     * @param isSizeReached whether there are enough nodes to form a new cluster
      * @param nodeCount the number of nodes of the cluster, present or not
      */
     record Conditions(boolean isComplete, boolean isSizeReached, int nodeCount) {}
@@ -210,7 +210,7 @@ final class BootstrapProtocol {
         return other.equals(lastBootstrap) && hasQuorum(other);
     }
 
-    /** Whether as many nodes have a voting replica in this bootstrap as are a majority of its latest group. */
+    /** Whether the voting replicas of this bootstrap form a majority of its latest group. */
     private boolean hasQuorum(ShardBootstrap wanted) {
         return votersIn(wanted).count() > groupOf(wanted).voters().size() / 2;
     }

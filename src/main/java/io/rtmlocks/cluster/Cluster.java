@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * This node's view of the cluster: the members, and the bootstrap of each shard. Nodes exchange it in reports. Its
  * state is confined to its context; the public methods can be called on any context.
  *
- * <p>A node that has lost its state may have granted locks that clients still trust. Until they do not, it sends no report unless it has a
- * replica again. So a shard goes on with the nodes that have its state, but no shard begins without state.
+ * <p>A node that has lost its state may have granted locks that clients still trust. Until that trust has run out, the node sends no
+ * reports unless it has a replica again. A bootstrap needs every node's report, so no shard starts empty and grants those locks again.
  */
 public final class Cluster extends VerticleBase {
 
@@ -116,7 +116,7 @@ public final class Cluster extends VerticleBase {
         return map;
     }
 
-    /** What the other nodes had confirmed at the last tick. */
+    /** The health of the cluster according to the other nodes' reports, as of the last tick. */
     public ClusterHealth health() {
         return health;
     }
@@ -134,7 +134,7 @@ public final class Cluster extends VerticleBase {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The number of nodes that belong to the cluster, present or not; before it begins, as many as begin it. */
+    /** The number of nodes in the cluster, present or not. Before the first bootstrap, at least the number needed to form it. */
     public int size() {
         return size;
     }
@@ -193,8 +193,8 @@ public final class Cluster extends VerticleBase {
     }
 
     /**
-     * What has a format that this node cannot work with; empty if nothing has. The handshake refuses such a node, but a member of the
-     * previous release lets it in, and this node is then inactive.
+     * Names the nodes or data whose format is too old for this node; empty if there are none. The handshake normally keeps such nodes
+     * apart, but a member of the previous release admits both, and this node then stays inactive.
      */
     public String olderFormat() {
         List<String> older = olderNodes.isEmpty() ? membership.authenticator().olderPeers() : olderNodes;
@@ -209,7 +209,7 @@ public final class Cluster extends VerticleBase {
                 : "";
     }
 
-    /** Gives all replicas of a node away, until it starts again. Every node must be told. */
+    /** Moves all replicas off a node, and keeps them off until it restarts. Must be called on every node. */
     public void remove(String node) {
         context.runOnContext(v -> {
             state.remove(node);

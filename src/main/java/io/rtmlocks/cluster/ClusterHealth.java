@@ -5,8 +5,8 @@ package io.rtmlocks.cluster;
  * What the other nodes contribute to the health checks of this one.
  *
  * @param mostServedShards the most shards that any other node serves
- * @param isConfirmed whether each replica on this node is in sync, and in contact with the others that are, so that they could elect a
- *     new leader
+ * @param isConfirmed whether each replica on this node is in sync and reaches the other in-sync replicas, so that together they could elect
+ *     a leader
  * @param stopProblem why the cluster cannot do without this node now; empty if it can
  */
 public record ClusterHealth(int mostServedShards, boolean isConfirmed, String stopProblem) {

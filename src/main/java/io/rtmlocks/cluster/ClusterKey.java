@@ -29,7 +29,7 @@ final class ClusterKey {
         return new ClusterKey(mac(key, (purpose + ' ' + cluster).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The keys for a purpose: first that of this node, then the one that it accepts also. */
+    /** The keys for a purpose: this node's own, then the second one that it accepts while the secret is being rotated. */
     static List<ClusterKey> allOf(ClusterSettings cluster, String purpose) {
         Stream<String> secrets = cluster.secretAlso().isEmpty()
                 ? Stream.of(cluster.secret())

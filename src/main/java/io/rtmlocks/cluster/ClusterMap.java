@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the nodes of the cluster, sorted by name
  * @param bootstraps the bootstrap of each shard that has one
  * @param groups the nodes that have a replica of each shard
- * @param nextNodes the nodes that are to have one
+ * @param nextNodes the nodes that should have one, according to the placement plan
  * @param leaders the leader of each shard that has one
  * @param unfitNodes the nodes that should not lead: they drain, leave, or have a full disk
  */
@@ -31,7 +31,7 @@ public record ClusterMap(
         SortedMap<Integer, String> leaders,
         Set<String> unfitNodes) {
 
-    /** A leader is replaced if another voter leads so many shards fewer. */
+    /** Leadership moves to a voter that leads at least this many fewer shards. */
     private static final int LEADERS_DIFFERENCE = 2;
 
     static final ClusterMap EMPTY = new ClusterMap(
@@ -48,7 +48,7 @@ public record ClusterMap(
      * @param zone nodes of one zone may fail together; an empty text for none
      * @param isPresent whether it is up
      * @param isDead whether it has been down for so long that others get its replicas
-     * @param isLeaving whether it gives all its replicas away
+     * @param isLeaving whether it is being removed from the cluster
      */
     public record ClusterNode(String name, String zone, boolean isPresent, boolean isDead, boolean isLeaving) {
 
@@ -65,12 +65,12 @@ public record ClusterMap(
         return nextNodes.getOrDefault(shard, Set.of());
     }
 
-    /** Whether the node gives all its replicas away. */
+    /** Whether the node is being removed from the cluster. */
     public boolean isLeaving(String node) {
         return nodes.stream().anyMatch(each -> each.name().equals(node) && each.isLeaving());
     }
 
-    /** Why not all replicas of a node can be given away now; null if they can. */
+    /** Why the node cannot be removed now, or null if it can. */
     public @Nullable String removalProblem(String node) {
         if (nodes.stream().noneMatch(each -> !each.name().equals(node) && each.isPresent() && each.isStaying())) {
             return "every other node is down or being removed: start another node first";
@@ -92,7 +92,7 @@ public record ClusterMap(
                         + ". Start the nodes that are down first: " + missingNodes();
     }
 
-    /** The shards of which the node has a replica that votes, or is to vote. */
+    /** The shards in which the node is a voter or a learner. */
     public Set<Integer> shardsOf(String node) {
         Set<Integer> shards = new TreeSet<>();
         groups.forEach((shard, group) -> {
@@ -117,8 +117,8 @@ public record ClusterMap(
     }
 
     /**
-     * The next leader of each shard whose leader is to change: the present one stays unless it is unfit, or another voter leads at least
-     * two shards fewer. All nodes that know the same leaders compute the same.
+     * The new leader for each shard that should change its leader. A leader stays unless it is unfit, or another voter leads at least two
+     * fewer shards. The result is deterministic, so nodes that know the same leaders agree.
      *
      * <p>While a node with replicas is down, only unfit leaders change: its clients are moving, and each change makes all gateways resync.
      *
@@ -144,7 +144,7 @@ public record ClusterMap(
         return transfers;
     }
 
-    /** The voters of a shard, those first that lead the fewest shards. */
+    /** The voters of a shard, in ascending order of the number of shards that they lead. */
     public List<String> votersByLeaders(int shard) {
         Map<String, Integer> counts = leaderCounts();
         return groupOf(shard).voters().stream()

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's view of its cluster: the members, the bootstrap of each shard, and where the replicas are and are to be. Nodes exchange
+ * A node's view of its cluster: the members, the bootstrap of each shard, and the current and planned placement of replicas. Nodes exchange
  * it in reports. Pure; confined to one context.
  */
 public final class ClusterState {
@@ -59,7 +59,7 @@ public final class ClusterState {
             boolean mayMove) {}
 
     /**
-     * @param beginSize with how many nodes this node begins a new cluster, 0 if it only joins. The highest number of all nodes counts
+     * @param beginSize the number of nodes needed to form a new cluster, or 0 if this node only joins. The highest of all nodes applies
      * @param stored the bootstraps on the disk of this node, by shard
      * @param idSupplier creates unique ids of bootstraps
      */
@@ -186,13 +186,13 @@ public final class ClusterState {
         return map;
     }
 
-    /** A cluster that has begun continues with any number of nodes. */
+    /** The initial size matters only until the first bootstrap. */
     private boolean isSizeReached() {
         int size = clusterBeginSize();
         return protocols.stream().anyMatch(each -> each.bootstrap() != null) || (size > 0 && memberCount >= size);
     }
 
-    /** With how many nodes the cluster begins; 0 if all present nodes only join. */
+    /** The number of nodes needed to form the cluster, or 0 if all present nodes only join. */
     private int clusterBeginSize() {
         return beginSizes.values().stream().reduce(beginSize, Math::max);
     }
@@ -203,7 +203,7 @@ public final class ClusterState {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Without a majority of the nodes nothing moves: those on the other side of a partition may be healthy. */
+    /** Replicas move only while a majority of the nodes is present: the missing ones may be healthy behind a partition. */
     private void updatePlan(PlanInput input) {
         if (!input.equals(planInput)) {
             planInput = input;
@@ -224,13 +224,13 @@ public final class ClusterState {
         healthExchange.setService(isReady, servedShards);
     }
 
-    /** The number of nodes that belong to the cluster, present or not; before it begins, as many as begin it. */
+    /** The number of nodes in the cluster, present or not. Before the first bootstrap, at least the number needed to form it. */
     public int size() {
         return map.bootstraps().isEmpty() ? Math.max(roster.size(), clusterBeginSize()) : roster.size();
     }
 
     /**
-     * Gives all replicas of a node away, until it starts again.
+     * Moves all replicas off a node, and keeps them off until it restarts.
      *
      * @return whether the node is known
      */

@@ -33,7 +33,7 @@ final class HealthExchange {
         byMember.keySet().retainAll(members);
     }
 
-    /** A node of the previous release counts as ready. No node does while it drains, or has trouble with its disk. */
+    /** A node whose release reports no health counts as ready. A node that is draining or has a disk problem never does. */
     void onReport(MemberReport report) {
         Health reported = Objects.requireNonNullElse(report.health(), new Health(true, 0, List.of()));
         Health health = new Health(

@@ -15,7 +15,7 @@ final class HealthRules {
     private final Map<String, Health> byNode;
     private final Set<String> missing;
 
-    /** @param byNode of this node, and of those with which it has recently exchanged reports in both directions */
+    /** @param byNode the health of this node, and of those with which it has recently exchanged reports in both directions */
     HealthRules(String self, ClusterMap map, Map<String, Health> byNode) {
         this.self = self;
         this.map = map;

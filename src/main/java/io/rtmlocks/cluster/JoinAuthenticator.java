@@ -90,7 +90,7 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
             logOnce(LogEvent.CONNECTION_REFUSED, "from", host, String.valueOf(e.getMessage()), e.getMessage());
             throw e;
         } catch (IOException e) {
-            // It may be a node that was too slow.
+            // The peer may be a legitimate node that was too slow.
             logOnce(LogEvent.CONNECTION_GIVEN_UP, "from", host, "", e.getMessage());
             throw e;
         }
@@ -115,7 +115,7 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
         }
     }
 
-    /** @param entry what makes the line different from others */
+    /** @param entry tells this line from others with the same event and address, for throttling */
     private void logOnce(LogEvent event, String key, String address, String entry, @Nullable String reason) {
         if (logThrottle.shouldLog(event + address + entry)) {
             event.log(LOG, key, address, "why", reason);

@@ -48,7 +48,7 @@ final class JoinHandshake {
     private static final byte REFUSED = 0;
     private static final byte OTHER_ADDRESS = 2;
 
-    /** Ends a reason for which nodes do not share a cluster. */
+    /** The end of the error message for a setting that differs between two nodes. */
     private static final String SAME_EVERYWHERE = ": it must be the same on all nodes";
 
     /** The length of the part of {@link #HELLO} that is the same in all releases. */
@@ -157,7 +157,7 @@ final class JoinHandshake {
         }
     }
 
-    /** @return why the other node has another handshake, null if it has this one */
+    /** @return why the peer's handshake protocol is incompatible, or null if it is compatible */
     private @Nullable String receiveHello() throws IOException {
         int firstDifference = Arrays.mismatch(receive(HELLO.length), HELLO);
         if (firstDifference < 0) {
@@ -188,7 +188,7 @@ final class JoinHandshake {
                 .array();
     }
 
-    /** As {@link #receiveGreeting}, from the acceptor. One with another handshake closes the connection after {@link #HELLO}. */
+    /** Reads the acceptor's greeting. An acceptor with an incompatible handshake closes the connection after {@link #HELLO} instead. */
     private @Nullable String receiveFirstGreeting() throws IOException {
         try {
             return receiveGreeting();
@@ -263,7 +263,7 @@ final class JoinHandshake {
         socket.getOutputStream().flush();
     }
 
-    /** Reads so many bytes, or fails at the deadline. */
+    /** Reads exactly this many bytes, or fails at the deadline. */
     private byte[] read(int length) throws IOException {
         byte[] bytes = new byte[length];
         int received = 0;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shardStatuses always empty; components are encoded by position, so it cannot be removed
  * @param isDraining whether the member hands over its leadership, because it is about to stop or has a full disk
- * @param beginSize with how many nodes the member begins a new cluster, 0 if it only joins
+ * @param beginSize the number of nodes needed to form a new cluster, or 0 if the member only joins
  * @param zone the member's zone, an empty text for none
- * @param leaving the members that are to give away their replicas
+ * @param leaving the members that are being removed
  * @param changes null only in a format before 15
  * @param health null from the previous release
  */
@@ -62,7 +62,7 @@ record MemberReport(
             int term,
             @Nullable ReplicaGroup group) {
 
-        /** In place of the term of a replica that has stopped. The previous release sees a voter that does not lead. */
+        /** Sent instead of a term when the replica has stopped. An older release reads it as a voter that does not lead. */
         static final int STOPPED = -1;
 
         boolean isStopped() {
@@ -73,8 +73,8 @@ record MemberReport(
     /**
      * The shards whose status has changed between two revisions of the sender, see {@link StatusExchange}.
      *
-     * @param received the revision of the receiver that the sender has
-     * @param bootstraps those of the shards, each once
+     * @param received acknowledges the receiver's changes up to this revision
+     * @param bootstraps the distinct bootstraps of these shards
      */
     @Since(15)
     record Changes(
@@ -93,7 +93,7 @@ record MemberReport(
             int term,
             @Nullable ReplicaGroup group) {
 
-        /** @param bootstraps gets the bootstrap of the status unless it has it */
+        /** @param bootstraps the bootstrap of the status is added to this list if it is missing */
         static ShardChange of(int shard, ShardStatus status, List<ShardBootstrap> bootstraps) {
             if (status.bootstrap != null && !bootstraps.contains(status.bootstrap)) {
                 bootstraps.add(status.bootstrap);

@@ -58,7 +58,7 @@ public final class Membership {
     private final JoinAuthenticator authenticator;
     private final MemberDirectory directory;
 
-    /** The members that Hazelcast has named last, the oldest first. It cannot be asked while the node stops. */
+    /** Hazelcast's latest member list, oldest first. Cached because Hazelcast cannot be queried during shutdown. */
     private Map<Member, com.hazelcast.cluster.Member> listed = Map.of();
 
     private Membership(HazelcastInstance hazelcast, JoinAuthenticator authenticator, MemberDirectory directory) {
@@ -71,7 +71,7 @@ public final class Membership {
      * The {@link Vertx} of a node that has joined, and its view of the members.
      *
      * @param busContext on the event loop that reads and writes the messages between nodes
-     * @param pulseContext on a thread that no load reaches
+     * @param pulseContext on a thread that client load cannot delay
      */
     public record JoinedNode(Vertx vertx, Membership membership, Context busContext, Context pulseContext) {}
 
@@ -112,8 +112,8 @@ public final class Membership {
     }
 
     /**
-     * The address on which the node listens for others. It is {@code cluster.host}, unless the settings have another one or the machine
-     * does not have that address, as behind NAT: then it is every address. May block, to look up a name.
+     * The address on which the node listens for other nodes: the configured one, or else {@code cluster.host}. If the machine does not have
+     * that address, as behind NAT, it is the wildcard address. May block on a name lookup.
      */
     public static String listenHost(ClusterSettings settings) {
         if (!settings.listenHost().isEmpty()) {
@@ -133,8 +133,8 @@ public final class Membership {
     }
 
     /**
-     * Finds a free port, because the other nodes learn the port before this node listens on it. It is none that an outgoing connection
-     * could take until then.
+     * Picks a free port in advance, because the other nodes learn it before this node binds it. The port is below the ephemeral range, so
+     * no outgoing connection can take it in between.
      */
     private static int freePort(String host) throws IOException {
         InetAddress address = InetAddress.getByName(host);
@@ -151,8 +151,8 @@ public final class Membership {
     }
 
     /**
-     * With how many nodes this node begins a new cluster. One that knows only the address of another node joins it, and never begins: it
-     * would begin a second cluster when that node is down. May block, to look up a name.
+     * The number of nodes needed to form a new cluster. It is 0 for a node that lists only one other node: such a node may only join, or it
+     * would form a second cluster while the other is down. May block on a name lookup.
      */
     static int beginSize(ClusterSettings cluster) {
         if (cluster.size() > 1) {

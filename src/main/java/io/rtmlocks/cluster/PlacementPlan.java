@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Decides which nodes are to have the replicas of each shard: three, or as many as there are nodes.
+ * Decides which nodes should have the replicas of each shard: three, or as many as there are nodes.
  *
  * <pre>
  * a shard has                                       | its next nodes are
@@ -29,16 +29,16 @@ import java.util.stream.Stream;
  * all it needs, present and voting                  | one exchanged, if that spreads zones or load better
  * </pre>
  *
- * <p>A plan changes one replica of a shard, and few shards at once: those that have begun to change, then those that need a replica, then
- * the others. All nodes that know the same groups compute the same plan, and each leader does its part. Rendezvous hashing chooses between
- * nodes that are equally good. Pure.
+ * <p>A plan changes one replica per shard, and only a few shards at a time. Changes in progress come first, then repairs, then rebalancing.
+ * Nodes that know the same groups compute the same plan, and each leader carries out its own part. Rendezvous hashing chooses between nodes
+ * that are equally good. Pure.
  */
 final class PlacementPlan {
 
     static final int REPLICAS_MAX = 3;
     static final int SHARDS_AT_ONCE = 4;
 
-    /** A replica moves to a node that has so many replicas fewer. */
+    /** A replica moves to a node that has at least this many fewer replicas. */
     private static final int LOAD_DIFFERENCE = 2;
 
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
@@ -76,7 +76,7 @@ final class PlacementPlan {
         }
     }
 
-    /** The nodes that are to have a replica of each shard, by shard. */
+    /** The planned nodes of each shard. */
     SortedMap<Integer, Set<String>> nextNodes() {
         return nextNodes;
     }
@@ -137,7 +137,7 @@ final class PlacementPlan {
         nextNodes.put(shard, nodes);
     }
 
-    /** The best node to remove: one that is down, else one that leaves the most zones, else the one with the most replicas. */
+    /** The best node to remove: one that is down, else one whose removal keeps the most zones, else the one with the most replicas. */
     private String leastMissed(Set<String> nodes) {
         Comparator<String> order = Comparator.comparing(this::isPresent)
                 .thenComparing(node -> -zonesOf(without(nodes, Set.of(node))))
@@ -161,7 +161,7 @@ final class PlacementPlan {
                 .filter(node -> !stoppedIn(shard).contains(node));
     }
 
-    /** Moves the replica that helps most from one node to another, among the shards that have all they need. */
+    /** Makes the one move that improves the balance most, among the shards that need no repair. */
     private boolean exchangeOne() {
         Optional<Exchange> best = groups.keySet().stream()
                 .filter(this::isSettled)

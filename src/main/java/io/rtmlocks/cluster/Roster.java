@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * a node                                                    | is
  * ----------------------------------------------------------+------------------------------------------------------
- * joins                                                     | a member to stay
- * is absent for less than the time after which it is dead   | a member to stay: it probably restarts
+ * joins                                                     | a regular member
+ * is absent for less than the time after which it is dead   | a regular member: it probably restarts
  * is absent for longer                                      | dead: others get its replicas
  * is removed by an operator, present or not                 | leaving: others get its replicas
- * starts again, whatever it was                             | a member to stay
+ * starts again, whatever it was                             | a regular member
  * is absent, dead or leaving, and has no replica any more   | forgotten
  * </pre>
  *
@@ -94,7 +94,7 @@ final class Roster {
     }
 
     /**
-     * Gives all replicas of a node away, until it starts again.
+     * Marks a node as leaving until it restarts, so that its replicas move to other nodes.
      *
      * @return whether it is known
      */
@@ -122,7 +122,7 @@ final class Roster {
         leaving.keySet().retainAll(entries.keySet());
     }
 
-    /** The members that are to give away their replicas, for the other nodes. */
+    /** The members that are being removed, for this node's reports. */
     List<Member> leaving() {
         return List.copyOf(leaving.values());
     }

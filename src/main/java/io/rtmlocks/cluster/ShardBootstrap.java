@@ -15,11 +15,11 @@ import java.util.stream.IntStream;
 /**
  * The initial configuration of one or more shards, usually of all shards of a cluster. All replicas of a shard have the same bootstrap.
  *
- * <p>A shard that has lost most of its disks goes on from the last copy with another bootstrap. Its id begins with the id of the former
- * one, so every node knows which of the two is valid, also one whose disk comes back later.
+ * <p>A shard that has lost most of its disks recovers from the last copy under a new bootstrap. The old id is a prefix of the new one, so
+ * every node can tell which of the two is valid, even a node whose disk comes back later.
  *
  * @param id unique; replicas of another bootstrap ignore each other's messages
- * @param initialMembers the nodes that were up when the bootstrap was created; the node with the copy if the shard goes on from one
+ * @param initialMembers the nodes that were up when the bootstrap was created; after a recovery, only the node with the copy
  */
 public record ShardBootstrap(String id, List<Member> initialMembers) {
     private static final BinaryCodec<ShardBootstrap> CODEC = BinaryCodec.of(ShardBootstrap.class);
@@ -38,22 +38,22 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
         initialMembers = List.copyOf(initialMembers);
     }
 
-    /** A unique id, which also says when it was made. */
+    /** A unique id that includes its creation time. */
     static String newId(long utcMillis) {
         return UUID.randomUUID().toString() + TIME + utcMillis;
     }
 
-    /** The bootstrap with which the shards go on from the copy of one node. */
+    /** The bootstrap under which the shards recover from this member's copy. */
     ShardBootstrap recoveredBy(Member member, String newId) {
         return new ShardBootstrap(id + RECOVERED + newId, List.of(member));
     }
 
-    /** Whether this one was made because the other one had lost most of its disks. */
+    /** Whether this bootstrap is a recovery of the other one. */
     boolean supersedes(ShardBootstrap other) {
         return id.startsWith(other.id + RECOVERED);
     }
 
-    /** Whether the shards go on from the copy of this node. */
+    /** Whether the shards were recovered from this node's copy. */
     public boolean isRecoveredBy(Member node) {
         return isRecovered()
                 && initialMembers.stream()
@@ -61,12 +61,12 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
                                 && member.stateId().equals(node.stateId()));
     }
 
-    /** Whether the shards go on from the copy of one node. */
+    /** Whether the shards were recovered from a single copy. */
     boolean isRecovered() {
         return id.indexOf(RECOVERED) >= 0;
     }
 
-    /** When the shards went on from a copy; 0 if they did not. */
+    /** The time of the recovery, or 0 if there was none. */
     public long recoveredUtcMillis() {
         return isRecovered() ? Long.parseLong(id.substring(id.lastIndexOf(TIME) + 1)) : 0;
     }

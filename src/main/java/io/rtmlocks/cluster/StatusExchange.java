@@ -19,7 +19,7 @@ import java.util.Map;
  */
 final class StatusExchange {
 
-    /** A member that is silent for so many reports may have forgotten this node, and gets everything. */
+    /** After this many unanswered reports a member gets the full state, because it may have forgotten this node. */
     private static final int UNANSWERED_REPORTS_MAX = 4;
 
     private final Map<Integer, Revised> ownByShard = new HashMap<>();

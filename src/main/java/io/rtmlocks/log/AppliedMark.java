@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last entry of a stored log whose commands may have succeeded before this process started, so that clients rely on them. If one of
- * them throws now, the fault is in this process, and {@link ReplicaTable} does not let the shard go on without it.
+ * Marks the last log entry that an earlier process may have applied and acknowledged to clients. If a command up to the mark throws during
+ * replay, the fault is in this process, and {@link ReplicaTable} does not let the shard skip it.
  *
  * <p>A replica stores the entry up to which it has a settled table, together with its release. The same release gives the same results, so
- * a later entry that throws was never acknowledged. For another release, and for a log without a mark, every stored entry may have been.
- * Confined to the shard's context.
+ * a later entry that throws was never acknowledged. For another release, and for a log without a mark, every stored entry may have been
+ * acknowledged. Confined to the shard's context.
  */
 public final class AppliedMark {
 
@@ -59,7 +59,7 @@ public final class AppliedMark {
         return mark;
     }
 
-    /** The table has got all commands of this entry. */
+    /** Called when the table has applied all commands of this entry. */
     public void onApplied(long entryIndex, long lastCommandIndex) {
         appliedEntry = entryIndex;
         if (entryIndex <= entryAtStart) {

@@ -24,8 +24,8 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
 
 /**
- * The log of a shard that has one replica, on the disk of this node. A command is applied when it is durable, so nothing that rests on it
- * leaves the node earlier.
+ * The log of a shard that has one replica, on the disk of this node. A command is applied when it is durable, so no reply or event reveals
+ * a change that could still be lost.
  *
  * <p>{@link #start} restores the table. Every session then counts as offline. Commands appended in one turn of the context share an entry
  * and a moment. Confined to the shard's context.
@@ -199,7 +199,7 @@ public final class DurableShardLog implements ShardLog {
                 - reads.size();
     }
 
-    /** Writes what was appended in this turn. What the disk does not take any more is dropped. */
+    /** Writes the commands appended in this turn, or drops them if the storage refuses the write. */
     private void write() {
         if (nextEntry.proposals().isEmpty()) {
             return;

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long clients may still trust grants of the last process of a node that keeps its locks in memory.
+ * How long clients may still trust the grants of this node's previous process, if the node keeps its locks only in memory.
  *
  * <p>A client that is cut off trusts a grant for the ttl of the lock. So the node writes the longest ttl to a small file before it applies
  * the command that sets it, and {@linkplain #touch touches} the file while it runs. The next process reads when the last one was alive, and

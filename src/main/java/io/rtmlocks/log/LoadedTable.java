@@ -10,8 +10,8 @@ import io.rtmlocks.wire.SnapshotPart;
 import java.util.List;
 
 /**
- * A table that was built from a snapshot, with all else that takes time in proportion to its size. Any thread can load it and hand it to
- * the shard's context.
+ * A table built from a snapshot, with the derived values that are expensive to compute. Any thread can load it and hand it to the shard's
+ * context.
  *
  * @param ttlSecondsMax the longest ttl of its locks
  */

@@ -29,7 +29,7 @@ public final class PendingReads {
         reads.add(new Read(++lastNumber, acceptedCommands, gateway, action));
     }
 
-    /** The log begins to lead, and has no accepted command. */
+    /** Called when the replica becomes the leader, at which point no command is pending. */
     public void reset() {
         endedCommands = acceptedCommands;
     }
@@ -44,7 +44,7 @@ public final class PendingReads {
         endedCommands++;
     }
 
-    /** Whether reads wait, and no command whose commit would confirm them. */
+    /** Whether reads are waiting with no pending command whose commit would confirm them. */
     public boolean needConfirmation() {
         return !reads.isEmpty() && endedCommands == acceptedCommands;
     }

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
 
 /**
- * The table that a stored log gives, outside of a node.
+ * The result of replaying a stored log outside a running node.
  *
  * @param lastUtcMillis the time of its last command; {@code Long.MAX_VALUE} if the log ends with a snapshot, which does not say
  */

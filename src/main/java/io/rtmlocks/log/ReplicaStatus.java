@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param bootstrapId the bootstrap of the replicas
  * @param isVoter whether the replica votes
- * @param isStopped whether it cannot load or apply its log. It keeps its files, and counts as the voter that it was
+ * @param isStopped whether it cannot load or apply its log. It keeps its files, and keeps its voter status
  * @param term the term in which it leads, 0 if it does not
  * @param group the committed group, as far as it has applied the log
  * @param laggingVoters see {@link ShardLog#laggingVoters}

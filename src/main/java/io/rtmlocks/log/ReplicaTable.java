@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * ELECTED  | not settled                                     | ask the voters for a copy: the last leader may have applied it
  * ELECTED  | all refuse, or a majority does for two seconds  | confirm the own skips; if out of step, only when all refuse
  * ELECTED  | the same, and an earlier process applied one    | the replica stops: that command may have been acknowledged
- * any      | is asked for a copy, and lacks such a command   | no answer, which is no refusal
+ * any      | is asked for a copy, and lacks such a command   | stay silent, which does not count as a refusal
  * LEADER   | not settled                                     | confirm the own skips, and withhold the effects until then
  * LEADER   | a tick or the announcement of a session fails   | delay what would make its sender repeat it
  * any      | the log does not lead any more                  | FOLLOWER; withheld effects are dropped
@@ -119,7 +119,7 @@ public final class ReplicaTable {
     private long delayMillis = DELAY_MILLIS_MIN;
     private long delayEndMillis;
 
-    /** @param limits those of a table that nobody has led yet */
+    /** @param limits the limits that apply until a leader sets its own */
     @SuppressWarnings("NullAway.Init") // install sets the table
     public ReplicaTable(TableLimits limits, UndoableTable.Applier applier, LongSupplier monotonicMillis, Host host) {
         this.limits = limits;
@@ -225,8 +225,9 @@ public final class ReplicaTable {
     }
 
     /**
-     * The leader ticks again when it hears of its tick, and a gateway announces a session again when it hears that it is not online. A
-     * table that records no failures cannot refuse a client that repeats its request.
+     * Whether delivering this result would trigger the same command again at once. The leader schedules another tick after each tick, and a
+     * gateway announces a session again when told that it is offline. A table in a format that records no failures cannot refuse a client's
+     * retry either.
      */
     private boolean causesRepeat(Command command, List<Effect> effects, boolean hasFailed) {
         if (effects.isEmpty() && command instanceof Command.SessionOnline online) {
@@ -248,7 +249,7 @@ public final class ReplicaTable {
         delayed.add(applied);
     }
 
-    /** A failure of the host must not keep the later commands of the log entry from the table. */
+    /** An exception in the host must not prevent the remaining commands of the entry from being applied. */
     private void deliver(Moment moment, String gateway, Command command, List<Effect> effects) {
         try {
             host.onApplied(moment, gateway, command, effects);

@@ -37,14 +37,14 @@ public interface ShardLog {
 
     /**
      * Passes a {@linkplain Command#isReadOnly read} to {@link ShardStateMachine#read} without a log entry: after the commands accepted
-     * before it, before those accepted later, and only when no other replica can have led before this call. If that cannot be shown, the
-     * read is {@linkplain ShardStateMachine#onCommandsDropped dropped}.
+     * before it, before those accepted later, and only once this replica has confirmed that it was still the leader at the time of the
+     * call. If it cannot, the read is {@linkplain ShardStateMachine#onCommandsDropped dropped}.
      */
     default AppendResult read(String gateway, Command command) {
         return append(gateway, command);
     }
 
-    /** How many more commands and reads the log takes before it is overloaded. It refuses them only when it has twice as many. */
+    /** How many more commands and reads the log accepts before it counts as overloaded. Its hard limit is twice that threshold. */
     default int room() {
         return PENDING_COMMANDS_MAX / 2;
     }
@@ -97,10 +97,10 @@ public interface ShardLog {
     }
 
     /**
-     * Sets which nodes are to have a replica. The leader changes the group to match.
+     * Sets which nodes should have a replica. The leader changes the group to match.
      *
      * @param latest the latest group that this node knows. A replica that is not in it any more starts again without state
-     * @param nextNodes the nodes that are to have a replica
+     * @param nextNodes the nodes that should have a replica
      * @param hasLeader whether a node has loaded the shard and leads it
      */
     default void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {}

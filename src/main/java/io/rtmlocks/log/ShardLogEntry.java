@@ -86,7 +86,7 @@ public final class ShardLogEntry {
         /**
          * Writes the gateway only if it differs from that of the command before.
          *
-         * @param version that of the table
+         * @param version the table's format version
          */
         public void add(String gateway, Command command, int version) {
             out.setVersion(version);

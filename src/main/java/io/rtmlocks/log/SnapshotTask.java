@@ -19,7 +19,7 @@ public final class SnapshotTask {
 
     private static final int SLICES_PER_PART = 4;
 
-    /** A log may take this part of the size of its snapshot before the next one is due. */
+    /** The next snapshot is not due before the log reaches the size of the last one divided by this. */
     private static final int LOG_SIZE_DIVISOR = 2;
 
     private final Slices slices;
@@ -32,7 +32,7 @@ public final class SnapshotTask {
         this.partBytes = partBytes;
     }
 
-    /** Whether a log has grown enough to justify a snapshot, so that their cost for each command is the same for every size of table. */
+    /** Whether the log has grown enough to justify a snapshot. This keeps the cost per command independent of the table's size. */
     public static boolean isWorthwhile(long logBytes, long lastSnapshotBytes) {
         return logBytes >= lastSnapshotBytes / LOG_SIZE_DIVISOR;
     }

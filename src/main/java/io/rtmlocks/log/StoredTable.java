@@ -22,7 +22,7 @@ public final class StoredTable {
 
     private StoredTable() {}
 
-    /** @param limits those of a table that nobody has led yet */
+    /** @param limits the limits that apply until a leader sets its own */
     public static ReplayedTable read(ShardContents contents, TableLimits limits)
             throws BadMessageException, StorageException {
         List<ShardLogEntry> entries = new ArrayList<>();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface TableFetch {
 
-    /** The attempt of a replica that has no others. */
+    /** The fetch of a replica that has no peers. */
     TableFetch WITHOUT_PEERS = new TableFetch() {};
 
     /** Asks for what is still missing. Messages may be lost, so it is called periodically. */

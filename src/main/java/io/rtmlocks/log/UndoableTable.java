@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UndoableTable {
 
-    /** The snapshot of the undo log keeps replies in memory that the table has forgotten. So many are no reason for a new one. */
+    /** The undo log's snapshot retains replies that the table has evicted. Fewer than this many do not justify a new snapshot. */
     private static final int FORGOTTEN_REPLIES_MIN = 8_000;
 
     private final LockTable table;
@@ -102,8 +102,8 @@ public final class UndoableTable {
     }
 
     /**
-     * A single node of an earlier release went on with what a command had changed when it threw, and the later commands in its log were
-     * acknowledged on that basis.
+     * In older formats, a single node kept the partial changes of a command that threw. Later commands in its log were acknowledged on that
+     * basis, so a replay must keep them too.
      *
      * @return false if that does not apply, or the changes leave no valid table
      */
@@ -154,7 +154,7 @@ public final class UndoableTable {
         return undoLog.baseIndex();
     }
 
-    /** Goes on from the table of another replica, which is not ahead of this one, and applies the later commands again. */
+    /** Replaces the table with another replica's copy, which must not be ahead of it, and applies the later commands again. */
     void adopt(Snapshot copy) {
         UndoLog next = new UndoLog(copy);
         boolean unused = undoLog.read((index, moment, command) -> {
@@ -169,8 +169,8 @@ public final class UndoableTable {
     }
 
     /**
-     * Begins the snapshot of a new undo log if this one is large, or has a failure that may be followed by more. Commands before it cannot
-     * be taken back any more, so this is not called in the middle of a stored log.
+     * Starts a new undo log if this one is large, or contains a failure, so that further rebuilds are cheap. Earlier commands can then no
+     * longer be undone, so this must not be called while a stored log is being replayed.
      */
     void compact() {
         long forgotten = table.forgottenReplies();

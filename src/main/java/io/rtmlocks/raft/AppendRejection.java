@@ -15,10 +15,7 @@ import io.microraft.model.message.RaftMessage;
  */
 record AppendRejection(AppendEntriesFailureResponse response, long commitIndex) implements RaftMessage {
 
-    /**
-     * Sends the leader's entries again, from an earlier one on. A rejection may arrive after the follower has accepted the same entries in
-     * a second request, and is ignored then.
-     */
+    /** Resends the leader's entries from an earlier index. Ignores a stale rejection of entries that the follower has since accepted. */
     void handle(RaftInternals raft) {
         RaftInternals.Follower follower = raft.follower(getSender());
         if (follower == null) {

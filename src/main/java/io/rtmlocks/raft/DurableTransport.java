@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Sends Raft messages to the other replicas. A message that reports a vote, a term or log entries leaves when these are
- * durable, so that the replica still knows after a power cut what it has promised.
+ * Sends Raft messages to the other replicas. A message that reports a vote, a term or log entries is sent only once these are durable, so
+ * that the replica still knows after a power cut what it has promised.
  *
  * <p>MicroRaft tells each follower of each commit in a request of its own, which doubles the messages of an entry. Here the commit index
  * travels with the next entry or heartbeat. Only the leader replies to clients, and a new leader first commits all that it has.
@@ -88,7 +88,7 @@ final class DurableTransport implements Transport {
                 : message;
     }
 
-    /** Asked only before a snapshot is to come from another follower, which {@link RaftSettings} excludes. */
+    /** MicroRaft calls this only to fetch a snapshot from a follower, which {@link RaftSettings} turns off. */
     @Override
     public boolean isReachable(RaftEndpoint target) {
         return true;

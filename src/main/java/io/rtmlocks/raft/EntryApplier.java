@@ -155,7 +155,7 @@ final class EntryApplier {
         }
     }
 
-    /** The log begins with this snapshot now, from the leader or from the disk. */
+    /** Called when a snapshot from the leader or from the disk has replaced the start of the log. */
     void onSnapshot(long index, List<SnapshotPart> parts) {
         backlog.clear();
         compaction.onSnapshotReplaced();

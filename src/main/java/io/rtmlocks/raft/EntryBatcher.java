@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class EntryBatcher {
 
-    /** Hears what becomes of the commands, in their order. */
+    /** Receives the outcome of the commands, in order. */
     interface Listener {
 
         /** @param isApplied false if this leader cannot commit them */
@@ -27,7 +27,7 @@ final class EntryBatcher {
     private ShardLogEntry.Builder nextEntry = new ShardLogEntry.Builder();
     private int pendingCommands;
 
-    /** Whether it waits for a round, or for the commit of its entry in one. */
+    /** Whether the batcher is waiting for a round to start, or for its entry to be committed. */
     private boolean isInRound;
 
     EntryBatcher(RaftNode node, RaftSettings settings, RaftPorts ports, Listener listener) {
@@ -42,7 +42,7 @@ final class EntryBatcher {
         return pendingCommands;
     }
 
-    /** @param version that of the table */
+    /** @param version the table's format version */
     void add(String gateway, Command command, int version) {
         pendingCommands++;
         nextEntry.add(gateway, command, version);
@@ -83,7 +83,7 @@ final class EntryBatcher {
         });
     }
 
-    /** Drops the commands that are in no entry yet. They must not be applied when earlier ones were not. */
+    /** Drops the commands that have not been proposed yet. They must not be applied after earlier ones were lost. */
     void dropUnproposed() {
         List<Proposal> unproposed = nextEntry.proposals();
         nextEntry = new ShardLogEntry.Builder();

@@ -34,7 +34,7 @@ final class GroupMembership {
         repair.updateEndpoints(endpointsByNode);
     }
 
-    /** Sets the nodes that are to have a replica as long as the group is this one; none for no change. */
+    /** Sets the nodes that should have a replica. The plan applies only to the given group, and an empty set means no change. */
     void plan(ReplicaGroup group, Set<String> nodes) {
         reportedGroup = group;
         repair.plan(group, nodes);
@@ -65,8 +65,8 @@ final class GroupMembership {
     }
 
     /**
-     * A promotion also counts if only another node knows that it is committed. Without a leader this replica would not hear of it, and the
-     * nodes would conclude that the group has lost a voter.
+     * A promotion counts as soon as any node knows that it is committed. Otherwise a replica without a leader would never learn of the
+     * commit, and the nodes would conclude that the group has lost a voter.
      */
     boolean isVoter() {
         RaftGroupMembers effective = raft.node().getEffectiveMembers();

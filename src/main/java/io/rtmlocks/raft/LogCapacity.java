@@ -2,7 +2,7 @@
 package io.rtmlocks.raft;
 
 /**
- * Lets a log be as long as {@link LogCompaction} wants it.
+ * Lets the log grow until {@link LogCompaction} takes a snapshot.
  *
  * <p>MicroRaft 0.9 keeps the entries in a ring of a fixed size, and demands a snapshot, within one call, at each multiple of a fixed number
  * of entries. Both follow from one setting, and a large value would cost every replica megabytes. So this class replaces the ring when it
@@ -29,7 +29,7 @@ record LogCapacity(RaftInternals raft, int uncommittedEntriesMax) {
         return period;
     }
 
-    /** Keeps room for as many entries as may follow the committed ones. Call it after each commit. */
+    /** Keeps room for the maximum number of uncommitted entries. Call it after each commit. */
     void onCommit() {
         if (raft.freeCapacity() + raft.lastIndex() - raft.commitIndex() <= uncommittedEntriesMax) {
             raft.doubleCapacity();

@@ -24,7 +24,7 @@ final class LogCompaction {
 
     private static final int RETAINED_BYTES_DIVISOR = 2;
 
-    /** What an entry takes in memory beside its commands. */
+    /** The memory that an entry needs in addition to its commands. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
 
     private final RaftInternals raft;
@@ -101,13 +101,13 @@ final class LogCompaction {
         }
     }
 
-    /** The log begins with a snapshot of the leader, or with the one on the disk. */
+    /** Called when a snapshot from the leader or from the disk has replaced the start of the log. */
     void onSnapshotReplaced() {
         snapshots.cancel();
         capacity.onSnapshot();
     }
 
-    /** The state machine has the table of that snapshot. */
+    /** Called when the state machine has loaded that snapshot. */
     void onTableInstalled(long bytes) {
         snapshotBytes = bytes;
         countFromHere();

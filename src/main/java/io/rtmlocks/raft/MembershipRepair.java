@@ -31,16 +31,16 @@ import java.util.stream.Stream;
  * a member on a node that is not planned, and all planned nodes vote    | remove it, or hand leadership over
  * </pre>
  *
- * <p>The earlier endpoint stays until its successor has caught up. The leader may be wrong about which endpoint is
- * current, and a node without any endpoint in the group could never return. Only the other learners of a node that dies again and again are
- * removed at once: a group has room for two.
+ * <p>The earlier endpoint stays until its successor has caught up. The leader may be wrong about which endpoint is current, and a node
+ * without any endpoint in the group could never return. The exception is a node in a crash loop: its stale learners are removed at once,
+ * because a group has room for only two.
  *
- * <p>The earlier endpoint of a node goes before its successor votes. It is dead for certain, and a group of four voters with one dead could
- * not lose the successor as well. A member on another node stays until its successor votes, also if it does not respond: it may only be cut
- * off, and the group may need it. The removal follows the promotion at once.
+ * <p>The earlier endpoint of a node is removed before its successor is promoted. It is certainly dead, and a group of four voters with one
+ * dead would not survive the loss of the successor. A member on another node stays until its successor votes, also if it does not respond:
+ * it may only be cut off, and the group may need it. The removal follows the promotion at once.
  *
- * <p>A voter is removed only while a majority of the others responds to this leader. A replica may have begun anew, and the leader not know
- * it yet: then a majority that counts it may never meet again.
+ * <p>A voter is removed only while a majority of the others responds to this leader. A replica may have lost its state without the leader
+ * knowing yet, and a quorum that depends on it could never form again.
  *
  * <p>No member changes while leadership is transferred: MicroRaft 0.9 would wait for ever for a target that is gone, and take no commands.
  */
@@ -64,7 +64,7 @@ final class MembershipRepair {
         endpointsByNode = Map.copyOf(currentEndpoints);
     }
 
-    /** Whether the node has started again without the state of this member. A member may also be later than the last one heard of. */
+    /** Whether a newer endpoint of the same node has replaced this member. The member may also be newer than the last known endpoint. */
     boolean isEarlier(ReplicaEndpoint member) {
         ReplicaEndpoint known = endpointsByNode.getOrDefault(member.node(), member);
         return !known.equals(member) && !member.isLaterThan(known);
@@ -75,7 +75,7 @@ final class MembershipRepair {
     }
 
     /**
-     * Sets the nodes that are to have a replica.
+     * Sets the nodes that should have a replica.
      *
      * @param group the group for which the plan was made. After a change of the group, the leader waits for the next plan: with an outdated
      *     one it could add and remove replicas for ever
@@ -139,7 +139,7 @@ final class MembershipRepair {
             return members.stream().anyMatch(each -> each.node().equals(member.node()) && !each.equals(member));
         }
 
-        /** Without room it takes no step, so that a learner is promoted first. */
+        /** Does nothing while the group has the maximum number of learners, so that one of them is promoted first. */
         private boolean addMissing() {
             if (members.size() - voters.size() >= LEARNERS_MAX) {
                 return false;
@@ -206,8 +206,8 @@ final class MembershipRepair {
         }
 
         /**
-         * Whether the member has nearly all entries, and the latest change of the group. A member that was removed and added again
-         * ends when it receives the entry of its removal.
+         * Whether the member has nearly all entries, including the latest membership change. A member that was removed and added again
+         * terminates when it reaches the entry of its removal, so it must be past that entry before it is promoted.
          */
         private boolean hasCaughtUp(ReplicaEndpoint member) {
             long matchIndex = matchIndex(member);

@@ -31,7 +31,7 @@ final class PeerLiveness {
     /** Matches no request, so the leader keeps waiting for the real response. */
     private static final long NO_REQUEST = -1;
 
-    /** All followers learn of a refusal at about the same moment. They ask for votes this far apart, so that they do not split them. */
+    /** All followers notice a dead leader at about the same moment. They ask for votes this far apart, to avoid a split vote. */
     private static final long CANDIDACY_STEP_MILLIS = 80;
 
     private static final int NO_TERM = -1;
@@ -71,7 +71,9 @@ final class PeerLiveness {
         });
     }
 
-    /** Gives the leader up if it is on a node that is gone. The other voters must agree, and the leader's next message undoes it. */
+    /**
+     * Starts an election if the leader's node refuses connections. The other voters must agree, and a message from the leader cancels it.
+     */
     void onNodeGone() {
         if (!raft.isFollower()
                 || !(raft.leaderEndpoint() instanceof ReplicaEndpoint leader)

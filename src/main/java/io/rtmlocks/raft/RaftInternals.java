@@ -52,7 +52,7 @@ final class RaftInternals {
     /** A state machine that is also told when one of MicroRaft's own entries is committed. */
     interface StateMachineOfAllEntries extends StateMachine, InternalCommitAware {}
 
-    /** What a leader knows in one term. Two of them are equal if they are of the same term. */
+    /** The leader's state for one term. Instances of the same term are equal. */
     record Leader(LeaderState state) {
 
         Collection<RaftEndpoint> followers() {
@@ -194,7 +194,7 @@ final class RaftInternals {
         return state == null ? null : new Leader(state);
     }
 
-    /** @return null unless this replica leads that one */
+    /** @return null unless this replica is the leader and the endpoint is one of its followers */
     @Nullable
     Follower follower(RaftEndpoint endpoint) {
         LeaderState leader = node.state().leaderState();
@@ -268,7 +268,7 @@ final class RaftInternals {
         return log().getLogEntry(index);
     }
 
-    /** How many entries MicroRaft would keep behind a snapshot, for followers that lag. */
+    /** How many entries MicroRaft would keep before a snapshot, for followers that lag. */
     static int retainedEntriesMax(int snapshotEveryEntries) {
         return RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(snapshotEveryEntries);
     }

@@ -71,7 +71,7 @@ record RaftMessageHandler(
         }
     }
 
-    /** A voter that rejects the log of a pre-vote repeats its term, which is the next one. Only a later one is that of the voter. */
+    /** A voter that rejects the candidate's log echoes the proposed term, which is ours plus one. Only a higher term is the voter's own. */
     private boolean isTermStale(PreVoteResponse response) {
         return !response.isGranted()
                 && response.getTerm() > raft.term() + 1

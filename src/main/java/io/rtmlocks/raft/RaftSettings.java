@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  *     makes one 250 ms
  * @param pendingCommandsMax accepted commands that are not applied yet; further ones are rejected
  * @param batchCommandsMax commands in one log entry
- * @param batchBytesMax size from which on a log entry takes no further command
+ * @param batchBytesMax the size at which a log entry is full
  * @param entriesPerMessageMax log entries in one append request
  * @param snapshotEveryEntries entries between two snapshots of a small table; the log keeps a tenth of that before the snapshot
  * @param snapshotEveryBytes bytes of entries that trigger an earlier snapshot; the log keeps half of that before the
  *     snapshot
- * @param snapshotChunkBytes size from which on a snapshot chunk takes nothing more
+ * @param snapshotChunkBytes the size at which a snapshot chunk is full
  * @param learnerLagEntriesMax how many entries a learner may be behind when it is promoted
  */
 public record RaftSettings(
@@ -57,7 +57,7 @@ public record RaftSettings(
                 learnerLagEntriesMax);
     }
 
-    /** The silence after which a replica gives another one up, in real time. */
+    /** How long a peer may be silent before it counts as failed, in real time. */
     long heartbeatTimeoutMillis() {
         return TimeUnit.SECONDS.toMillis(HEARTBEAT_TIMEOUT_SECONDS) / timeScale;
     }

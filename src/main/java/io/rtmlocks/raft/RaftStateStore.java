@@ -85,8 +85,9 @@ final class RaftStateStore implements RaftStore {
     }
 
     /**
-     * The endpoint votes if it did when the entries began; later entries promote it again. Its stored flag is not used: the node may have
-     * stopped between two writes of a promotion, and MicroRaft 0.9 does not start if the flag contradicts the snapshot.
+     * Takes the voter status from the members at the start of the log; replaying the entries repeats any promotion. The stored flag is
+     * ignored: the node may have stopped between two writes of a promotion, and MicroRaft 0.9 does not start if the flag contradicts the
+     * snapshot.
      */
     private static RestoredRaftState stateOf(
             ReplicaEndpoint self,

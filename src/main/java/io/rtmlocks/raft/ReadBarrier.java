@@ -5,7 +5,7 @@ import io.rtmlocks.log.PendingReads;
 import java.util.function.Consumer;
 
 /**
- * Confirms the reads that no later command confirms, by a round of heartbeats that writes nothing (Raft's read index).
+ * Confirms leadership for reads that no later commit confirms, with a round of heartbeats (Raft's read index).
  *
  * <p>One round is under way at a time. MicroRaft would let a query join a round whose responses were sent before the query came.
  */

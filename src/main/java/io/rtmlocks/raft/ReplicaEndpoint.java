@@ -15,8 +15,8 @@ import java.util.Map;
  * <p>An endpoint may vote only while it remembers its earlier votes. A node without a disk, or with an empty one,
  * starts as a new endpoint. A node with its data folder stays the same endpoint.
  *
- * @param node the configured name of the node, which lasts
- * @param incarnation that of the node, which changes when it starts without its data; then a dot and how often the replica has begun anew
+ * @param node the configured name of the node, which never changes
+ * @param incarnation the node's incarnation, which changes when it starts without its data, then a dot and the replica's restart count
  */
 public record ReplicaEndpoint(String node, String incarnation) implements RaftEndpoint {
     private static final char DOT = '.';
@@ -36,7 +36,7 @@ public record ReplicaEndpoint(String node, String incarnation) implements RaftEn
         return dot < 0 ? 0 : Integer.parseInt(incarnation.substring(dot + 1));
     }
 
-    /** Whether the replica has begun anew since it was the other endpoint, in the same incarnation of the node. */
+    /** Whether this endpoint has a higher restart count than the other one, in the same incarnation of the node. */
     boolean isLaterThan(ReplicaEndpoint other) {
         return nodeIncarnation().equals(other.nodeIncarnation()) && restarts() > other.restarts();
     }
@@ -58,7 +58,7 @@ public record ReplicaEndpoint(String node, String incarnation) implements RaftEn
         return members.stream().map(ReplicaEndpoint.class::cast).toList();
     }
 
-    /** The nodes of the members. The earlier endpoint of a node may vote while its successor learns. */
+    /** The nodes of the members. A node can appear twice: its old endpoint as a voter, and its new one as a learner. */
     static ReplicaGroup groupOf(RaftGroupMembers members) {
         List<ReplicaEndpoint> voters = listOf(members.getVotingMembers());
         return new ReplicaGroup(

@@ -54,7 +54,7 @@ public final class ReplicaStorage {
         SET_ASIDE
     }
 
-    /** The endpoint that the replica is, and the latest group that it knew. The last release stored no group. */
+    /** Identifies the replica's endpoint, with the latest group that it knew. The group is null in data from older releases. */
     @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
     private record Identity(
             byte[] bootstrap,
@@ -160,15 +160,14 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Writes the bootstrap of a shard that has no replica on the node. Otherwise the node would begin the shard anew if it starts before
-     * the others.
+     * Stores the bootstrap of a shard without a replica here. Otherwise this node would bootstrap it again if it started before the others.
      */
     public void writeBootstrap(byte[] currentBootstrap, Runnable whenDurable) {
         attach(Runnable::run, currentBootstrap);
         whenEndpointDurable(whenDurable);
     }
 
-    /** Stores the first state of a replica of a new group, in a log without entries. It counts when {@link #whenDurable} says so. */
+    /** Stores the initial state of a new group's replica in an empty log. Use {@link #whenDurable} to wait for the write. */
     void begin(byte[] newBootstrap, RestoredRaftState state) {
         executor = Runnable::run;
         beginBootstrap(newBootstrap);
@@ -176,7 +175,7 @@ public final class ReplicaStorage {
         new RaftStateStore(this).save(state);
     }
 
-    /** The former endpoint ends first, so that no crash leaves its vote under the new bootstrap. */
+    /** Retires the old endpoint first, so that a crash cannot leave its vote under the new bootstrap. */
     private void beginBootstrap(byte[] newBootstrap) {
         if (!log.isEmpty()) {
             throw new IllegalStateException("shard " + shard + " has a state that has not been set aside");

@@ -37,10 +37,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSupervisor.class);
 
-    /** So many plans in a row must show a later group without this node, see {@link #onPlan}. */
+    /** The number of consecutive plans that must show a newer group without this node, see {@link #onPlan}. */
     private static final int REMOVED_SIGHTINGS_MIN = 6;
 
-    /** A replica that stops again after each replacement waits twice as long for the next one, so many times. */
+    /** The backoff between replacements of a replica that keeps stopping doubles at most this many times. */
     private static final int REPLACEMENT_DOUBLINGS_MAX = 3;
 
     private static final long RETRY_MILLIS_MIN = 50;
@@ -295,9 +295,9 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     }
 
     /**
-     * A removed member does not receive the entry that removes it. It restarts when several plans have shown a later group without
-     * its node; until then it might be a member again that has not applied its own return. A stopped replica does not know its own group,
-     * so it goes by one that a leader knows.
+     * A removed member never receives the entry that removes it, so it infers its removal from plans that show a newer group without its
+     * node. One such plan is not enough, because it may have been added again and not applied that yet. A stopped replica does not know its
+     * own group, and relies on the one that a leader reports.
      */
     @Override
     public void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {
@@ -341,7 +341,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         return log == null ? ReplicaGroup.NONE : log.membership().effectiveGroup();
     }
 
-    /** The replica may not know the leader that has to add it. One that the shard does not need reminds only the group, and seldom. */
+    /** The replica may not know which leader has to add it. A replica that is not needed announces itself rarely, and only to the group. */
     private void announceEndpoint(Set<String> groupNodes, Set<String> nextNodes) {
         boolean isNeeded = groupNodes.contains(factory.node()) || nextNodes.contains(factory.node());
         if (isNeeded || unneededPlans++ % PLANS_PER_REMINDER == 0) {

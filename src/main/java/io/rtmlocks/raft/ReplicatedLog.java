@@ -48,7 +48,7 @@ public final class ReplicatedLog {
         LEADER
     }
 
-    /** Is told when the endpoint has ended. Called on the shard's context. */
+    /** Notified when the endpoint has terminated. Called on the shard's context. */
     public interface Host {
 
         /** The group has committed the removal of this endpoint. */
@@ -232,7 +232,7 @@ public final class ReplicatedLog {
         executor.execute(liveness::onNodeGone);
     }
 
-    /** Whether this replica leads, and has not given the other one up. */
+    /** Whether this replica is the leader, and the follower has responded within the heartbeat timeout. */
     boolean isResponding(ReplicaEndpoint follower) {
         return QuorumCheck.isResponding(raft, follower);
     }

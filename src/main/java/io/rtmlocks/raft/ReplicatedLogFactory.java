@@ -85,7 +85,7 @@ public record ReplicatedLogFactory(
             context.runOnContext(v -> task.run());
         }
 
-        /** One table is built at a time in this process, because each needs a multiple of its size meanwhile. */
+        /** Builds one table at a time in this process, because building takes several times the table's memory. */
         @Override
         public <T> void runBlocking(Callable<T> work, BiConsumer<T, @Nullable Throwable> onDone) {
             WorkerExecutor worker = timers.vertx().createSharedWorkerExecutor("rtm-table-loader", 1);

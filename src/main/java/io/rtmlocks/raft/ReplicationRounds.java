@@ -48,7 +48,7 @@ final class ReplicationRounds {
         }
     }
 
-    /** The others go on without a replica that may never finish its turn, and without the timers of its context. */
+    /** Starts the next round at once: a stopped replica may never finish its turn, and its timers no longer fire. */
     void onReplicaStopped() {
         startAfter(round);
     }
@@ -66,8 +66,8 @@ final class ReplicationRounds {
     }
 
     /**
-     * Which of two nodes was the first to acknowledge something, the last time. Leaders with followers on the same two nodes share this,
-     * so that they wait for the same one, see {@link SpareFollower}.
+     * The node of this pair that acknowledged first most recently. Leaders with followers on the same two nodes share the answer, so that
+     * they all wait for the same one, see {@link SpareFollower}.
      *
      * @param pair names both nodes
      */

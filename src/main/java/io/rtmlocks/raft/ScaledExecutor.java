@@ -21,7 +21,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
 
     private static final int TASKS_PER_TURN_MAX = 1_000;
 
-    /** So many attempts of one election have the configured timeout. Each further one waits longer, for voters that are slow to respond. */
+    /** This many attempts of an election use the configured timeout. Later ones wait longer, in case voters are slow to respond. */
     private static final int QUICK_ELECTION_ATTEMPTS = 2;
 
     private static final int ELECTION_TIMEOUT_FACTOR_MAX = 6;
@@ -55,7 +55,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
         this.onFatalFailure = onFatalFailure;
     }
 
-    /** A clock that runs as much faster than real time as the tasks. It does not tell the time of day. */
+    /** A clock that is sped up by the same factor as the tasks. It does not tell the time of day. */
     Clock clock(LongSupplier monotonicMillis) {
         long startMillis = monotonicMillis.getAsLong();
         InstantSource source =
@@ -63,7 +63,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
         return source.withZone(ZoneOffset.UTC);
     }
 
-    /** Runs a task while the {@link #clock} shows the time of so many real milliseconds ago; for a negative number, a later one. */
+    /** Runs a task with the {@link #clock} set back by this many real milliseconds, or forward if the number is negative. */
     void runBackdated(long millis, Runnable task) {
         backdatedMillis = millis;
         try {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Saves a busy leader of three replicas nearly half of its messages, and one follower most of its syncs. A commit needs only the faster
  * follower, so the other one, the <i>spare</i>, gets its entries together, about every {@link #LAG_MILLIS}.
  *
- * <p>The faster follower is the one that was the first to acknowledge something, the last time. If it stalls, one commit waits until the
- * spare has got its entries, and from then on the spare is the faster one. Both followers get every request at once:
+ * <p>The faster follower is the one that acknowledged first most recently. If it stalls, one commit waits until the spare has got its
+ * entries, and from then on the spare is the faster one. Both followers get every request at once:
  *
  * <ul>
  *   <li>after a quiet time, which also shows which of them is faster;
@@ -45,7 +45,7 @@ final class SpareFollower {
     private boolean isTimerSet;
     private long quietFromMillis = Long.MIN_VALUE;
 
-    /** The two followers of one term and one list of members, and the most that either has acknowledged. */
+    /** The two followers for one term and membership, and the highest index that either has acknowledged. */
     private static final class Followers {
         private final RaftInternals.Leader leader;
         private final long membersIndex;
@@ -147,7 +147,7 @@ final class SpareFollower {
         return bytes < settings.batchBytesMax();
     }
 
-    /** Call it when entries have been committed: the spare may have to get them before its time. */
+    /** Call it after a commit, because the spare may now need its entries early. */
     void onCommitted() {
         if (held != null && !isSpare(held)) {
             executor.execute(this::release);

@@ -23,7 +23,7 @@ public final class StoredReplica {
     /**
      * Reads the table with all entries of the replica, committed or not.
      *
-     * @param limits those of a table that nobody has led yet
+     * @param limits the limits that apply until a leader sets its own
      */
     public static ReplayedTable read(ShardContents contents, TableLimits limits)
             throws BadMessageException, StorageException {

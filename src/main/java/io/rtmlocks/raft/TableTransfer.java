@@ -34,7 +34,7 @@ final class TableTransfer {
 
     private static final long OFFER_IDLE_MILLIS = 5_000;
 
-    /** So many requests in a row without a part end the transfer from one replica. */
+    /** The receiver gives up on a source after this many unanswered requests in a row. */
     private static final int UNANSWERED_REQUESTS_MAX = 8;
 
     private static final BinaryCodec<PartRequest> REQUEST = BinaryCodec.of(PartRequest.class);
@@ -52,7 +52,7 @@ final class TableTransfer {
     @SuppressWarnings("ArrayRecordComponent") // sent, and never compared
     record Part(Progress progress, int number, int count, byte[] bytes) {}
 
-    /** How far a table has come, and how far it is settled. */
+    /** How far a table has applied the log, and how far it is settled. */
     record Progress(long lastIndex, long unsettledIndex) {
 
         static Progress of(Snapshot.Header header) {
@@ -75,7 +75,7 @@ final class TableTransfer {
     private long partsSent;
     private @Nullable Fetch fetch;
 
-    /** @param mayRefuse false while this replica must not help to skip a command, which refusals do */
+    /** @param mayRefuse false while this replica must not refuse, because a refusal counts as a vote to skip the command */
     TableTransfer(RaftPorts ports, Supplier<SnapshotScan> table, BooleanSupplier mayRefuse, int partBytes) {
         this.mayRefuse = mayRefuse;
         this.ports = ports;

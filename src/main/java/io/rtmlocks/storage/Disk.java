@@ -67,7 +67,7 @@ public interface Disk {
         void read(ByteBuffer into, long position) throws IOException;
 
         /**
-         * Writes the whole buffer, also behind the end of the file.
+         * Writes the whole buffer, extending the file if necessary.
          *
          * @throws NoSpaceException if the disk is full; the bytes may be written in part, and the call may be repeated
          */

@@ -94,7 +94,7 @@ public final class DurableLog implements AutoCloseable {
         return log.status();
     }
 
-    /** Whether the log takes new commands, asked before each of them. A {@link StorageStatus#FULL} one takes those that add nothing. */
+    /** Whether the log accepts new commands. A {@link StorageStatus#FULL} log still accepts those that add no state. */
     public boolean takesCommands() {
         return log.takesCommands();
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Finds out whether this process may write to a data folder, and names the command that helps. Changes nothing. */
+/** Checks that this process may write to a data folder, and suggests a command that fixes the permissions. Changes nothing. */
 public final class FolderAccess {
     private static final Path OWN_PROCESS = Path.of("/proc/self");
 

@@ -36,7 +36,7 @@ public final class FolderBackup {
     /**
      * Copies a folder, and checks the copy.
      *
-     * @param target a new folder; it appears when the copy is whole
+     * @param target a new folder; it appears when the copy is complete
      * @throws StorageException if the folder holds no log, or one of them cannot be used, or if the log is damaged
      */
     public static FolderCheck create(Path folder, Path target) throws StorageException {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the node that the folder belongs to
  * @param files what was found in each segment, one or more lines a file
  * @param shards what was found of each shard, by its number
- * @param hidden damage that may hide shards of which nothing is left, null if there is none
+ * @param hidden damage that may have destroyed every record of a shard, null if there is none
  */
 public record FolderCheck(
         LogOwner owner,
@@ -25,12 +25,12 @@ public record FolderCheck(
     /** The format version of the folder: the only one that there is. */
     public static final int FORMAT_VERSION = LogFile.FORMAT_VERSION;
 
-    /** Whether all shards open. */
+    /** Whether no shard is damaged. */
     public boolean isWhole() {
         return hidden == null && shards.values().stream().allMatch(shard -> shard.damage() == null);
     }
 
-    /** Whether all shards open except for these. */
+    /** Whether no shard other than these is damaged. */
     public boolean isWholeExcept(Set<Integer> damaged) {
         return damaged.isEmpty()
                 ? isWhole()
@@ -41,7 +41,7 @@ public record FolderCheck(
     /**
      * Reads all files and changes none.
      *
-     * @throws StorageException if a process uses the folder, or if it is no folder of a log, or cannot be read
+     * @throws StorageException if a process uses the folder, or if it holds no log, or cannot be read
      */
     public static FolderCheck of(Path folder) throws StorageException {
         Disk disk = FolderDisk.readOnly(folder);

@@ -26,10 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A folder of the file system. It is created and renamed so that a power cut does not take its name, and with it the files inside: the name
- * of a folder is durable when the folder above it is synced.
- */
+/** A folder of the file system. Creating or renaming it also syncs its parent, or a power cut could lose the folder and its files. */
 public final class FolderDisk implements Disk {
     private static final FileAttribute<?>[] OWNER_ALONE = {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
@@ -56,7 +53,7 @@ public final class FolderDisk implements Disk {
         return new FolderDisk(folder, true);
     }
 
-    /** Creates the folder, for its owner alone, unless it exists. */
+    /** Creates the folder if it does not exist, with access for its owner only. */
     public static FolderDisk create(Path folder) throws StorageException {
         FolderAccess.check(folder);
         try {
@@ -67,10 +64,7 @@ public final class FolderDisk implements Disk {
         }
     }
 
-    /**
-     * Creates a folder and those above it, unless they exist. The name of one that exists may still be in memory
-     * only, if the process that created it was killed.
-     */
+    /** Creates a folder and its parents. Syncs an existing one too, because its creator may have been killed before it could sync. */
     private static void createFolder(Path absolute, FileAttribute<?>... attributes) throws IOException {
         if (!Files.isDirectory(absolute)) {
             Path parent = absolute.getParent();

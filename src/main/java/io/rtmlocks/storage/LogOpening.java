@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * unsynced. Needs no free space, except to convert a {@link LocalDigitsFolder}.
  *
  * <p>After a failed sync the system keeps the bytes in memory, where the next process reads them, and never writes them to the disk.
- * Another sync succeeds and changes nothing. So everything behind the last sync that a record confirms is written again before it is
- * synced.
+ * Another sync succeeds and changes nothing. So everything after the last sync that a record confirms is written again before it is synced.
  */
 final class LogOpening {
     final LogReader found;
@@ -44,7 +43,7 @@ final class LogOpening {
         deleteUnneeded();
     }
 
-    /** A folder whose data has other names must not pass for a new one. */
+    /** A folder with misnamed data files must not be mistaken for an empty one. */
     private void checkMisnamedFiles(StorageListener listener) throws IOException {
         List<String> misnamed = disk.list().stream()
                 .filter(name -> LogFile.isMisnamed(disk, name))
@@ -63,14 +62,14 @@ final class LogOpening {
         listener.warned(problem + ". They are ignored");
     }
 
-    /** The last segment with records, null if it takes no more. */
+    /** The last segment with records, or null if nothing can be appended to it. */
     @Nullable
     OpenSegment current() throws IOException {
         List<Segment> segments = found.segments;
         return found.endOfLog == 0 ? null : open(segments.get(segments.size() - 1), found.synced, found.endOfLog);
     }
 
-    /** The empty segment behind it, null if there is none. */
+    /** The empty segment after it, null if there is none. */
     @Nullable
     OpenSegment next() throws IOException {
         if (!found.nextExists) {
@@ -93,8 +92,8 @@ final class LogOpening {
     }
 
     /**
-     * Opens a segment and writes everything behind its synced part again: the records, and zeros up to the end of the file, so that parts
-     * of an unfinished write do not come back.
+     * Opens a segment and writes everything after its synced part again: the records, and zeros up to the end of the file, so that parts of
+     * an unfinished write do not come back.
      *
      * @param position where the next record goes
      */

@@ -23,22 +23,22 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * found                                                  | taken for        | consequence
  * -------------------------------------------------------+------------------+------------------------------------------
- * zeros behind the last record                           | the end          | none
+ * zeros after the last record                            | the end          | none
  * bad bytes in the last segment, and no record says that | unfinished write | cut off with a warning: nobody got an
  *   they were synced                                     |                  | acknowledgement
  * bad bytes that a later record, or a record of a later  | damage           | see below
  *   segment, says were synced                            |                  |
  * a file shorter than it was created, a missing segment, | damage           | see below
- *   a damaged file header with bad bytes behind it       |                  |
- * a damaged file header, valid records or zeros behind   | a damaged header | a warning: each record names the owner too
+ *   a damaged file header with bad bytes after it        |                  |
+ * a damaged file header, valid records or zeros after    | a damaged header | a warning: each record names the owner too
  * a file that is not complete ({@code .new})             | unfinished write | ignored, and deleted on opening
  * a missing or damaged snapshot that a shard needs       | damage           | the shard does not open
  * a snapshot whose read fails                            | unknown          | it is checked when it is read again
  *
  * after damage, a shard whose next record                | is
  * -------------------------------------------------------+-------------------------------------------------------------
- * has the next sequence number                           | whole: it lost nothing
- * is a checkpoint, and no entry is missing at the end    | whole: nobody needs what it lost
+ * has the next sequence number                           | intact: it lost nothing
+ * is a checkpoint, and no entry is missing at the end    | intact: nobody needs what it lost
  * is a checkpoint, and an entry is missing               | damaged
  * has a later number, and no checkpoint follows          | damaged: its term and vote may be old
  * does not exist                                         | damaged: its last records may have been there
@@ -142,7 +142,7 @@ final class LogReader {
         }
     }
 
-    /** Checks the bytes behind the last record. Returns whether they are damage that may hide records. */
+    /** Checks the bytes after the last record. Returns whether they are damage that may hide records. */
     private boolean checkEnd(
             String name, @Nullable LogFile header, SegmentScan scan, int end, boolean mayBeUnfinished) {
         boolean bytesMissing =
@@ -218,7 +218,7 @@ final class LogReader {
         return shards.computeIfAbsent(shard, number -> new ShardReplay(number, hidden));
     }
 
-    /** Notes damage that any shard may have had records in. */
+    /** Records damage that may have destroyed records of any shard. */
     private void damaged(String name, String detail) {
         report(name, Finding.DAMAGED, detail);
         String damage = String.format(Locale.ROOT, "%s/%s: %s", disk, name, detail);
@@ -255,13 +255,13 @@ final class LogReader {
     static final class ShardReplay {
         final ShardState state;
 
-        /** The last record of each entry behind the snapshot, by index; also of entries that were truncated. */
+        /** The last record of each entry after the snapshot, by index; also of entries that were truncated. */
         private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
 
         /** Damage since the last record: a record of this shard may have been there. */
         private @Nullable String suspected;
 
-        /** Damage where a record of this shard was. Its values are unknown until the next checkpoint. */
+        /** Damage that is known to have destroyed a record of this shard. The shard's values are unknown until the next checkpoint. */
         private @Nullable String missing;
 
         /** The last {@link #missing}, which explains a missing entry. */
@@ -324,7 +324,7 @@ final class LogReader {
             state.clear();
         }
 
-        /** What is wrong at the end of the log, null if the shard is whole. */
+        /** What is wrong at the end of the log, null if the shard is intact. */
         @Nullable
         String damage() {
             if (suspected != null || missing != null) {

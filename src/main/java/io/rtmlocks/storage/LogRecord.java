@@ -99,8 +99,8 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
      * 48      payload
      * </pre>
      *
-     * <p>The first checksum makes a record valid only in its place: a record of an older file, or one at another position, is
-     * invalid. Fields have a fixed size so that the next record can be found behind a damaged one.
+     * <p>The first checksum makes a record valid only in its place: a record of an older file, or one at another position, is invalid.
+     * Fields have a fixed size so that the next record can be found after a damaged one.
      */
     static final class Codec {
         private static final int SEED_BYTES = 16;
@@ -207,10 +207,10 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
     }
 
     /**
-     * Everything about all shards but their entries. It is the first record of each segment, so that older ones are needed
-     * for entries only, and the last record of a closed log.
+     * The state of all shards except for their entries. It is the first record of each segment, so that older ones are needed for entries
+     * only, and the last record of a closed log.
      *
-     * @param complete whether a shard that is not in it and has no record before is new; otherwise damage may hide its records
+     * @param complete whether it lists every shard. If false, an unlisted shard may have been lost to damage instead of being new
      */
     record Checkpoint(boolean complete, List<Shard> shards) {
         private static final int SHARD_BYTES = Integer.BYTES + 5 * Long.BYTES + Integer.BYTES;

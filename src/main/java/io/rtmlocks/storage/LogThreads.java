@@ -63,7 +63,7 @@ public interface LogThreads {
     private static void end(ScheduledThreadPoolExecutor executor) {
         executor.shutdown();
         try {
-            // A disk that hangs must not keep the process.
+            // A hanging disk must not prevent the process from exiting.
             var unused = executor.awaitTermination(30, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

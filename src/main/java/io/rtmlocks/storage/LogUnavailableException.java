@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-/** The log does not take the record: it failed, is closed, or too much waits for the disk. */
+/** The log refuses the record because it has failed, is closed, or has too many bytes queued. */
 public final class LogUnavailableException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A shard can be held: its steps then wait, while those of other shards go on. Steps may be added from any thread; the rest
  * belongs to the thread that writes the log.
  *
- * <p>A method that returns false has no space on the disk: call it again later. An {@link UncheckedIOException} is final. After a failed
- * sync the system may have dropped the bytes and still call the next sync a success, so there is no second attempt.
+ * <p>A method that returns false found the disk full: call it again later. An {@link UncheckedIOException} is final. After a failed sync
+ * the system may have dropped the bytes and still call the next sync a success, so there is no second attempt.
  */
 final class LogWriter {
     /** A larger group would keep its first callers waiting. */

@@ -82,9 +82,8 @@ final class Segment {
     /**
      * The records of a segment file, and what is between them.
      *
-     * <p>A bad place is an unfinished write if no record says that it was synced; then nobody got an acknowledgement that
-     * rests on it. Each record says how far the file was synced before it ({@link Found#synced}). So a bad place behind the
-     * highest such position can be cut off, and any other is damage.
+     * <p>Each record states how far the file had been synced when it was written ({@link Found#synced}). Invalid bytes after the highest
+     * such position are an unfinished write, which was never acknowledged and can be cut off. Invalid bytes before it are damage.
      */
     static final class SegmentScan {
         private static final ByteBuffer ZEROS = ByteBuffer.allocate(1024);
@@ -94,7 +93,7 @@ final class Segment {
 
         final int fileBytes;
 
-        /** Where the zeros begin that reach to the end of the file. */
+        /** The offset of the file's trailing zeros. */
         final int usedBytes;
 
         /** A record says that everything before this position was synced. */
@@ -132,7 +131,7 @@ final class Segment {
             return (int) end;
         }
 
-        /** Where the zeros begin that reach to the end of a file. */
+        /** The offset of a file's trailing zeros. */
         static int usedBytes(ByteBuffer file) {
             int end = file.limit();
             while (end >= ZEROS.limit()

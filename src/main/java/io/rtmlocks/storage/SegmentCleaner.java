@@ -10,11 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Repeats the entries that idle shards still need of the oldest segment, so that it can be deleted.
+ * Copies the entries that idle shards still need from the oldest segment to the end of the log, so that the segment can be deleted.
  *
- * <p>It does so when the segments hold more than twice what is needed, and one segment for each new one. So the log takes
- * at most about twice the size of the needed entries, and {@link #SPARSE_SEGMENTS_MIN} segments more; and an entry is
- * repeated only when as many bytes were written elsewhere.
+ * <p>While more than half of the log is garbage, it cleans one segment for each new one. That bounds the log at about twice its live
+ * entries plus {@link #SPARSE_SEGMENTS_MIN} segments, and the copying at the rate of new writes.
  */
 final class SegmentCleaner {
     /** A log this small is left as it is. */

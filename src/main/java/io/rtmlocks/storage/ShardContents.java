@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The stored state of a shard.
  *
  * @param snapshot the latest complete one
- * @param entries those behind the snapshot, in order and without gaps
+ * @param entries those after the snapshot, in order and without gaps
  * @param state the latest value of each key given to {@link ShardStorage#saveState}
  * @param damage why the shard does not open, null if it does; the rest may be incomplete then
  */

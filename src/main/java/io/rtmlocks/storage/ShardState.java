@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a shard that follows from its records. {@link LogWriter} and {@link LogReader} apply the same records to it.
  *
  * <pre>
- * ENTRY        adds an entry behind the last
+ * ENTRY        adds an entry after the last
  * MOVED_ENTRY  repeats an entry of an old segment, which is deleted then
  * TRUNCATE     removes the entries from an index on
  * STATE        replaces a small value
@@ -68,7 +68,7 @@ final class ShardState {
         }
     }
 
-    /** Takes over what a checkpoint says, and keeps the entries that it counts. */
+    /** Adopts the state in a checkpoint, and keeps only the entries in its range. */
     void restore(LogRecord.Checkpoint.Shard checkpoint) {
         sequence = checkpoint.sequence();
         snapshot = checkpoint.snapshot();
@@ -104,7 +104,7 @@ final class ShardState {
             return index < first || index > last() ? null : segments.get((int) (index - first));
         }
 
-        /** Adds an entry. One that does not follow the last begins anew: records in between are missing. */
+        /** Adds an entry. After a gap in the indexes, which means that records are missing, the earlier entries are dropped. */
         void add(long index, Segment segment) {
             if (index != last() + 1) {
                 startAt(index);

@@ -125,8 +125,8 @@ public final class ShardStorage {
     /**
      * Writes a snapshot in the background, which replaces the last one when it is complete.
      *
-     * <p>The entries behind {@code index} go on meanwhile, and those up to {@code index} are removed at the end. If the
-     * entries do not reach up to it, this does what {@link #installSnapshot} does.
+     * <p>Entries after {@code index} can be appended meanwhile, and those up to {@code index} are removed at the end. If the entries do not
+     * reach up to it, this does what {@link #installSnapshot} does.
      *
      * @param term of the last entry in the snapshot
      * @param index of the last entry in the snapshot
@@ -201,7 +201,7 @@ public final class ShardStorage {
         addAtEndOfTurn(() -> writer.writeQueued(record));
     }
 
-    /** What the other shards of an event loop write in the same turn shares the sync. */
+    /** Wakes the writer only at the end of the turn, so that all shards on this event loop share one sync. */
     private void addAtEndOfTurn(LogWriter.LogStep step) {
         writer.addQuietly(shard, step);
         execute(writer::wake);

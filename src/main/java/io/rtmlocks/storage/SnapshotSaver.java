@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes snapshots in the background. The file gets its name when it is synced, and counts from when the shard's log
- * names it; until then the last one does.
+ * Writes snapshots in the background. A file gets its final name once it is synced, and replaces the previous snapshot once a record in the
+ * shard's log refers to it.
  */
 final class SnapshotSaver {
     private final LogContext log;
@@ -65,7 +65,7 @@ final class SnapshotSaver {
                 log.backgroundRetry(() -> write(snapshot));
             }
         } catch (RuntimeException e) {
-            // The shard's pieces are wrong. That stops neither the other shards, nor this one if it has all entries.
+            // The shard supplied invalid pieces. That is fatal only if the snapshot had to replace its entries.
             if (snapshot.replacesEntries()) {
                 throw e;
             }

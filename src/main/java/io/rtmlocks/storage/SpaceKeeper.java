@@ -7,11 +7,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes space from the disk ahead of need: the next segment, and a reserve. While one of them is missing the log counts
- * as full, and this class tries again until it is not.
+ * Preallocates the next segment and a reserve file. While either is missing, the log counts as full and this class keeps retrying.
  *
- * <p>On a full disk the reserve is given back in part when records wait for a segment, and the rest for a snapshot: then
- * the log can delete old files.
+ * <p>On a full disk, part of the reserve is freed for a segment, and the rest for a snapshot, which lets the log delete old files.
  *
  * <p>Files are created by the background thread; {@link #takeSegment} belongs to the thread that writes the log.
  */
@@ -22,7 +20,7 @@ final class SpaceKeeper {
     private final LogContext log;
     private Runnable onSpace = () -> {};
 
-    /** The ordered segment; set by the log's thread, null when it has arrived. */
+    /** The segment that the log's thread has requested, or null once it has been created. */
     private volatile @Nullable Segment ordered;
 
     /** Whether records wait for the ordered segment. */
@@ -183,7 +181,7 @@ final class SpaceKeeper {
         }
     }
 
-    /** Writes a header and zeros under another name first: a file is complete, or it is not there. */
+    /** Writes a header and zeros under a temporary name and then renames the file, so that it is never seen incomplete. */
     private void write(String name, ByteBuffer header, long bytes) throws IOException {
         String unfinished = name + LogFile.UNFINISHED;
         try (Disk.File file = log.disk.create(unfinished)) {

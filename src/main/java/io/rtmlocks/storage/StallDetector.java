@@ -100,7 +100,7 @@ final class StallDetector {
     /**
      * Writes to an idle disk, so that a stall is detected before a request needs the disk. On the background thread.
      *
-     * <p>It opens its file anew each time. So it also notices a disk that was mounted late, over the folder in which the node has begun.
+     * <p>It reopens its file each time, so it also notices a disk that was mounted over the folder after the node started.
      */
     void probe() throws IOException {
         try (Disk.File file = isProbeCreated ? disk.open(PROBE_FILE) : disk.create(PROBE_FILE)) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public class StorageException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** @param cause what the file system said; null if starting again changes nothing */
+    /** @param cause the error of the file system, or null if a restart would not help */
     public StorageException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -36,9 +36,8 @@ public interface StorageListener {
          */
         STALLED,
         /**
-         * No space for another segment. Refuse commands that add something, with a reason of their own. What is appended all the same
-         * (reads, votes, entries of a leader) uses the space that the log has left; when that is gone, it stays in order and becomes
-         * durable when there is room, and nothing needs to be repeated.
+         * No space for another segment. Refuse commands that add state. Other records, such as votes and a leader's entries, use the
+         * remaining space. After that they queue in order and become durable once there is room, without a retry.
          */
         FULL,
         /** A write or sync failed. Nothing becomes durable any more: stop the node. */

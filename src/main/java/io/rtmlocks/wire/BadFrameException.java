@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A frame that is not a valid request. It changed nothing.
  *
  * <p>A protocol violation is a frame of a client that does not speak the protocol: not JSON, a wrong type, an unknown word. Too many of
- * them end the connection. A legal frame with an illegal name, or without a required field, is none.
+ * them end the connection. An illegal name or a missing field does not count as one.
  */
 public final class BadFrameException extends Exception {
 

@@ -69,7 +69,7 @@ public final class BinaryReader {
         throw new BadMessageException("unterminated number");
     }
 
-    /** {@link ComponentCodec} calls it by its name. */
+    /** Called by {@link ComponentCodec} through reflection. */
     public int integer() throws BadMessageException {
         return number(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }

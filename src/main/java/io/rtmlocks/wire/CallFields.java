@@ -57,7 +57,7 @@ public final class CallFields {
         return new CallFields(fields);
     }
 
-    /** The same text for the same fields, whatever their order and the spaces between them, and another text for any others. */
+    /** A canonical form of the fields, which does not depend on their order or on whitespace. Different fields never have the same form. */
     public String content() {
         StringBuilder text = new StringBuilder();
         describe(fields.values(), text);
@@ -79,7 +79,7 @@ public final class CallFields {
         }
     }
 
-    /** What nodes of format 15 take for the content. The lists ["a", "b"] and ["a, b"] have the same. */
+    /** The canonical form that nodes of format 15 use. It cannot tell ["a", "b"] from ["a, b"]. */
     public String format15Content() {
         return new TreeMap<>(fields.values()).toString();
     }
@@ -88,7 +88,7 @@ public final class CallFields {
         return fields.has(field);
     }
 
-    /** Applies the default of a field that has another one in the protocol. */
+    /** Applies the HTTP API's default for a field whose default in the protocol is different. */
     public void putDefault(Field field) {
         fields.values().putIfAbsent(field.name(), field.defaultValue());
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Components are {@code int}, {@code long}, {@code boolean}, text, {@code byte[]}, enums, records, sealed interfaces with
  * {@link TypeNumbers}, lists, and maps from text; also {@code @Nullable} ones. An enum constant is written as its ordinal.
  *
- * <p><b>Stored data and nodes of other releases rest on this rule:</b> a component never changes its type and never goes, and enum
+ * <p><b>Stored data and nodes of other releases depend on this rule:</b> a component never changes its type and is never removed, and enum
  * constants keep their order. A reader that knows more components than were written fills the missing ones with 0, {@code false}, an empty
  * text, list or map, or null; so a new enum or record must be {@code @Nullable}. A reader that knows fewer refuses the record; so a writer
  * leaves out the components that are {@link io.rtmlocks.version.Since} a version that the reader does not know.
@@ -43,7 +43,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
 
     private final MethodHandle writer;
 
-    /** By how many components were written; those for fewer than all are built when they are needed. */
+    /** Indexed by the number of components that were written. Readers for older, shorter records are built on demand. */
     private final @Nullable MethodHandle[] readers;
 
     ComponentCodec(RecordLayout layout) {

@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param connection the id of the connection, null to open one
  * @param sent how many frames the client sent before those of this request
- * @param received how many frames the client has got: the response goes on behind them. Null when it has no use for frames in the response
- * @param isStreamed whether the response goes on after its first frames
+ * @param received how many frames the client has received; the response starts with the next one. Null if the client wants no frames in the
+ *     response
+ * @param isStreamed whether the response stays open after its first frames
  * @param timeoutMillis after which the response ends at the latest
- * @param isPong whether the browser sends the request for a page whose code may stand still
+ * @param isPong whether the browser sends the request for a page whose code may be suspended
  * @param closeCode with which the client closes the connection, 0 if it does not
  */
 public record Envelope(

@@ -21,7 +21,7 @@ public record Field(
     /** The largest integer that every client can hold exactly. */
     public static final long SAFE_INTEGER_MAX = (1L << 53) - 1;
 
-    /** The most characters of a message, a note or a reason, which one person writes for another. */
+    /** The maximum length, in characters, of a message, a note or a reason. */
     public static final int MESSAGE_LENGTH_MAX = 200;
 
     /** @return null if none of the fields has this name */

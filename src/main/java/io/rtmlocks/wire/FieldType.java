@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface FieldType {
 
-    /** A number with so many digits always fits a {@code long}. */
+    /** A number with this many digits always fits a {@code long}. */
     Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
 
     /** @param value as {@link FrameReader} has read it */
@@ -34,7 +34,7 @@ sealed interface FieldType {
         }
     }
 
-    /** An integer. One that is out of range is no violation of the protocol. */
+    /** An integer. A value out of range is refused, but does not count as a protocol violation. */
     record Range(long min, long max) implements FieldType {
         @Override
         public void check(FrameFields fields, String name, Object value) throws BadFrameException {
@@ -50,7 +50,7 @@ sealed interface FieldType {
         }
     }
 
-    /** Applications keep a fencing token as text where numbers have too few digits, and get it as text from forms and headers. */
+    /** Also accepts a string of digits: tokens arrive as text from forms and headers, and from languages whose integers are too small. */
     record FencingToken() implements FieldType {
         static final Range RANGE = new Range(1, Field.SAFE_INTEGER_MAX);
 
@@ -137,7 +137,7 @@ sealed interface FieldType {
         }
     }
 
-    /** A name by the {@link NameRules}. An integer stands for its digits. Repairing a name could make two names one. */
+    /** A name that follows {@link NameRules}, or an integer. An illegal name is never repaired, because two names could then collide. */
     record Name(ErrorCode code) implements FieldType {
         @Override
         public void check(FrameFields fields, String name, Object value) throws BadFrameException {

@@ -61,7 +61,7 @@ final class FrameReader {
     /**
      * Reads all fields into {@code fields}, by name.
      *
-     * @return null, or a sentence that says why the text is no JSON object; {@code fields} then has what came before
+     * @return null, or a sentence that says why the text is not a JSON object; {@code fields} then has what came before
      */
     static @Nullable String read(String text, Map<String, Object> fields) {
         if (PlainFrameReader.read(text, fields)) {
@@ -99,9 +99,9 @@ final class FrameReader {
     }
 
     /**
-     * Two nulls stay, and are refused, because leaving them out can destroy data. Go writes an empty list as null, but a removal without
-     * {@code data} removes every key. And a backend that passes on the {@code ticket} of a page that has sent none must not write without a
-     * guard; only a serializer that writes all fields sends {@code lockName} beside it.
+     * Treats null as absent, except in two fields where that could destroy data; those nulls are refused later. Go encodes an empty
+     * {@code data} list as null, but a removal without {@code data} removes every key. A null {@code ticket} would turn a guarded write
+     * into an unguarded one, unless {@code lockName} is also present, which indicates a serializer that writes every field.
      */
     private static void dropNulls(Map<String, Object> fields) {
         Set<String> kept = fields.containsKey("lockName") ? Set.of("data") : Set.of("data", "ticket");

@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Writes every frame the service sends. Frames are ASCII: what is not is escaped, so that no text can be damaged. */
+/** Writes every frame that the service sends. Characters outside ASCII are escaped, so that no text can be damaged in transit. */
 public final class FrameWriter {
 
     private static final Pattern REPLY_START = Pattern.compile("\\{\"id\":(\\d+),");

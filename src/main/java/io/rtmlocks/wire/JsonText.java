@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Fields as members of a JSON object, in ASCII: what is not is escaped. Strings are written
- * {@linkplain UnicodeText#wellFormed well-formed}, which stored ones need not be.
+ * Fields as members of a JSON object, with characters outside ASCII escaped. Strings are written {@linkplain UnicodeText#wellFormed
+ * well-formed}, which stored ones need not be.
  *
  * <p>A general JSON generator takes twice as long for these small ones.
  */
@@ -20,7 +20,7 @@ final class JsonText implements Described.FieldWriter {
     private static final char ASCII_LAST = '~';
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-    /** Each thread writes all its texts into the same memory: there are very many, most of them short. */
+    /** One reusable buffer per thread, because a node writes very many short texts. */
     private static final ThreadLocal<JsonText> PER_THREAD = ThreadLocal.withInitial(JsonText::new);
 
     private final StringBuilder out = new StringBuilder(INITIAL_LENGTH);

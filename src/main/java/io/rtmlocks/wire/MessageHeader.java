@@ -16,12 +16,12 @@ public final class MessageHeader {
         return new BinaryWriter(version).number(version).number(kind);
     }
 
-    /** @return a reader behind the header of a message of this kind */
+    /** @return a reader positioned after the header of a message of this kind */
     public static BinaryReader readerFor(byte[] message, int kind) throws BadMessageException {
         return readerFor(new BinaryReader(message), kind);
     }
 
-    /** @return the reader, behind the header of a message of this kind */
+    /** @return the reader, positioned after the header of a message of this kind */
     public static BinaryReader readerFor(BinaryReader in, int kind) throws BadMessageException {
         long version = in.number();
         if (version < FormatVersion.OLDEST || version > FormatVersion.OWN) {

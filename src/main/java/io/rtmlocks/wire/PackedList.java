@@ -63,7 +63,7 @@ final class PackedList {
                 List<Object> column = columnOf(field);
                 Object first = column.get(0);
                 if (first instanceof Verbatim verbatim && !Row.isFlag(verbatim)) {
-                    // Decoded objects would share a value that can be changed.
+                    // Written for each object, or the decoded objects would share one mutable value.
                     each.add(name + ":" + cellsOf(column));
                 } else if (column.stream().allMatch(first::equals)) {
                     same.add(name + ":" + jsonOf(first));
@@ -87,7 +87,7 @@ final class PackedList {
         return value instanceof Verbatim verbatim ? verbatim.json : value.toString();
     }
 
-    /** A number is written as its difference from the previous one, and a text without the beginning that it shares with that one. */
+    /** Delta encoding: a number is written as its difference from the previous one, and a text without the prefix that they share. */
     private static String cellsOf(List<Object> column) {
         StringJoiner cells = new StringJoiner(",", "[", "]");
         long previousNumber = 0;

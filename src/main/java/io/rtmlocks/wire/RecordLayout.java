@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The components of a record in the order in which they are written, and a constructor that takes them in this order.
  *
- * <p>That is the order of the record, but what is new comes last. {@link TypeNumbers#ORDER} has those that a release wrote in another
- * order. There, {@code terms.isShared} is a component of the component {@code terms}, which is written without a frame of its own, and a
- * digit is a byte that means nothing any more.
+ * <p>That is the declaration order, with newer components last. {@link TypeNumbers#ORDER} lists the exceptions. There,
+ * {@code terms.isShared} is a component of the nested record {@code terms}, which is written inline, and a digit is an obsolete byte.
  */
 record RecordLayout(List<Component> components, MethodHandle constructor) {
 
@@ -36,10 +35,10 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
             entry(Map.class, Map.of()));
 
     /**
-     * @param name with those of the components that it belongs to
+     * @param name the dotted path of the component
      * @param since the version that added it
      * @param accessor takes the record, gives the component
-     * @param defaultValue of a reader that does not find it; null also if there is none
+     * @param defaultValue used when older data lacks the component; null if there is no default
      */
     record Component(
             String name,
@@ -68,7 +67,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
                     isNullable ? null : DEFAULTS.get(component.getType()));
         }
 
-        /** The same component, of a record that has this one as its component {@code outer}. */
+        /** This component as seen from the enclosing record, which reaches it through {@code outer}. */
         private Component within(Component outer, Class<?> outerType) {
 
             return new Component(
@@ -80,7 +79,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
                     defaultValue);
         }
 
-        /** The same component, in a place where every version has it. */
+        /** This component, marked as present in every version. */
         private Component released() {
             return new Component(name, type, isNullable, 0, accessor, defaultValue);
         }
@@ -142,7 +141,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
         }
     }
 
-    /** @return null for a component with a frame of its own */
+    /** @return null for a component that is not written inline */
     private static @Nullable Class<?> inlinedType(Class<?> type, Component component, @Nullable Class<?> request) {
         if (request != null && component.plainType().isAssignableFrom(request)) {
             return request;

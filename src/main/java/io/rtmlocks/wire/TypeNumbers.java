@@ -116,7 +116,7 @@ final class TypeNumbers {
                     entry(30, Effect.SessionsFound.class),
                     entry(35, Effect.ChannelRead.class)));
 
-    /** The components of records that the last release wrote in another order than that of the record, see {@link RecordLayout}. */
+    /** The stored order of components, for the records in which it differs from the declaration order. See {@link RecordLayout}. */
     static final Map<Class<?>, String> ORDER = Map.of(
             Request.AcquireLock.class,
             "channel lockName waiting.retry waiting.timeoutMillis waiting.withPosition newLock.create newLock.ttlSeconds 1"
