@@ -4,7 +4,6 @@ package io.rtmlocks.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.vertx.core.json.JsonObject;
@@ -16,7 +15,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -24,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.net.SocketFactory;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the HTTP API of a node on this machine, and fails on a response that its description does not allow. Paths are below /v1/. */
@@ -32,11 +33,9 @@ public final class ApiClient {
 
     public static final String SECRET = "0123456789012345678901234567890123456789";
 
-    private static final SSLContext ANY_CERTIFICATE = anyCertificate();
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .sslContext(ANY_CERTIFICATE)
-            .build();
+    private static final HttpClient PLAIN = http().build();
+
+    private final HttpClient http;
 
     /** Ends with /v1/. */
     private final URI root;
@@ -66,30 +65,27 @@ public final class ApiClient {
     }
 
     public ApiClient(int port, @Nullable String token) {
-        this("http://127.0.0.1:" + port, token);
-    }
-
-    /** @param url without /v1/ */
-    ApiClient(String url, @Nullable String token) {
-        this.root = URI.create(url + Route.ROOT);
+        this.http = PLAIN;
+        this.root = URI.create("http://127.0.0.1:" + port + Route.ROOT);
         this.headers = token == null ? Map.of() : Map.of("Authorization", "Bearer " + token);
     }
 
+    /** @param url without /v1/ */
+    public ApiClient(String url, SSLContext tls) {
+        this.http = http().sslContext(tls).build();
+        this.root = URI.create(url + Route.ROOT);
+        this.headers = Map.of();
+    }
+
     private ApiClient(ApiClient other, String name, String value) {
+        this.http = other.http;
         this.root = other.root;
         this.headers = new HashMap<>(other.headers);
         headers.put(name, value);
     }
 
-    /** The proxies of the tests have certificates of their own making. */
-    private static SSLContext anyCertificate() {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+    private static HttpClient.Builder http() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     }
 
     /** A token that is signed with {@link #SECRET}. */
@@ -101,6 +97,10 @@ public final class ApiClient {
 
     public ApiClient withHeader(String name, String value) {
         return new ApiClient(this, name, value);
+    }
+
+    ApiClient withToken(String token) {
+        return withHeader("Authorization", "Bearer " + token);
     }
 
     public ApiClient withKey(String key) {
@@ -132,7 +132,7 @@ public final class ApiClient {
                 .timeout(Duration.ofMinutes(2))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         headers.forEach(request::header);
-        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                 .thenApply(response -> new Answer(root, response.statusCode(), response.headers(), response.body()));
     }
 
@@ -142,9 +142,14 @@ public final class ApiClient {
                 new StringBuilder(method + " " + root.getPath() + path + " HTTP/1.1\r\nHost: localhost\r\n");
         headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
         Socket socket = (root.getScheme().equals("https")
-                        ? ANY_CERTIFICATE.getSocketFactory()
+                        ? http.sslContext().getSocketFactory()
                         : SocketFactory.getDefault())
                 .createSocket(InetAddress.getLoopbackAddress(), root.getPort());
+        if (socket instanceof SSLSocket tls) {
+            SSLParameters parameters = tls.getSSLParameters();
+            parameters.setServerNames(List.of(new SNIHostName(root.getHost())));
+            tls.setSSLParameters(parameters);
+        }
         socket.getOutputStream()
                 .write((head + "Content-Length: " + body.getBytes(UTF_8).length + "\r\n\r\n" + body).getBytes(UTF_8));
         return socket;

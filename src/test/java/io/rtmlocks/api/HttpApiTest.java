@@ -35,17 +35,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpApiTest {
 
     static RunningNode node;
-    private static String url;
-    private static ApiClient shop;
+    private static ApiClient anonymous;
+    static ApiClient shop;
 
     @BeforeAll
     static void start() {
         node = RunningNode.withoutRateLimits("auth.mode", "jwt", "auth.hmacSecret", ApiClient.SECRET);
-        sendRequestsTo("http://127.0.0.1:" + node.port());
+        sendRequestsWith(new ApiClient(node.port(), null));
     }
 
-    static void sendRequestsTo(String newUrl) {
-        url = newUrl;
+    static void sendRequestsWith(ApiClient client) {
+        anonymous = client;
         shop = as("shop", "*=*", "*=signOut");
     }
 
@@ -55,7 +55,7 @@ class HttpApiTest {
     }
 
     static ApiClient as(String userId, String... rights) {
-        return new ApiClient(url, ApiClient.token(userId, rights));
+        return anonymous.withToken(ApiClient.token(userId, rights));
     }
 
     private static TestClient page(String userId) {
@@ -64,7 +64,7 @@ class HttpApiTest {
         return page;
     }
 
-    private static JsonObject terms(Object... more) {
+    static JsonObject terms(Object... more) {
         JsonObject terms = JsonObject.of("lockNames", JsonArray.of("a", "b"), "seconds", 900, "create", true);
         for (int i = 0; i < more.length; i += 2) {
             terms.put((String) more[i], more[i + 1]);
@@ -73,19 +73,19 @@ class HttpApiTest {
     }
 
     /** @return the path of the lease */
-    private static String take(ApiClient client, String channel, Object... more) {
+    static String take(ApiClient client, String channel, Object... more) {
         return client.post("channels/" + channel + "/leases", terms(more))
                 .expect(201)
                 .location();
     }
 
-    private static JsonObject lock(String channel, String name) {
+    static JsonObject lock(String channel, String name) {
         return shop.get("channels/" + channel + "/locks/" + name + "?withQueue=true")
                 .expect(200)
                 .json();
     }
 
-    private static void awaitOnlineWaiters(String channel, int count) {
+    static void awaitOnlineWaiters(String channel, int count) {
         Awaitility.await()
                 .until(() -> lock(channel, "a").getJsonArray("queue").stream()
                                 .filter(waiter -> ((JsonObject) waiter).getBoolean("online"))
@@ -107,8 +107,7 @@ class HttpApiTest {
                                 names(route.fields().body()))));
 
         assertThat(ApiDescription.fieldsByOperation()).isEqualTo(routes);
-        assertThat(new ApiClient(url, null).get("openapi.yaml").body())
-                .isEqualTo(Files.readString(ApiDescription.FILE));
+        assertThat(anonymous.get("openapi.yaml").body()).isEqualTo(Files.readString(ApiDescription.FILE));
     }
 
     @Test
@@ -305,7 +304,7 @@ class HttpApiTest {
 
     @Test
     void missingOrForgedToken_gets401() {
-        for (ApiClient client : List.of(new ApiClient(url, null), new ApiClient(url, ApiClient.token("a") + "A"))) {
+        for (ApiClient client : List.of(anonymous, anonymous.withToken(ApiClient.token("a") + "A"))) {
             assertThat(client.get("channels/c/locks").expect(401).header("WWW-Authenticate"))
                     .isEqualTo("Bearer");
         }
@@ -400,7 +399,7 @@ class HttpApiTest {
                 .sign(TokenKey.ofSecret(ApiClient.SECRET));
 
         assertThat(token).hasSizeGreaterThan(25_000);
-        new ApiClient(url, token).get("channels/groups/locks").expect(200);
+        anonymous.withToken(token).get("channels/groups/locks").expect(200);
         node.connect().callSuccessfully("login", "userId", "joiner", "token", token);
     }
 

@@ -29,8 +29,8 @@ class ProxyTest {
     /** One owner for each transport. Each takes the lock of its name, and keeps it. */
     private static final String START_OWNERS = """
             async (note) => {
-              const { RTM } = await import("/locks/sdk/rtm-locks.js");
-              const { HttpSocket } = await import("/locks/sdk/http.js");
+              const { RTM } = await import(new URL("rtm-locks.js", location));
+              const { HttpSocket } = await import(new URL("http.js", location));
               window.owners = await Promise.all(Object.entries({ WebSocket, HttpSocket }).map(async ([name, WebSocket]) => {
                 const owner = { rtm: new RTM({ userId: name, WebSocket }), logins: 0 };
                 owner.rtm.addEventListener("linkState", ({ currentState }) => currentState === "CONNECTED" && owner.logins++);
@@ -67,7 +67,7 @@ class ProxyTest {
         proxy = new ReverseProxy(kind, node, directory);
         window.setDefaultTimeout(Browsers.TIMEOUT_MS);
         Page page = window.newPage();
-        page.navigate("https://localhost:" + proxy.port + "/locks/sdk/package.json");
+        page.navigate(proxy.url() + "/sdk/package.json");
         return page;
     }
 
@@ -83,6 +83,19 @@ class ProxyTest {
         assertOwnersAreBack(page, bob, 2);
         proxy.restart();
         assertOwnersAreBack(page, bob, 3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"APACHE", "TRAEFIK"})
+    void restart_releasesNoLock_overEitherTransport(ReverseProxy.Kind kind) throws Exception {
+        Page page = pageBehind(kind);
+        page.evaluate(START_OWNERS, "editing");
+        TestClient bob = node.login("bob");
+        TRANSPORTS.forEach(bob::queueFor);
+
+        proxy.restart();
+
+        assertOwnersAreBack(page, bob, 2);
     }
 
     /** @param logins how often the owner with a WebSocket has logged in by then */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.tls.TestCertificate;
 import java.io.IOException;
@@ -24,7 +25,9 @@ public final class ReverseProxy implements AutoCloseable {
         /** With ModSecurity and the OWASP Core Rule Set. */
         NGINX_WITH_FIREWALL("/usr/sbin/nginx"),
         CADDY("/usr/bin/caddy"),
-        HAPROXY("/usr/sbin/haproxy");
+        HAPROXY("/usr/sbin/haproxy"),
+        APACHE("/usr/sbin/apache2"),
+        TRAEFIK("traefik");
 
         private final String program;
 
@@ -44,6 +47,19 @@ public final class ReverseProxy implements AutoCloseable {
             }
             """;
 
+    private static final String AROUND_APACHE = """
+            ServerName localhost
+            Listen 127.0.0.1:%2$s https
+            DefaultRuntimeDir "%1$s"
+            PidFile "%1$s/pid"
+            ErrorLog "%1$s/errors"
+            User www-data
+            Group www-data
+            """;
+
+    /** The modules that Debian enables by default, or as dependencies of those in the example. */
+    private static final String APACHE_BASE_MODULES = "mpm_event authz_core slotmem_shm";
+
     private static final String EXAMPLE_NODE = "127.0.0.1:8080";
     private static final String FIREWALL_MODULE = "/usr/lib/nginx/modules/ngx_http_modsecurity_module.so";
     private static final String FIREWALL_RULES = """
@@ -58,6 +74,7 @@ public final class ReverseProxy implements AutoCloseable {
     /** Only nginx has this second port, without HTTP/2. */
     final int http1Port = FreePorts.one();
 
+    private final TestCertificate certificate;
     private final Kind kind;
     private final Path directory;
     private final Path configuration;
@@ -68,24 +85,26 @@ public final class ReverseProxy implements AutoCloseable {
                 kind,
                 List.of("127.0.0.1:" + node.port()),
                 node.node().managementPort(),
-                new TestCertificate(directory, "example"),
+                new TestCertificate(directory, "localhost"),
                 directory);
     }
 
     /** @param nodes the host and the client port of each */
     public ReverseProxy(Kind kind, List<String> nodes, int managementPort, TestCertificate certificate, Path directory)
             throws Exception {
-        require(kind.program);
         this.kind = kind;
+        this.certificate = certificate;
         this.directory = directory;
         String text = switch (kind) {
-            case NGINX -> AROUND_NGINX.formatted(directory, nginx(certificate));
-            case NGINX_WITH_FIREWALL -> nginxWithFirewall(certificate);
-            case CADDY -> caddy(certificate);
-            case HAPROXY -> haproxy(certificate);
+            case NGINX -> AROUND_NGINX.formatted(directory, nginx());
+            case NGINX_WITH_FIREWALL -> nginxWithFirewall();
+            case CADDY -> caddy();
+            case HAPROXY -> haproxy();
+            case APACHE -> apache();
+            case TRAEFIK -> example("traefik/routes.yaml").replace("`locks.example.com`", "`localhost`");
         };
         configuration = Files.writeString(
-                directory.resolve("proxy.conf"),
+                directory.resolve(kind == Kind.TRAEFIK ? "routes.yaml" : "proxy.conf"),
                 withNodes(text, nodes).replace("127.0.0.1:9080", "127.0.0.1:" + managementPort));
         start();
     }
@@ -106,15 +125,8 @@ public final class ReverseProxy implements AutoCloseable {
                         .collect(Collectors.joining("\n")));
     }
 
-    private static void require(String file) {
-        if (!Files.exists(Path.of(file))) {
-            throw new AssertionError("This test needs " + file + ". See the packages in .ci/run.");
-        }
-    }
-
-    private String nginx(TestCertificate certificate) throws IOException {
-        return Files.readString(Path.of("conf/nginx.conf"))
-                .replace("listen 443 ", "listen 127.0.0.1:" + http1Port + " ssl; listen 127.0.0.1:" + port + " ")
+    private String example(String file) throws IOException {
+        return Files.readString(Path.of("conf", file))
                 .replace(
                         "/etc/ssl/certs/example.com.pem",
                         certificate.certificate().toString())
@@ -123,17 +135,23 @@ public final class ReverseProxy implements AutoCloseable {
                         certificate.privateKey().toString());
     }
 
-    private String nginxWithFirewall(TestCertificate certificate) throws IOException {
-        require(FIREWALL_MODULE);
+    private String nginx() throws IOException {
+        return example("nginx.conf")
+                .replace("listen 443 ", "listen 127.0.0.1:" + http1Port + " ssl; listen 127.0.0.1:" + port + " ");
+    }
+
+    private String nginxWithFirewall() throws IOException {
+        assertThat(Path.of(FIREWALL_MODULE))
+                .as("see the packages in .ci/install")
+                .exists();
         Path rules = Files.writeString(directory.resolve("rules.conf"), FIREWALL_RULES);
         String firewall = "modsecurity on; modsecurity_rules_file " + rules + ";\n";
         return "load_module " + FIREWALL_MODULE + ";\n"
-                + AROUND_NGINX.formatted(
-                        directory, firewall + nginx(certificate).replace("# modsecurity", "modsecurity"));
+                + AROUND_NGINX.formatted(directory, firewall + nginx().replace("# modsecurity", "modsecurity"));
     }
 
     /** This Caddy asks no certificate authority, and takes commands on a socket of its own. */
-    private String caddy(TestCertificate certificate) throws IOException {
+    private String caddy() throws IOException {
         String site = "https://:%s {\nbind 127.0.0.1\ntls %s %s\n"
                 .formatted(port, certificate.certificate(), certificate.privateKey());
         return Files.readString(Path.of("conf/Caddyfile"))
@@ -145,7 +163,7 @@ public final class ReverseProxy implements AutoCloseable {
     }
 
     /** Without the timeout for responses, which would also end the requests of clients that have gone. */
-    private String haproxy(TestCertificate certificate) throws IOException {
+    private String haproxy() throws IOException {
         Path both = Files.writeString(
                 directory.resolve("both.pem"),
                 Files.readString(certificate.certificate()) + Files.readString(certificate.privateKey()));
@@ -156,14 +174,49 @@ public final class ReverseProxy implements AutoCloseable {
                 .replace("hard-stop-after 30s", "hard-stop-after 1s");
     }
 
+    private String apache() throws IOException {
+        String site = example("apache.conf").replace("*:443", "*:" + port);
+        String modules = APACHE_BASE_MODULES + site.replaceFirst("(?s).*a2enmod([^\n]*).*", "$1");
+        return modules.replaceAll("(\\w+) ?", "LoadModule $1_module /usr/lib/apache2/modules/mod_$1.so\n")
+                + AROUND_APACHE.formatted(directory, port)
+                + site;
+    }
+
+    /** This Traefik does not look for a newer version of itself. */
+    private Path traefikStaticConfiguration() throws IOException {
+        String text = Files.readString(Path.of("conf/traefik/traefik.yaml"))
+                .replace(":443", "127.0.0.1:" + port)
+                .replace("/etc/traefik", directory.toString());
+        return Files.writeString(
+                directory.resolve("traefik.yaml"),
+                text + "global: {checkNewVersion: false, sendAnonymousUsage: false}\n");
+    }
+
     private void start() throws IOException {
         String file = configuration.toString();
         process = switch (kind) {
             case NGINX, NGINX_WITH_FIREWALL -> run(kind.program, "-e", "stderr", "-c", file);
             case CADDY -> run(kind.program, "run", "--adapter", "caddyfile", "--config", file);
             case HAPROXY -> run(kind.program, "-W", "-db", "-f", file);
+            case APACHE -> run(kind.program, "-D", "NO_DETACH", "-f", file);
+            case TRAEFIK -> run(kind.program, "--configFile=" + traefikStaticConfiguration());
         };
         await().until(this::isListening);
+        if (kind == Kind.TRAEFIK) {
+            // It listens before it has read its routes and its certificate.
+            ApiClient client = newClient();
+            await().ignoreExceptions().until(() -> client.get("openapi.yaml").status() != 404);
+        }
+    }
+
+    /** Where the service is, without a slash at the end. */
+    String url() {
+        return "https://localhost:" + port + (kind == Kind.TRAEFIK ? "" : "/locks");
+    }
+
+    /** A client of the HTTP API, without a token. */
+    public ApiClient newClient() {
+        return new ApiClient(url(), certificate.trustingContext());
     }
 
     private Process run(String... command) throws IOException {
@@ -171,7 +224,11 @@ public final class ReverseProxy implements AutoCloseable {
                 new ProcessBuilder(command).redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
         builder.environment()
                 .putAll(Map.of("XDG_DATA_HOME", directory.toString(), "XDG_CONFIG_HOME", directory.toString()));
-        return builder.start();
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new AssertionError("This test needs " + command[0] + ". See the packages in .ci/install.", e);
+        }
     }
 
     private boolean isListening() {

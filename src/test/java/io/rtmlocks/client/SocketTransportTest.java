@@ -13,20 +13,15 @@ import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.PemKeyCertOptions;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,27 +161,13 @@ class SocketTransportTest {
                                 .setCertPath(certificate.certificate().toString())
                                 .setKeyPath(certificate.privateKey().toString())),
                 peer -> peer.writeTextMessage("hello"));
-        SSLContext trusting = trusting(certificate);
+        SSLContext trusting = certificate.trustingContext();
         open(trusting, "wss://localhost:" + port + "/rtm");
         assertThat(next()).isEqualTo("hello");
         open(trusting, "wss://127.0.0.1:" + port + "/rtm");
         assertThat(next()).startsWith("1006 cannot connect to wss://127.0.0.1");
         open(null, "wss://localhost:" + port + "/rtm");
         assertThat(next()).startsWith("1006 cannot connect to wss://localhost");
-    }
-
-    private static SSLContext trusting(TestCertificate certificate) throws Exception {
-        KeyStore trusted = KeyStore.getInstance("PKCS12");
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(certificate.certificate())) {
-            trusted.setCertificateEntry(
-                    "node", CertificateFactory.getInstance("X.509").generateCertificate(in));
-        }
-        TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        managers.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, managers.getTrustManagers(), null);
-        return context;
     }
 
     /** The name exists only for the proxy. */

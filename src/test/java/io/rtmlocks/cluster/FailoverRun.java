@@ -16,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 
@@ -107,24 +105,12 @@ final class FailoverRun {
             ReverseProxy proxy = new ReverseProxy(kind, nodes, cluster.managementPort(0), certificate, folder);
             urlsByRoute.put(kind.name(), List.of("wss://localhost:" + proxy.port + "/locks/rtm"));
         }
-        SSLContext tls = trusting(certificate);
+        SSLContext tls = certificate.trustingContext();
         http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(tls)
                 .build();
         contenders = new Contenders(certificate.certificate(), tls);
-    }
-
-    private static SSLContext trusting(TestCertificate certificate) throws Exception {
-        KeyStore store = KeyStore.getInstance("JKS");
-        store.load(null);
-        store.setCertificateEntry(
-                "proxy", certificate.credentials().certificateChain().get(0));
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        return tls;
     }
 
     /** @param arguments the faults, a directory for logs and one for data */

@@ -7,12 +7,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** A self-signed certificate and its key in PEM files, created with the JDK's keytool. */
 public final class TestCertificate {
@@ -113,5 +116,22 @@ public final class TestCertificate {
 
     public Credentials credentials() throws UnusablePemException {
         return Credentials.read(certificate, privateKey);
+    }
+
+    /** For a client that trusts only this certificate. */
+    public SSLContext trustingContext() {
+        try {
+            KeyStore trusted = KeyStore.getInstance("JKS");
+            trusted.load(null, null);
+            trusted.setCertificateEntry(
+                    "server", Credentials.readTrustAnchors(certificate).get(0));
+            TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            managers.init(trusted);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, managers.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException | IOException | UnusablePemException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }
