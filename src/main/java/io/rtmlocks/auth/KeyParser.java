@@ -3,6 +3,7 @@ package io.rtmlocks.auth;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.rtmlocks.text.PemBlock;
+import io.rtmlocks.tls.PemKeys;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -15,7 +16,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyParser {
     private static final List<String> KEY_TYPES = List.of("RSA", "EC", "Ed25519");
-    private static final String PUBLIC = "PUBLIC KEY";
-    private static final String PRIVATE = "PRIVATE KEY";
     private static final String CERTIFICATE = "CERTIFICATE";
 
     /** What precedes the 32 bytes of an Ed25519 key in the encoding of X.509 (RFC 8410). */
@@ -63,7 +61,7 @@ final class KeyParser {
     /** Parses one or more public keys. Refuses a text with a private key, because only the signer of tokens should have it. */
     static ParsedKeys publicKeys(String text) {
         ParsedKeys parsed =
-                text.stripLeading().startsWith("{") ? keySet(text) : new ParsedKeys(parsePem(text, PUBLIC), List.of());
+                text.stripLeading().startsWith("{") ? keySet(text) : new ParsedKeys(publicKeysInPem(text), List.of());
         if (parsed.keys.isEmpty()) {
             throw new IllegalArgumentException(
                     parsed.problems.isEmpty()
@@ -76,7 +74,7 @@ final class KeyParser {
 
     /** Parses the private keys that sign tickets, in PEM. */
     static ParsedKeys ticketKeys(String text) {
-        List<TokenKey> keys = parsePem(text, PRIVATE);
+        List<TokenKey> keys = privateKeysInPem(text);
         if (keys.isEmpty() || keys.stream().anyMatch(key -> key.algorithm() != TokenAlgorithm.ES256)) {
             throw new IllegalArgumentException("the file must contain only P-256 private keys; generate one with: "
                     + "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256");
@@ -86,35 +84,47 @@ final class KeyParser {
 
     /** Parses a PEM text with exactly one private key. */
     static TokenKey privateKey(String text) {
-        List<TokenKey> keys = parsePem(text, PRIVATE);
+        List<TokenKey> keys = privateKeysInPem(text);
         if (keys.size() != 1) {
-            throw new IllegalArgumentException(
-                    "the file must contain exactly one private key, with the line -----BEGIN PRIVATE KEY-----");
+            throw new IllegalArgumentException("the file must contain exactly one private key in PEM");
         }
         return keys.get(0);
     }
 
-    private static List<TokenKey> parsePem(String text, String expectedLabel) {
+    /** Ignores the certificates and curve parameters that other programs write beside a key. */
+    private static List<TokenKey> privateKeysInPem(String text) {
         return PemBlock.parse(text).stream()
-                .map(block -> TokenKey.of(null, decode(block, expectedLabel)))
+                .filter(block -> !List.of(CERTIFICATE, "EC PARAMETERS").contains(block.label()))
+                .map(block -> TokenKey.of(null, decodePrivate(block)))
                 .toList();
     }
 
-    private static Key decode(PemBlock block, String expectedLabel) {
-        boolean isPublic = expectedLabel.equals(PUBLIC);
-        if (isPublic && block.label().equals(CERTIFICATE)) {
+    private static List<TokenKey> publicKeysInPem(String text) {
+        return PemBlock.parse(text).stream()
+                .map(block -> TokenKey.of(null, decodePublic(block)))
+                .toList();
+    }
+
+    private static Key decodePrivate(PemBlock block) {
+        if (!PemKeys.isPrivateKey(block)) {
+            throw new IllegalArgumentException(
+                    "the file contains a " + block.label() + ", but a PRIVATE KEY is needed");
+        }
+        return PemKeys.privateKey(block);
+    }
+
+    private static Key decodePublic(PemBlock block) {
+        if (block.label().equals(CERTIFICATE)) {
             return keyOfCertificate(block.bytes());
         }
-        if (!block.label().equals(expectedLabel)) {
-            throw new IllegalArgumentException("the file contains a " + block.label() + ", but a " + expectedLabel
-                    + " is needed: convert it with openssl pkey");
+        if (!block.label().equals("PUBLIC KEY")) {
+            String command = block.label().equals("RSA PUBLIC KEY") ? "rsa -RSAPublicKey_in" : "pkey";
+            throw new IllegalArgumentException("the file contains a " + block.label()
+                    + ", but a PUBLIC KEY is needed: convert it with openssl " + command + " -pubout -in FILE");
         }
         for (String keyType : KEY_TYPES) {
             try {
-                KeyFactory factory = KeyFactory.getInstance(keyType);
-                return isPublic
-                        ? factory.generatePublic(new X509EncodedKeySpec(block.bytes()))
-                        : factory.generatePrivate(new PKCS8EncodedKeySpec(block.bytes()));
+                return KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(block.bytes()));
             } catch (GeneralSecurityException e) {
                 // try the next type
             }

@@ -47,6 +47,11 @@ public final class PemBlock {
         return label;
     }
 
+    /** The older forms of key say so in a header (RFC 1421). */
+    public boolean isEncrypted() {
+        return label.startsWith("ENCRYPTED ") || base64.contains(",ENCRYPTED");
+    }
+
     /** @throws IllegalArgumentException if the content is not base64 */
     public byte[] bytes() {
         try {

@@ -80,9 +80,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
             Path certificateFile, TextFile certificateText, Path privateKeyFile, TextFile privateKeyText, Instant now)
             throws UnusablePemException {
         List<X509Certificate> chain = PemFiles.parseCertificates(certificateFile, certificateText);
-        String algorithm = chain.get(0).getPublicKey().getAlgorithm();
-        Credentials credentials =
-                new Credentials(PemFiles.parsePrivateKey(privateKeyFile, privateKeyText, algorithm), chain);
+        Credentials credentials = new Credentials(PemFiles.parsePrivateKey(privateKeyFile, privateKeyText), chain);
         if (!credentials.isKeyOfCertificate()) {
             throw new UnusablePemException(
                     privateKeyFile, "the key does not match the certificate in " + certificateFile);

@@ -6,20 +6,15 @@ import io.rtmlocks.text.TextFile;
 import io.rtmlocks.text.UnreadableFileException;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Reads certificates and private keys from PEM files. */
 final class PemFiles {
-
-    private static final String PKCS8_LABEL = "PRIVATE KEY";
 
     /** The first byte of a certificate in the binary format DER. */
     private static final byte DER_SEQUENCE = 0x30;
@@ -65,25 +60,15 @@ final class PemFiles {
                 .toList();
     }
 
-    /** @param algorithm the algorithm of the certificate's key */
-    static PrivateKey parsePrivateKey(Path file, TextFile content, String algorithm) throws UnusablePemException {
+    static PrivateKey parsePrivateKey(Path file, TextFile content) throws UnusablePemException {
         try {
-            PemBlock key = PemBlock.parse(content.lenientText()).stream()
-                    .filter(block -> block.label().endsWith(PKCS8_LABEL))
+            return PemBlock.parse(content.lenientText()).stream()
+                    .filter(PemKeys::isPrivateKey)
                     .findFirst()
+                    .map(PemKeys::privateKey)
                     .orElseThrow(() -> new UnusablePemException(file, "the file contains no private key in PEM"));
-            if (!key.label().equals(PKCS8_LABEL)) {
-                throw new UnusablePemException(
-                        file,
-                        "the file contains a " + key.label()
-                                + ", but the key must be unencrypted PKCS #8: convert it with"
-                                + " openssl pkcs8 -topk8 -nocrypt");
-            }
-            return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key.bytes()));
         } catch (IllegalArgumentException e) {
-            throw new UnusablePemException(file, "the private key cannot be read: " + e.getMessage());
-        } catch (GeneralSecurityException e) {
-            throw new UnusablePemException(file, "the private key is not the " + algorithm + " key of the certificate");
+            throw new UnusablePemException(file, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -57,7 +57,7 @@ class ArchitectureTest {
             ops:               telemetry wire
             tls:               telemetry text
             outbound:          text tls
-            auth:              lock.model outbound telemetry text version wire
+            auth:              lock.model outbound telemetry text tls version wire
             webhook:           lock lock.journal lock.model outbound telemetry text time wire
             bus:               auth lock lock.journal lock.model telemetry version wire
             config:            auth lock.model outbound telemetry text tls webhook
@@ -76,7 +76,7 @@ class ArchitectureTest {
             node:              admin api auth budget bus cluster config gateway gateway.socket gateway.upstream gateway.web lock
                                lock.journal lock.model log ops raft shard storage telemetry time version webhook wire
             cli.process:       config
-            cli:               admin auth cli.process client config gateway.web node ops storage telemetry text version wire
+            cli:               admin auth cli.process client config gateway.web node ops outbound storage telemetry text version wire
             """);
 
     /** Package of a library → the only package of the project that may use it. */
