@@ -8,6 +8,7 @@ import java.net.ProxySelector;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -79,6 +80,10 @@ record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Trans
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(tcp, hostOf(url), tcp.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        // Java tells the server only names with a dot by itself.
+        if (url.getHost().matches("[A-Za-z0-9-]+")) {
+            parameters.setServerNames(List.of(new SNIHostName(url.getHost())));
+        }
         socket.setSSLParameters(parameters);
         socket.startHandshake();
         return socket;

@@ -47,11 +47,12 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to one URL, and follows no redirect. A request fails with an {@link IOException} whose message names the server and the
+ * Sends requests to the server of one URL, and follows no redirect. A request fails with an {@link IOException} whose message names the server and the
  * cause, and nothing else of the URL.
  *
  * <p>Thread-safe, and never blocks. All clients share an event loop of their own, and each name lookup gets a thread, so that no lookup,
- * TLS handshake or file delays a node's event loops. Names are resolved by Java, as for the rest of the process.
+ * TLS handshake or file delays a node's event loops. Names are resolved by Java, as for the rest of the process, and all their
+ * addresses are tried.
  */
 public final class OutboundClient {
 
@@ -70,13 +71,13 @@ public final class OutboundClient {
         return thread;
     });
 
-    /** @param body empty in the response to a POST */
+    /** @param body empty in the response to {@link #post} */
     public record Response(int status, MultiMap headers, Buffer body) {}
 
     /** Blocks, on a thread of its own. */
     @FunctionalInterface
     interface Resolver {
-        InetAddress resolve(String host) throws UnknownHostException;
+        InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
     /** Created by the first request of the process, on one of the {@link #THREADS}. */
@@ -95,11 +96,12 @@ public final class OutboundClient {
     private final String authorityFile;
     private final Duration timeout;
     private final Resolver resolver;
+    private final AddressRace race = new AddressRace();
     private @Nullable HttpClient http;
 
     /** @param timeout for a request, from the lookup of the name to the end of the response */
     public OutboundClient(HttpUrl url, OutboundSettings settings, Duration timeout) {
-        this(url, settings, timeout, InetAddress::getByName);
+        this(url, settings, timeout, InetAddress::getAllByName);
     }
 
     OutboundClient(HttpUrl url, OutboundSettings settings, Duration timeout, Resolver resolver) {
@@ -112,12 +114,22 @@ public final class OutboundClient {
 
     /** Fails if the body of the response has more than so many bytes. */
     public CompletableFuture<Response> get(Map<String, String> headers, int bytesMax) {
-        return new Exchange(HttpMethod.GET, null, bytesMax).start(() -> headers);
+        return send(url.pathAndQuery(), headers, null, bytesMax);
+    }
+
+    /**
+     * As {@link #get}, for any path of the server.
+     *
+     * @param body of a POST; null for a GET
+     */
+    public CompletableFuture<Response> send(
+            String pathAndQuery, Map<String, String> headers, @Nullable String body, int bytesMax) {
+        return new Exchange(pathAndQuery, body, bytesMax).start(() -> headers);
     }
 
     /** @param headers called on a thread that may block */
     public CompletableFuture<Response> post(Supplier<Map<String, String>> headers, String body) {
-        return new Exchange(HttpMethod.POST, Buffer.buffer(body), 0).start(headers);
+        return new Exchange(url.pathAndQuery(), body, 0).start(headers);
     }
 
     /** The message of a request's failure, which a later stage of its future gets wrapped. */
@@ -144,15 +156,11 @@ public final class OutboundClient {
         return http;
     }
 
-    /** Blocks while it looks up the server, or else the proxy. */
-    private RequestOptions route() throws UnknownHostException {
-        RequestOptions options = new RequestOptions()
-                .setSsl(url.isTls())
-                .setHost(url.host())
-                .setPort(url.port())
-                .setURI(url.pathAndQuery());
-        String address =
-                resolver.resolve(Objects.requireNonNullElse(proxy, url).host()).getHostAddress();
+    /** @param peer an address of the proxy, or else of the server */
+    private RequestOptions routeTo(InetAddress peer) {
+        RequestOptions options =
+                new RequestOptions().setSsl(url.isTls()).setHost(url.host()).setPort(url.port());
+        String address = peer.getHostAddress();
         if (proxy == null) {
             String host = address.contains(":") ? '[' + address + ']' : address;
             return options.setServer(SocketAddress.inetSocketAddress(url.port(), host));
@@ -201,13 +209,13 @@ public final class OutboundClient {
     /** One request and its response. */
     private final class Exchange {
         private final CompletableFuture<Response> result = new CompletableFuture<>();
-        private final HttpMethod method;
-        private final @Nullable Buffer body;
+        private final String pathAndQuery;
+        private final @Nullable String body;
         private final int bytesMax;
 
         /** @param bytesMax 0 to discard the body of the response */
-        Exchange(HttpMethod method, @Nullable Buffer body, int bytesMax) {
-            this.method = method;
+        Exchange(String pathAndQuery, @Nullable String body, int bytesMax) {
+            this.pathAndQuery = pathAndQuery;
             this.body = body;
             this.bytesMax = bytesMax;
         }
@@ -217,10 +225,13 @@ public final class OutboundClient {
                 try {
                     HttpClient client = http();
                     var unused = result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-                    RequestOptions options = route().setMethod(method).putHeader("user-agent", "rtm-locks");
-                    headers.get().forEach(options::putHeader);
-                    EventLoop.CONTEXT.runOnContext(v -> Future.succeededFuture(options)
-                            .compose(client::request)
+                    List<InetAddress> addresses = List.of(resolver.resolve(
+                            Objects.requireNonNullElse(proxy, url).host()));
+                    Map<String, String> given = headers.get();
+                    EventLoop.CONTEXT.runOnContext(v -> race.connect(
+                                    EventLoop.CONTEXT.owner(),
+                                    addresses,
+                                    address -> client.request(options(address, given)))
                             .compose(this::send)
                             .onComplete(result::complete, result::completeExceptionally));
                 } catch (IOException | RuntimeException e) {
@@ -228,6 +239,15 @@ public final class OutboundClient {
                 }
             });
             return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure)));
+        }
+
+        private RequestOptions options(InetAddress address, Map<String, String> headers) {
+            RequestOptions options = routeTo(address)
+                    .setMethod(body == null ? HttpMethod.GET : HttpMethod.POST)
+                    .setURI(pathAndQuery)
+                    .putHeader("user-agent", "rtm-locks");
+            headers.forEach(options::putHeader);
+            return options;
         }
 
         /** A failure, such as the timeout, closes the connection. */

@@ -19,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
@@ -31,6 +32,9 @@ final class OutboundTls {
     /** The number of this kind of subject alternative name in RFC 5280. */
     private static final int DNS_NAME = 2;
 
+    /** Java tells the server only names with a dot by itself. Servers in Java refuse a name with an underscore, so none is sent. */
+    private static final Pattern SINGLE_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+
     private OutboundTls() {}
 
     /**
@@ -41,6 +45,7 @@ final class OutboundTls {
     static void configure(HttpClientOptions options, HttpUrl url, String authorityFile) throws IOException {
         try {
             options.setTrustOptions(TrustOptions.wrap(trustManagers(authorityFile)))
+                    .setForceSni(SINGLE_LABEL.matcher(url.host()).matches())
                     .setVerifyHost(!hasNameThatJavaRefuses(url));
         } catch (UnusablePemException | GeneralSecurityException e) {
             throw new IOException("outbound.tlsAuthority cannot be used: " + e.getMessage(), e);

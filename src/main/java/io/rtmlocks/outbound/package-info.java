@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The HTTP client with which a node posts webhooks and fetches the keys of an identity provider. */
+/** The HTTP client for webhooks, for the keys of an identity provider, and for the commands that call a node. */
 @NullMarked
 package io.rtmlocks.outbound;
 

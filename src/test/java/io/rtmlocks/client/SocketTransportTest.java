@@ -21,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +169,22 @@ class SocketTransportTest {
         assertThat(next()).startsWith("1006 cannot connect to wss://127.0.0.1");
         open(null, "wss://localhost:" + port + "/rtm");
         assertThat(next()).startsWith("1006 cannot connect to wss://localhost");
+    }
+
+    @Test
+    void hostWithoutADot_isNamedInTheHandshake() throws Exception {
+        TestCertificate certificate = new TestCertificate(directory, "localhost");
+        int port = listen(
+                new HttpServerOptions()
+                        .setSsl(true)
+                        .setKeyCertOptions(certificate.credentials().keyStoreOptions()),
+                peer -> peer.writeTextMessage(((ExtendedSSLSession) peer.sslSession())
+                        .getRequestedServerNames()
+                        .toString()));
+
+        open(certificate.trustingContext(), "wss://localhost:" + port + "/rtm");
+
+        assertThat(next()).contains("value=localhost");
     }
 
     /** The name exists only for the proxy. */

@@ -3,7 +3,9 @@ package io.rtmlocks.outbound;
 
 import static io.rtmlocks.gateway.RunningNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.util.NetUtil;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
 import io.rtmlocks.tls.Credentials;
@@ -27,7 +29,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +62,7 @@ class OutboundClientTest {
             if (host.equals("nowhere")) {
                 throw new UnknownHostException(host);
             }
-            return InetAddress.getLoopbackAddress();
+            return new InetAddress[] {InetAddress.getLoopbackAddress()};
         });
     }
 
@@ -156,9 +160,10 @@ class OutboundClientTest {
         assertThat(get("https://" + authority, OutboundSettings.DEFAULT)).contains(authority, "outbound.tlsAuthority");
     }
 
-    @Test
-    void handshake_hasTheNameOfTheServer_andTheClientCertificateOfJava() throws Exception {
-        TestCertificate certificate = new TestCertificate(directory, "shop.example");
+    @ParameterizedTest
+    @ValueSource(strings = {"shop.example", "example"})
+    void handshake_hasTheNameOfTheServer_andTheClientCertificateOfJava(String host) throws Exception {
+        TestCertificate certificate = new TestCertificate(directory, host);
         JksOptions keys = certificate.credentials().keyStoreOptions();
         Path keyStore =
                 Files.write(directory.resolve("keys.jks"), keys.getValue().getBytes());
@@ -175,8 +180,35 @@ class OutboundClientTest {
         Map<String, String> properties = Map.of(
                 "javax.net.ssl.keyStore", keyStore.toString(), "javax.net.ssl.keyStorePassword", keys.getPassword());
 
-        assertThat(withProperties(properties, () -> get("https://shop.example:" + port, trusting(certificate, ""))))
-                .isEqualTo("as shop.example");
+        assertThat(withProperties(properties, () -> get("https://" + host + ":" + port, trusting(certificate, ""))))
+                .isEqualTo("as " + host);
+    }
+
+    /** Only Linux has several loopback addresses by default. */
+    @Test
+    @Tag(Tags.EXTERNAL)
+    void addressesThatRefuseOrStaySilent_arePassedOver() throws Exception {
+        TestCertificate certificate = new TestCertificate(directory, "example");
+        int port = serveTls(certificate);
+        AtomicInteger silentConnections = new AtomicInteger();
+        await(vertx.createNetServer()
+                .connectHandler(socket -> silentConnections.incrementAndGet())
+                .listen(port, "127.0.0.3"));
+        HttpUrl url = HttpUrl.parse("https://example:" + port).orElseThrow();
+        OutboundClient client = new OutboundClient(url, trusting(certificate, ""), PATIENT, host -> loopbacks(2, 3, 1));
+        OutboundClient distrustful =
+                new OutboundClient(url, OutboundSettings.DEFAULT, PATIENT, host -> loopbacks(2, 1, 4));
+
+        assertThat(client.get(Map.of(), 99).join().body()).hasToString("served");
+        assertThat(client.get(Map.of(), 99).join().body()).hasToString("served");
+        assertThat(silentConnections).hasValue(1);
+        assertThatThrownBy(distrustful.get(Map.of(), 99)::join).hasMessageContaining("outbound.tlsAuthority");
+    }
+
+    private static InetAddress[] loopbacks(int... lastBytes) {
+        return IntStream.of(lastBytes)
+                .mapToObj(last -> NetUtil.createInetAddressFromIpAddressString("127.0.0." + last))
+                .toArray(InetAddress[]::new);
     }
 
     @Test
