@@ -184,8 +184,15 @@ public final class DataRestore {
         void write(DurableLog disk, int shard, Runnable whenDurable) throws StorageException;
     }
 
+    /** A new volume already has such entries. No file of a node is hidden. */
+    private static boolean isOfFileSystem(String name) {
+        return name.startsWith(".")
+                || List.of("lost+found", "System Volume Information", "$RECYCLE.BIN")
+                        .contains(name);
+    }
+
     private void write(Path folder, String node, NodeState state, ShardWriter shards) throws StorageException {
-        String[] files = folder.toFile().list();
+        String[] files = folder.toFile().list((parent, name) -> !isOfFileSystem(name));
         if (Files.exists(folder) && (files == null || files.length > 0)) {
             throw new StorageException(folder + " is not empty: choose a new folder", null);
         }

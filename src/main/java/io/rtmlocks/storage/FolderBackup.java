@@ -48,7 +48,7 @@ public final class FolderBackup {
         FolderDisk source = FolderDisk.readOnly(folder);
         Path absolute = target.toAbsolutePath();
         if (Files.exists(absolute)) {
-            throw new StorageException(target + " already exists: choose a new folder", null);
+            throw new StorageException(target + " already exists: choose a new folder, which may be inside it", null);
         }
         Path unfinished = absolute.resolveSibling(absolute.getFileName() + LogFile.UNFINISHED);
         try {

@@ -117,6 +117,20 @@ class DataCommandTest {
     }
 
     @Test
+    void restore_acceptsANewVolume_butNoFolderWithData() throws IOException {
+        writeFolder();
+        Path volume = temporary.resolve("volume");
+        Files.createDirectories(volume.resolve("lost+found"));
+        Files.createDirectories(volume.resolve(".snapshot"));
+        String[] restore = {"data", "restore", folder().toString(), "--to", volume.toString()};
+
+        assertThat(run(restore)).isEqualTo(ExitStatus.OK);
+        assertThat(check(volume)).isEqualTo(ExitStatus.OK);
+        assertThat(run(restore)).isNotEqualTo(ExitStatus.OK);
+        assertThat(err.toString()).contains("is not empty");
+    }
+
+    @Test
     void folderInUse_isRefusedAsTemporary() {
         try (RunningNode node = startNode()) {
             assertThat(check(folder())).isEqualTo(ExitStatus.RESOURCE_IN_USE);
