@@ -73,6 +73,9 @@ class IdentityProvidersTest {
             "Amazon Cognito",
             "'iss':'https://cognito-idp.REGION.amazonaws.com/POOL','sub':'bob','client_id':'CLIENT_ID',"
                     + "'token_use':'access'",
+            "Amazon Cognito with the updated issuer",
+            "'iss':'https://issuer-cognito-idp.REGION.amazonaws.com/POOL','sub':'bob','client_id':'CLIENT_ID',"
+                    + "'token_use':'access'",
             "Firebase",
             "'iss':'https://securetoken.google.com/PROJECT','aud':'PROJECT','sub':'bob',"
                     + "'firebase':{'sign_in_provider':'google.com'}",
@@ -110,6 +113,7 @@ class IdentityProvidersTest {
             Microsoft Entra; another tenant; 'iss':'https://login.microsoftonline.com/OTHER/v2.0'; (iss)
             Amazon Cognito; an ID token; 'token_use':'id','aud':'CLIENT_ID'; token_use is "id"
             Amazon Cognito; another app; 'client_id':'other'; (client_id)
+            Amazon Cognito with the updated issuer; another pool; 'iss':'https://issuer-cognito-idp.REGION.amazonaws.com/OTHER'; (iss)
             Firebase; another project; 'aud':'other'; (aud)
             Firebase; an anonymous user; 'firebase':{'sign_in_provider':'anonymous'}; is "anonymous"
             Supabase; an anonymous user; 'is_anonymous':true; is_anonymous is true
