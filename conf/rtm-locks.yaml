@@ -5,6 +5,9 @@
 # as 500ms, 5s or 2m. An unknown name is an error. You can keep a secret in a separate file: RTM_CLUSTER_SECRET_FILE names the file that
 # contains cluster.secret, and so on.
 #
+# A node can share its environment with your app. It ignores RTM_URL, the variables of the command exec, those that Kubernetes and Docker
+# links add, and those that begin with RTM_LOCKS_, unless the rest is the name of a setting.
+#
 #   java -jar rtm-locks.jar config check -c FILE    checks whether a node would start with the file
 #   java -jar rtm-locks.jar config show -c FILE     prints every setting with its value and where the value comes from
 
@@ -55,7 +58,7 @@ http:
   # address from their X-Forwarded-For header, for its logs and the limits per address, and these limits do not apply to the proxies
   # themselves. List no address from which strangers can connect directly, because they could then claim any address.
   trustedProxies: []
-  # PEM files for https and wss: the certificate followed by its chain, and its private key (unencrypted PKCS #8). The node reloads them
+  # PEM files for https and wss: the certificate followed by its chain, and its private key without a passphrase. The node reloads them
   # within seconds of a change, and keeps the previous certificate if the new one is unusable. If they are empty, connections are not
   # encrypted, which is safe only on this machine or behind a proxy that terminates TLS.
   tlsCertificate: ""
@@ -70,6 +73,8 @@ http:
   # The maximum size of a frame from a client, in bytes. A larger frame, such as a large storage write, closes the connection (1009). Each
   # connection can make the node buffer this much memory.
   frameBytesMax: 65536
+  # Whether this port serves the demo page and the manual. The SDK, the APIs and the health checks are served either way.
+  demo: true
 
 # The port for health checks and metrics, which need no authentication, and for administration at /admin. Do not expose it to clients.
 management:

@@ -58,6 +58,7 @@ public record Config(
      * @param tls the server's certificate; connections are not encrypted if it is not set
      * @param publicUrl the URL at which clients reach this node itself; empty behind a load balancer
      * @param threads the threads that serve clients; 0 to derive the number from the cores
+     * @param demo whether the demo page and the manual are served
      */
     public record HttpSettings(
             String host,
@@ -67,7 +68,8 @@ public record Config(
             TlsFiles tls,
             int frameBytesMax,
             String publicUrl,
-            int threads) {
+            int threads,
+            boolean demo) {
 
         /** With fewer cores, messages between threads cost more than a second thread gains. */
         private static final int CORES_MIN = 4;

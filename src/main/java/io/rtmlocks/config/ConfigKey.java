@@ -57,6 +57,7 @@ public enum ConfigKey {
     HTTP_PUBLIC_URL("http.publicUrl", "", WEB_SOCKET_URL.orEmpty()),
     HTTP_THREADS("http.threads", "0", integer(0, 1_024)),
     HTTP_FRAME_BYTES_MAX("http.frameBytesMax", "65536", integer(1_024, 16_777_216)),
+    HTTP_DEMO("http.demo", "true", oneOf("true", "false")),
 
     MANAGEMENT_HOST("management.host", "127.0.0.1", LISTEN_ADDRESS),
     MANAGEMENT_PORT("management.port", "9080", PORT),

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResolvedSettings {
     private static final String VARIABLE_PREFIX = "RTM_";
-
-    /** Variables (name and value) that Kubernetes sets in every container for a service whose name begins with {@code rtm-}. */
-    private static final Pattern KUBERNETES_SERVICE_VARIABLE =
-            Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT|SERVICE_PORT_\\w+|PORT_\\d+_\\w+)=.*|\\w+_PORT=\\w+://.*");
 
     private static final Map<String, ConfigKey> KEYS_BY_VARIABLE = keysByVariable();
 
@@ -153,6 +148,9 @@ public final class ResolvedSettings {
     }
 
     private void readVariable(String variable, String value) {
+        if (ForeignVariables.hasValueOfLink(variable, value)) {
+            return;
+        }
         ConfigKey key = KEYS_BY_VARIABLE.get(variable);
         if (key == null) {
             readOtherVariable(variable, value);
@@ -188,8 +186,7 @@ public final class ResolvedSettings {
     private void readOtherVariable(String variable, String value) {
         if (variable.startsWith(VARIABLE_PREFIX)
                 && !webhooks.readVariable(variable, value)
-                && !ExecVariable.isName(variable)
-                && !KUBERNETES_SERVICE_VARIABLE.matcher(variable + '=' + value).matches()) {
+                && !ForeignVariables.isName(variable, KEYS_BY_VARIABLE.keySet())) {
             problems.add("the environment variable " + variable + " is not a setting"
                     + NameSuggestion.hint(variable, KEYS_BY_VARIABLE.keySet()));
         }

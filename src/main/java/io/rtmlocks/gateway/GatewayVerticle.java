@@ -274,7 +274,9 @@ public final class GatewayVerticle extends VerticleBase {
             if (isDraining) {
                 return Future.succeededFuture();
             }
-            Buffer nodesJson = demoNodes.toJson(gateway.config().openHosts());
+            Buffer nodesJson = gateway.config().http().demo()
+                    ? demoNodes.toJson(gateway.config().openHosts())
+                    : null;
             Router files = StaticFiles.router(vertx, nodesJson, tickets::keySet, service);
             return server.listen(port, bus.isFirstGateway(), files);
         });

@@ -315,7 +315,35 @@ class ConfigTest {
                 "RTM_LOCKS_PORT_8080_TCP_ADDR", "10.0.0.1");
 
         assertThat(load("", links)).isEqualTo(Config.of(Map.of()));
-        assertThat(problems("", Map.of("RTM_LOCKS_PORT", "8080"))).hasSize(1);
+        assertThat(problems("", Map.of("RTM_PORT", "8080"))).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RTM_LOCKS_URL, https://locks.example.com",
+        "RTM_LOCKS_INTERNAL_URL, http://locks:8080",
+        "RTM_LOCKS_SECRET, secret",
+        "RTM_LOCKS_ENABLED, true",
+        "RTM_URL, ws://locks/rtm",
+        "RTM_PORT, tcp://10.0.0.1:8080",
+        "RTM_CLUSTER_PORT, tcp://10.0.0.1:5701",
+        "RTM_MANAGEMENT_PORT, tcp://[fd00::1]:9080",
+        "RTM_HTTP_SERVICE_PORT, 80",
+        "RTM_NODE_NAME, /web/rtm-node",
+        "RTM_1_NAME, /web/rtm_1",
+        "RTM_NODE_ENV_RTM_HTTP_HOST, 0.0.0.0"
+    })
+    void variableOfAClientOrALink_isIgnored(String variable, String value) {
+        assertThat(load("", Map.of(variable, value))).isEqualTo(Config.of(Map.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RTM_LOCKS_AUTH_MODE, jwt", "RTM_LOCKS_TTL_MAX_SECONDS, 60", "RTM_HTTP_PORT, http://locks:8080"})
+    void mistakeThatResemblesAVariableOfOthers_isReported(String variable, String value) {
+        assertThat(problems("", Map.of(variable, value)))
+                .singleElement()
+                .asString()
+                .contains(variable);
     }
 
     @Test

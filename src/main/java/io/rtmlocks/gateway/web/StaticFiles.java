@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves files from the jar: the demo at {@code /}, the manual under {@code /manual}, and the SDK under {@code /sdk} (protocol/http.md).
@@ -79,14 +80,13 @@ public final class StaticFiles {
     }
 
     /**
-     * @param nodesJson see {@link DemoNodes}
+     * @param nodesJson see {@link DemoNodes}; null to serve neither the demo nor the manual
      * @param ticketKeys the present keys, as a JSON Web Key Set
      * @param service tells a load balancer whether it may send clients to this node
      */
     public static Router router(
-            Vertx vertx, Buffer nodesJson, Supplier<JsonObject> ticketKeys, Supplier<ServiceState> service) {
+            Vertx vertx, @Nullable Buffer nodesJson, Supplier<JsonObject> ticketKeys, Supplier<ServiceState> service) {
         StaticFiles files = new StaticFiles(vertx);
-        files.files.put(DEMO_ROOT + "/nodes.json", new StaticFile(nodesJson));
         Router router = Router.router(vertx);
         router.errorHandler(SERVER_ERROR, StaticFiles::sendBadRequest);
         readRoute(router, "/*").handler(StaticFiles::addSecurityHeaders);
@@ -102,7 +102,10 @@ public final class StaticFiles {
                 .handler(routing -> sendHealth(routing.response(), service.get(), ServiceState::isReady));
         readRoute(router, SERVING)
                 .handler(routing -> sendHealth(routing.response(), service.get(), ServiceState::isServing));
-        readRoute(router, "/*").handler(routing -> files.serve(routing, DEMO_ROOT));
+        if (nodesJson != null) {
+            files.files.put(DEMO_ROOT + "/nodes.json", new StaticFile(nodesJson));
+            readRoute(router, "/*").handler(routing -> files.serve(routing, DEMO_ROOT));
+        }
         return router;
     }
 

@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -118,5 +119,25 @@ class StaticFilesTest {
     void writeMethod_is405() throws IOException, InterruptedException {
         assertThat(request("POST", "/").statusCode()).isEqualTo(405);
         assertThat(request("PUT", "/sdk/rtm-locks.js").statusCode()).isEqualTo(405);
+    }
+
+    @Test
+    void nodeWithoutTheDemo_servesOnlyWhatProgramsNeed() throws IOException, InterruptedException {
+        try (RunningNode plain = RunningNode.with("http.demo", "false")) {
+            for (String path : List.of("/", "/developers.html", "/nodes.json", "/js/seats.js", "/manual/README.md")) {
+                assertThat(statusOf(node, path)).as(path).isEqualTo(200);
+                assertThat(statusOf(plain, path)).as(path).isEqualTo(404);
+            }
+            for (String path :
+                    List.of("/sdk/rtm-locks.js", "/health/serving", "/.well-known/jwks.json", "/v1/openapi.yaml")) {
+                assertThat(statusOf(plain, path)).as(path).isEqualTo(200);
+            }
+        }
+    }
+
+    private int statusOf(RunningNode server, String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + server.port() + path);
+        return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
+                .statusCode();
     }
 }
