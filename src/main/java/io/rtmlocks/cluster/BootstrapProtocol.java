@@ -136,7 +136,6 @@ final class BootstrapProtocol {
         return leader;
     }
 
-    /** The nodes whose replica has stopped. */
     Set<String> stoppedNodes() {
         Set<String> nodes = new HashSet<>(replica.isStopped() ? Set.of(self.name()) : Set.of());
         statusByMember.forEach((member, status) -> {

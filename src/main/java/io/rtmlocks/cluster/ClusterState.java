@@ -33,7 +33,6 @@ public final class ClusterState {
     private final int beginSize;
     private final Supplier<String> idSupplier;
 
-    /** One for each shard. */
     private final List<BootstrapProtocol> protocols = new ArrayList<>();
 
     private final Roster roster;

@@ -2,9 +2,8 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.telemetry.LogEvent;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,20 +34,17 @@ final class DuplicateNames {
      * @return the active members, in the same order
      */
     List<Member> activeMembers(List<Member> members) {
-        Map<String, Member> firstByName = new HashMap<>();
-        List<Member> activeMembers = new ArrayList<>();
+        Map<String, Member> firstByName = new LinkedHashMap<>();
         Set<Member> duplicates = new HashSet<>();
         for (Member each : members) {
             Member first = firstByName.putIfAbsent(each.name(), each);
-            if (first == null) {
-                activeMembers.add(each);
-            } else {
+            if (first != null) {
                 duplicates.add(each);
                 logDuplicate(first, each);
             }
         }
         loggedDuplicates = duplicates;
-        return activeMembers;
+        return List.copyOf(firstByName.values());
     }
 
     private void logDuplicate(Member first, Member duplicate) {

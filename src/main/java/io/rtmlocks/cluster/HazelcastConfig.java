@@ -123,7 +123,6 @@ final class HazelcastConfig {
         return numberOf(member, BUS_PORT);
     }
 
-    /** The {@link FormatVersion} that the member knows. */
     static int versionOf(com.hazelcast.cluster.Member member) {
         return numberOf(member, VERSION);
     }

@@ -228,7 +228,6 @@ public final class Membership {
                 .orElse("gone");
     }
 
-    /** The {@link FormatVersion} that a member knows. */
     int versionOf(Member member) {
         return directory.entryOf(member).map(HazelcastConfig::versionOf).orElse(FormatVersion.PREVIOUS);
     }

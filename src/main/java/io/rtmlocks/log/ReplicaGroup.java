@@ -29,7 +29,6 @@ public record ReplicaGroup(long index, List<String> voters, List<String> learner
         return nodes;
     }
 
-    /** @return the one that is current */
     public ReplicaGroup latest(ReplicaGroup other) {
         return other.index > index ? other : this;
     }

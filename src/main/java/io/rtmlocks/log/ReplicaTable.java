@@ -92,7 +92,6 @@ public final class ReplicaTable {
         /** The log leads and the table is settled. */
         void onSettledLeader(int term);
 
-        /** The replica does not lead. */
         void onNotLeader();
 
         /** The replica cannot go on. */

@@ -57,7 +57,6 @@ public interface ShardLog {
         return false;
     }
 
-    /** Starts the replica. */
     void start();
 
     /** Whether this replica leads. Only the leader sends the effects of the commands that it applies. */
@@ -110,7 +109,6 @@ public interface ShardLog {
         return "";
     }
 
-    /** The state of the log and of its replication. */
     default LogStatus status() {
         return LogStatus.SINGLE_REPLICA;
     }
@@ -146,7 +144,6 @@ public interface ShardLog {
     /** Stops the replica because its state machine cannot go on. The files stay as they are. */
     default void halt(Throwable failure) {}
 
-    /** Stops the replica. */
     default void stop() {}
 
     /**
@@ -172,7 +169,6 @@ public interface ShardLog {
     /** Whether the log accepted a command. */
     enum AppendResult {
         ACCEPTED,
-        /** The replica does not lead. */
         NOT_LEADER,
         /** Too many accepted commands are not applied yet. */
         BUSY

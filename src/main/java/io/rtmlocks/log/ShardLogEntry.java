@@ -51,7 +51,6 @@ public final class ShardLogEntry {
         return proposals;
     }
 
-    /** Size of the commands in bytes. */
     public int bytes() {
         return bytes.length;
     }

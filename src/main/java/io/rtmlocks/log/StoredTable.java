@@ -43,7 +43,7 @@ public final class StoredTable {
             throws BadMessageException {
         LockTable table = snapshotPieces.isEmpty()
                 ? new LockTable(limits)
-                : decode(snapshotPieces).toTable();
+                : SnapshotCodec.decode(partsOf(snapshotPieces)).toTable();
         UndoableTable undoable = new UndoableTable(
                 table,
                 null,
@@ -62,10 +62,6 @@ public final class StoredTable {
                 entries.isEmpty()
                         ? Long.MAX_VALUE
                         : entries.get(entries.size() - 1).moment().utcMillis());
-    }
-
-    private static Snapshot decode(List<byte[]> pieces) throws BadMessageException {
-        return SnapshotCodec.decode(partsOf(pieces));
     }
 
     /** The parts of a snapshot that was read from the disk. */

@@ -76,9 +76,11 @@ final class UndoLog {
     }
 
     private void endChunk() {
-        chunkBytes += out.size();
-        chunks.add(out.toBytes());
-        out = new BinaryWriter();
+        if (out.size() > 0) {
+            chunkBytes += out.size();
+            chunks.add(out.toBytes());
+            out = new BinaryWriter();
+        }
     }
 
     boolean isFull() {
@@ -87,9 +89,7 @@ final class UndoLog {
 
     /** @return the position after the last command, for {@link #rebase} */
     int mark() {
-        if (out.size() > 0) {
-            endChunk();
-        }
+        endChunk();
         return chunks.size();
     }
 
@@ -103,9 +103,7 @@ final class UndoLog {
 
     /** @return whether the reader took all commands */
     boolean read(Reader reader) {
-        if (out.size() > 0) {
-            endChunk();
-        }
+        endChunk();
         long index = baseIndex();
         try {
             for (byte[] chunk : chunks) {

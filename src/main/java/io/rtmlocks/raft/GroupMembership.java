@@ -45,7 +45,6 @@ final class GroupMembership {
         return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getMembers());
     }
 
-    /** @return the voting members */
     List<ReplicaEndpoint> voters() {
         return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getVotingMembers());
     }

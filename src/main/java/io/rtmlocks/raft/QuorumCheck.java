@@ -19,15 +19,11 @@ record QuorumCheck(RaftInternals raft) {
     }
 
     private void check() {
-        if (hasLostQuorum()) {
-            raft.toFollower(raft.term());
-        }
-    }
-
-    private boolean hasLostQuorum() {
         long responding =
                 raft.voters().stream().filter(each -> isResponding(raft, each)).count();
-        return raft.asLeader() != null && responding < raft.quorumSize();
+        if (raft.asLeader() != null && responding < raft.quorumSize()) {
+            raft.toFollower(raft.term());
+        }
     }
 
     /** Whether the member has responded to this leader within the heartbeat timeout. */

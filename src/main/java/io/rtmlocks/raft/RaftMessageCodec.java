@@ -209,7 +209,6 @@ final class RaftMessageCodec {
         return decoded;
     }
 
-    /** Writes the first fields of every message. */
     private static BinaryWriter header(BinaryWriter out, RaftMessage message) {
         out.number((Integer) message.getGroupId()).value(message.getSender(), RaftModelCodec::endpoint);
         return out.number(message.getTerm());

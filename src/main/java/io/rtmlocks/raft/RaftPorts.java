@@ -32,7 +32,6 @@ public record RaftPorts(
         /** Runs the task after those added before. */
         void execute(Runnable task);
 
-        /** Runs the task after a delay in milliseconds. */
         void schedule(long delayMillis, Runnable task);
 
         /**

@@ -128,7 +128,6 @@ public final class ReplicaStorage {
         return bootstrap.clone();
     }
 
-    /** Whether the stored replica is a voter. */
     public boolean isVoter() {
         return isVoter;
     }
@@ -295,7 +294,6 @@ public final class ReplicaStorage {
         return mark;
     }
 
-    /** Writes to the replica's log. */
     void write(Consumer<ShardStorage> write) {
         write.accept(log);
         writes++;

@@ -29,7 +29,6 @@ final class ReplicaTransport implements RaftPorts.Transport {
         this.self = restarts == 0 ? first : first.afterRestarts(restarts);
     }
 
-    /** The current endpoint of this node. */
     ReplicaEndpoint self() {
         return self;
     }

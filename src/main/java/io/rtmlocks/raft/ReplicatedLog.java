@@ -320,7 +320,6 @@ public final class ReplicatedLog {
         return membership;
     }
 
-    /** The number of accepted commands that are not applied yet. */
     int pendingCommands() {
         return batcher.pendingCommands();
     }

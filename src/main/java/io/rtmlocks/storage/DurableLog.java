@@ -115,7 +115,6 @@ public final class DurableLog implements AutoCloseable {
         return log.queuedBytes();
     }
 
-    /** Bytes of all segment files. */
     public long segmentBytes() {
         return writer.segmentBytes();
     }

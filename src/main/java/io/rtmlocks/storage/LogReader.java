@@ -267,7 +267,6 @@ final class LogReader {
         /** The last {@link #missing}, which explains a missing entry. */
         private @Nullable String lastMissing;
 
-        /** Where a record is. */
         record Place(Disk disk, Segment segment, long position) {
             @Override
             public String toString() {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -216,12 +215,11 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
         private static final int SHARD_BYTES = Integer.BYTES + 5 * Long.BYTES + Integer.BYTES;
         private static final int VALUE_BYTES = 2 * Integer.BYTES;
 
-        /** One shard in a checkpoint. */
         record Shard(int shard, long sequence, SnapshotMark snapshot, long lastIndex, Map<Integer, byte[]> values) {}
 
-        static LogRecord of(boolean complete, Collection<ShardState> shards) {
+        static LogRecord of(boolean complete, List<Shard> shards) {
             int bytes = 1;
-            for (ShardState shard : shards) {
+            for (Shard shard : shards) {
                 bytes += SHARD_BYTES;
                 for (byte[] value : shard.values.values()) {
                     bytes += VALUE_BYTES + value.length;
@@ -232,11 +230,11 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
             return new LogRecord(Kind.CHECKPOINT, ALL_SHARDS, 0, 0, out.array());
         }
 
-        private static void write(ByteBuffer out, ShardState shard) {
+        private static void write(ByteBuffer out, Shard shard) {
             SnapshotMark snapshot = shard.snapshot();
             out.putInt(shard.shard).putLong(shard.sequence());
             out.putLong(snapshot.term()).putLong(snapshot.index()).putLong(snapshot.file());
-            out.putLong(shard.entries.last()).putInt(shard.values.size());
+            out.putLong(shard.lastIndex()).putInt(shard.values.size());
             shard.values.forEach(
                     (key, value) -> out.putInt(key).putInt(value.length).put(value));
         }

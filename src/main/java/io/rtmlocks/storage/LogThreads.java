@@ -19,7 +19,6 @@ public interface LogThreads {
     /** Runs the tasks that are queued, not the delayed ones, and ends. Waits for them. */
     void close();
 
-    /** Starts two threads. */
     static LogThreads start() {
         ScheduledThreadPoolExecutor commit = thread("log-commit");
         ScheduledThreadPoolExecutor background = thread("log-background");

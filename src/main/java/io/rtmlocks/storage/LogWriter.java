@@ -277,8 +277,9 @@ final class LogWriter {
     }
 
     private LogRecord checkpoint() {
-        List<ShardState> whole = shards.values().stream()
+        List<Checkpoint.Shard> whole = shards.values().stream()
                 .filter(shard -> !damagedShards.contains(shard.shard))
+                .map(ShardState::toCheckpoint)
                 .toList();
         return Checkpoint.of(!hidden, whole);
     }

@@ -36,7 +36,6 @@ public record ShardContents(
     @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
     public record LogEntry(long term, long index, byte[] payload) {}
 
-    /** The contents of a shard that has no records. */
     static ShardContents nothing(@Nullable String damage) {
         return new ShardContents(null, List.of(), Map.of(), damage);
     }

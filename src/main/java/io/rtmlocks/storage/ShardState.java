@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ShardState {
-    /** No snapshot yet. */
     private static final SnapshotMark NO_SNAPSHOT = new SnapshotMark(0, 0, 0);
 
     final int shard;
@@ -66,6 +65,10 @@ final class ShardState {
             case CLEAR -> clear();
             default -> throw new IllegalArgumentException(record.kind() + " is not about a shard");
         }
+    }
+
+    LogRecord.Checkpoint.Shard toCheckpoint() {
+        return new LogRecord.Checkpoint.Shard(shard, sequence, snapshot, entries.last(), values);
     }
 
     /** Adopts the state in a checkpoint, and keeps only the entries in its range. */

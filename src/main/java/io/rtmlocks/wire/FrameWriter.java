@@ -62,7 +62,6 @@ public final class FrameWriter {
                 : null;
     }
 
-    /** A request succeeded. */
     public static String success(long id, long utcMillis, Described fields) {
         return JsonText.of(out -> fields.describe(writeHeader(out, id, 0, utcMillis)));
     }

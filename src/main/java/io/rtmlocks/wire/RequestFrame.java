@@ -121,7 +121,6 @@ public final class RequestFrame {
         return operation;
     }
 
-    /** @return the user who logs in */
     public String userId() throws BadFrameException {
         return fields.check(USER_ID).name(USER_ID);
     }

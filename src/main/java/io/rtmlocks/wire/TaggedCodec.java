@@ -36,7 +36,6 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
         return codec;
     }
 
-    /** @return this */
     @SuppressWarnings("unchecked") // a variant encodes only values of its type
     public <K extends T> TaggedCodec<T> with(
             int tag, Class<K> type, BinaryWriter.Encoder<K> encoder, BinaryReader.Decoder<? extends K> decoder) {

@@ -90,7 +90,6 @@ final class ValueCodecs {
         }
     }
 
-    /** The codec that consists of an encoder and a decoder. */
     record Pair<T>(BinaryWriter.Encoder<T> encoder, BinaryReader.Decoder<? extends T> decoder)
             implements BinaryCodec<T> {
         @Override
