@@ -4,6 +4,7 @@ package io.rtmlocks.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.Browser.NewContextOptions;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import io.rtmlocks.Tags;
@@ -27,16 +28,16 @@ import org.junit.jupiter.api.io.TempDir;
 class DemoSamplesTest {
 
     private static final Path SAMPLES = Path.of("web-demo/samples");
-    private static final List<String> NAMES = List.of("field", "editor", "seat");
+    private static final List<String> NAMES = List.of("field", "text", "editor", "seat");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import .*$");
     private static final Pattern CONSTANT = Pattern.compile("(?m)^const (\\w+)");
 
-    /** Mounts the three components whose modules have the given ending. */
+    /** Mounts the named components whose modules have the given ending. */
     private static final String MOUNT = """
-            async (ending) => {
-              const props = { field: { name: "title", value: "" }, editor: { id: "minutes" }, seat: { name: "B2" } };
+            async ([ending, ...names]) => {
+              const props = { field: { name: "title" }, text: { name: "title", value: "" }, editor: { id: "minutes" }, seat: { name: "B2" } };
               const { createRoot, createElement, createApp } = await import(ending === "js" ? "react" : "vue");
-              for (const name in props) {
+              for (const name of names) {
                 const { default: component } = await import(`/app/${name}.${ending}`);
                 const root = document.body.appendChild(Object.assign(document.createElement("div"), { id: name }));
                 if (createApp) createApp(component, props[name]).mount(root);
@@ -54,13 +55,13 @@ class DemoSamplesTest {
         }
         try (DemoPages pages = new DemoPages()) {
             Page react = open(pages, app, "alice");
-            react.evaluate(MOUNT, "js");
+            react.evaluate(MOUNT, List.of("js", "text", "editor", "seat"));
             react.locator("textarea").fill("From React");
             Page vue = open(pages, app, "bob");
-            vue.evaluate(MOUNT, "vue");
+            vue.evaluate(MOUNT, List.of("vue", "text", "editor", "seat"));
             assertThat(vue.locator("#editor")).containsText("alice is editing. You are number 1.");
             Page html = open(pages, app, "carol");
-            addHtml(pages, html, "field");
+            addHtml(pages, html, "text");
             addHtml(pages, html, "seat");
             Page form = openForm(pages);
             assertThat(form.locator("rtm-lock")).hasAttribute("state", "waiting");
@@ -86,6 +87,26 @@ class DemoSamplesTest {
 
             assertThat(vue.locator("textarea")).hasValue("From React");
             assertThat(react.locator("#editor")).containsText("bob is editing.");
+
+            react.locator("label input").blur();
+            react.evaluate(MOUNT, List.of("js", "field"));
+            vue.evaluate(MOUNT, List.of("vue", "field"));
+            html.evaluate("document.body.replaceChildren()");
+            addHtml(pages, html, "field");
+            assertTakeTurns(html.locator("input"), react.locator("#field input"), vue.locator("#field input"));
+        }
+    }
+
+    private static void assertTakeTurns(Locator... inputs) {
+        assertThat(inputs[0]).not().isEditable();
+        inputs[0].focus();
+        for (int i = 0; i < inputs.length; i++) {
+            Locator next = inputs[(i + 1) % inputs.length];
+            assertThat(inputs[i]).isEditable();
+            next.focus();
+            assertThat(next).not().isEditable();
+            inputs[i].blur();
+            assertThat(next).isEditable();
         }
     }
 
