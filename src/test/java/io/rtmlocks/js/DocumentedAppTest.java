@@ -28,6 +28,7 @@ class DocumentedAppTest {
             "hand-over-a-lock.md",
             "hold-seats.md",
             "shared-and-multiple-locks.md",
+            "elect-a-leader.md",
             "channel-storage.md",
             "backend.md",
             "restricted-networks.md",
@@ -363,6 +364,28 @@ class DocumentedAppTest {
             await service.stop();
             """;
 
+    private static final String BASICS = """
+            console.log = (type, owner) => type === "ACQUIRED" && told.push(owner);
+            await import("./basics.js");
+            assert.deepEqual(told, ["alice", "bob"]);
+            await service.stop();
+            """;
+
+    private static final String LEADER = """
+            const { pollAsLeader } = await import("./leader.js");
+            const otherTab = await service.login("alice");
+            await otherTab.lock.acquireLock({ channel: "tabs-alice", lockName: "leader", create: true });
+            const leave = pollAsLeader(() => told.push("poll"));
+            await service.advance(6000);
+            assert.deepEqual(told, []);
+            await otherTab.logout();
+            await service.advance(6000);
+            leave();
+            await service.advance(6000);
+            assert.deepEqual(told, ["poll"]);
+            await service.stop();
+            """;
+
     @TempDir
     private Path app;
 
@@ -485,6 +508,16 @@ class DocumentedAppTest {
     @Test
     void storage_refusesAFormerOwner_andLosesNoVote() throws Exception {
         assertPasses(PAGE + STORAGE);
+    }
+
+    @Test
+    void basicCalls_passTheLockFromAliceToBob() throws Exception {
+        assertPasses(PAGE + BASICS);
+    }
+
+    @Test
+    void tab_pollsOnlyWhileItLeads() throws Exception {
+        assertPasses(PAGE + LEADER);
     }
 
     private void assertPasses(String code) throws Exception {
