@@ -35,7 +35,9 @@ class DemoSamplesTest {
     /** Mounts the named components whose modules have the given ending. */
     private static final String MOUNT = """
             async ([ending, ...names]) => {
-              const props = { field: { name: "title" }, text: { name: "title", value: "" }, editor: { id: "minutes" }, seat: { name: "B2" } };
+              const props = {
+                field: { name: "title" }, text: { name: "title", value: "" }, editor: { id: "minutes" }, seat: { name: "B2" },
+              };
               const { createRoot, createElement, createApp } = await import(ending === "js" ? "react" : "vue");
               for (const name of names) {
                 const { default: component } = await import(`/app/${name}.${ending}`);
