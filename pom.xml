@@ -23,17 +23,17 @@
     <project.build.outputTimestamp>1980-01-01T00:00:02Z</project.build.outputTimestamp>
 
     <!-- Versions that are needed more than once, here or in src/main/poms. -->
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.21.10</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <spring.version>7.1.0</spring.version>
-    <spring.integration.version>7.2.0</spring.integration.version>
+    <spring.version>7.1.1</spring.version>
+    <spring.integration.version>7.2.1</spring.integration.version>
     <spring6.version>6.2.19</spring6.version>
     <spring6.integration.version>6.5.10</spring6.integration.version>
     <shedlock.version>7.10.1</shedlock.version>
-    <playwright.version>1.62.0</playwright.version>
+    <playwright.version>1.64.0</playwright.version>
     <react.version>19.3.0</react.version>
     <jmh.version>1.37</jmh.version>
-    <surefire.version>3.6.0</surefire.version>
+    <surefire.version>3.6.1</surefire.version>
 
     <!-- The Node.js that bundles the SDK and runs its tests. Where the one from Playwright does not run, pass -Dnode=/path/to/node. -->
     <node>${project.basedir}/target/node/node</node>
@@ -79,18 +79,30 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
-        <version>1.17.2</version>
+        <version>1.18.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-bom</artifactId>
-        <version>2.0.17</version>
+        <version>2.0.20</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Also sets the version of Netty. -->
+      <!-- Netty and Jackson stay on the minor versions that Vert.x is built with. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>4.2.22.Final</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-stack-depchain</artifactId>
@@ -98,6 +110,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Another minor version rules out a rolling upgrade: see src/docs/internals/releasing.md. -->
       <dependency>
         <groupId>com.hazelcast</groupId>
         <artifactId>hazelcast</artifactId>
@@ -141,7 +154,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -156,7 +168,7 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.6</version>
+      <version>2.7</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -171,7 +183,7 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>1.5.38</version>
+      <version>1.6.10</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -207,13 +219,13 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <version>1.5.0</version>
+      <version>1.5.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -260,7 +272,7 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.3.232</version>
+      <version>2.6.260</version>
       <scope>test</scope>
     </dependency>
     <!-- For the examples in the manual. -->
@@ -279,13 +291,13 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
-      <version>10.5</version>
+      <version>10.11.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>42.7.13</version>
+      <version>42.7.15</version>
       <scope>test</scope>
     </dependency>
     <!-- The tests use the Node.js that the build has unpacked, not the 200 MB bundle. -->
@@ -312,7 +324,7 @@
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>playwright</artifactId>
-      <version>4.10.2</version>
+      <version>4.11.3</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -336,7 +348,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>htmx.org</artifactId>
-      <version>2.0.4</version>
+      <version>2.0.10</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -406,7 +418,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <goals><goal>enforce</goal></goals>
@@ -523,6 +535,7 @@
         <version>3.16.0</version>
         <configuration>
           <annotationProcessorPaths>
+            <!-- The last version that runs on Java 17. -->
             <path>
               <groupId>com.google.errorprone</groupId>
               <artifactId>error_prone_core</artifactId>
@@ -531,7 +544,7 @@
             <path>
               <groupId>com.uber.nullaway</groupId>
               <artifactId>nullaway</artifactId>
-              <version>0.12.10</version>
+              <version>0.14.4</version>
             </path>
             <path>
               <groupId>org.openjdk.jmh</groupId>
@@ -656,7 +669,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <lineEndings>UNIX</lineEndings>
           <java>

@@ -226,7 +226,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             }
         }
         for (String name : gone) {
-            JsonObject lock = previous.remove(name);
+            JsonObject lock = Objects.requireNonNull(previous.remove(name));
             out().println(json ? unlisted(lock) : time + "  " + name + "  is no longer listed");
         }
     }

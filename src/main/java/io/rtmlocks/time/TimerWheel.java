@@ -5,6 +5,7 @@ import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +109,7 @@ public final class TimerWheel {
 
     private Map<Timer, Runnable> startTick(long tick) {
         long remainingMillis = tick * TICK_MILLIS - monotonicMillis();
-        vertx.setTimer(Math.max(1, remainingMillis), id -> runTick(actionsByTick.remove(tick)));
+        vertx.setTimer(Math.max(1, remainingMillis), id -> runTick(Objects.requireNonNull(actionsByTick.remove(tick))));
         return new LinkedHashMap<>();
     }
 
@@ -118,7 +119,7 @@ public final class TimerWheel {
             while (!actions.isEmpty()) {
                 Timer timer = actions.keySet().iterator().next();
                 timer.tick = null;
-                actions.remove(timer).run();
+                Objects.requireNonNull(actions.remove(timer)).run();
             }
         } finally {
             if (!actions.isEmpty()) {
