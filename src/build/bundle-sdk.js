@@ -3,15 +3,17 @@
  * Turns src/main/js into a complete npm package. It writes the bundles and their type declarations to dist/, and adds the licence and a
  * package.json derived from the top-level one. Maven runs it in every build, and npm runs it when it installs the SDK from a Git URL.
  * The output depends only on the sources and on the version of esbuild.
+ *
+ * The argument is the esbuild program, which Maven unpacks to target/node/esbuild. Without it, the script uses the one from npm.
  */
-import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join, posix } from "node:path";
+import { tmpdir } from "node:os";
+import { basename, join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 
-// Unlike `import`, `require` follows NODE_PATH, which is how Maven supplies esbuild.
-const esbuild = createRequire(import.meta.url)("esbuild");
-
+const ESBUILD = process.argv[2] ?? esbuildFromNpm();
 const SDK = fileURLToPath(new URL("../main/js/", import.meta.url));
 const LICENCE = "// SPDX-License-Identifier: Apache-2.0\n";
 
@@ -34,46 +36,46 @@ const SEPARATE = {
   "../rtm-locks.js": "./rtm-locks.min.js",
 };
 
-const read = (/** @type {string} */ path) => readFileSync(join(SDK, path), "utf8");
+const read = (/** @type {string} */ path) => readFileSync(join(SDK, path), "utf8").replaceAll("\r\n", "\n");
 const write = (/** @type {string} */ path, /** @type {string} */ text) => writeFileSync(join(SDK, path), text);
 const toJson = (/** @type {object} */ value) => `${JSON.stringify(value, null, 2)}\n`;
 
-/** @param {Record<string, string>} separate by import, the bundle to refer to @returns {import("esbuild").Plugin} */
-const keepSeparate = (separate) => ({
-  name: "separate",
-  setup: (build) => build.onResolve({ filter: /^\./ }, ({ path, importer }) =>
-    (separate[path] && importer !== "<stdin>" ? { path: separate[path], external: true } : undefined)),
-});
+function esbuildFromNpm() {
+  const { resolve } = createRequire(createRequire(import.meta.url).resolve("esbuild"));
+  return resolve(`@esbuild/${process.platform}-${process.arch}/${process.platform === "win32" ? "esbuild.exe" : "bin/esbuild"}`);
+}
 
-/** @param {string} outfile @param {import("esbuild").BuildOptions} options */
-const bundle = (outfile, options) =>
-  esbuild.build({
-    absWorkingDir: SDK,
-    outfile,
-    bundle: true,
-    minify: true,
-    target: "es2022",
-    sourcemap: true,
-    sourcesContent: false,
-    tsconfigRaw: {},
-    packages: "external",
-    ...options,
-  });
+/**
+ * Copies the SDK to a temporary folder and redirects imports there, which esbuild's command line cannot do for relative paths.
+ * @param {Record<string, string>} separate by import, the bundle to refer to
+ */
+function sourcesWith(separate) {
+  const copy = mkdtempSync(join(tmpdir(), "rtm-locks-sdk-"));
+  process.on("exit", () => rmSync(copy, { recursive: true }));
+  cpSync(SDK, copy, { recursive: true, filter: (path) => !["dist", "node_modules"].includes(basename(path)) });
+  for (const path of readdirSync(copy, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".js"))) {
+    writeFileSync(join(copy, path), read(path).replace(/(?<=from "|import\(")[^"]+/g, (source) => separate[source] ?? source));
+  }
+  return copy;
+}
+
+/** @param {string} sources their folder @param {string} outfile @param {string[]} options @param {string} [input] code of the entry */
+function bundle(sources, outfile, options, input) {
+  execFileSync(ESBUILD, [
+    "--bundle", "--minify", "--target=es2022", "--sourcemap", "--sources-content=false", "--tsconfig-raw={}", "--log-level=warning",
+    "--packages=external", "--external:*.min.js", "--external:*.min.mjs", `--outfile=${outfile}`, ...options,
+  ], { cwd: sources, input });
+  for (const file of [outfile, `${outfile}.map`]) cpSync(join(sources, file), join(SDK, file));
+}
 
 /**
  * Bundles a module for `require`. A function around the code keeps its variables out of the global scope of a page.
- * @param {string} source @param {string} outfile @param {string} entry code that imports the module and exports it
+ * @param {string} sources @param {string} source @param {string} outfile @param {string} entry code that imports the module and exports it
  */
-function bundleForRequire(source, outfile, entry) {
+function bundleForRequire(sources, source, outfile, entry) {
   // React looks for this directive at the top of a file, and esbuild keeps only those of the entry.
   const directive = read(source).match(/^"use client";\n/m) ?? "";
-  return bundle(outfile, {
-    stdin: { contents: entry, resolveDir: SDK },
-    format: "cjs",
-    plugins: [keepSeparate(SEPARATE)],
-    banner: { js: `${LICENCE}${directive}(()=>{"use strict";` },
-    footer: { js: "})();" },
-  });
+  bundle(sources, outfile, ["--format=cjs", `--banner:js=${LICENCE}${directive}(()=>{"use strict";`, "--footer:js=})();"], entry);
 }
 
 /** The name in a declaration, with the parameter of a generic type alias. */
@@ -103,8 +105,9 @@ function typesForRequire(source, types, isCore) {
 }
 
 const { scripts: _scripts, devDependencies, ...manifest } = JSON.parse(read("../../../package.json").replaceAll("./src/main/js/", "./"));
-if (esbuild.version !== devDependencies.esbuild) {
-  throw new Error(`Found esbuild ${esbuild.version}, but package.json asks for ${devDependencies.esbuild}. pom.xml must supply the same.`);
+const [version] = execFileSync(ESBUILD, ["--version"], { encoding: "utf8" }).trim().split("-");
+if (version !== devDependencies.esbuild) {
+  throw new Error(`Found esbuild ${version}, but package.json asks for ${devDependencies.esbuild}. pom.xml must supply the same.`);
 }
 
 rmSync(join(SDK, "dist"), { recursive: true, force: true });
@@ -114,18 +117,17 @@ write("package.json", toJson({ ...manifest, files: ["*.js", "*.d.ts", ...folders
 write("dist/package.json", toJson({ type: "commonjs" }));
 write("LICENSE", read("../../../LICENSE"));
 
+const commonJsSources = sourcesWith(SEPARATE);
 for (const [name, { default: source, types, require: forRequire }] of Object.entries(manifest.exports)) {
   if (!forRequire) continue;
   const isCore = name === ".";
   const entry = isCore ? CORE_ENTRY : `import * as part from "${source}"; Object.assign(exports, part);`;
-  await bundleForRequire(source, forRequire.default, entry);
+  bundleForRequire(commonJsSources, source, forRequire.default, entry);
   write(forRequire.types, typesForRequire(source, types, isCore));
 }
-await bundle("dist/no-websocket.min.mjs", { entryPoints: ["transport/no-websocket.js"], format: "esm", banner: { js: LICENCE.trim() } });
+
+const moduleSources = sourcesWith({ "./no-websocket.js": SEPARATE["./no-websocket.js"] });
+const asModule = ["--format=esm", `--banner:js=${LICENCE.trim()}`];
+bundle(moduleSources, "dist/no-websocket.min.mjs", ["transport/no-websocket.js", ...asModule]);
 // The elements with their client, as the one script that a page needs.
-await bundle("dist/elements.min.js", {
-  entryPoints: ["elements.js"],
-  format: "esm",
-  plugins: [keepSeparate({ "./no-websocket.js": SEPARATE["./no-websocket.js"] })],
-  banner: { js: LICENCE.trim() },
-});
+bundle(moduleSources, "dist/elements.min.js", ["elements.js", ...asModule]);

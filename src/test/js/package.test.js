@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -31,9 +32,9 @@ test("coreBundle_asAPlainScript_definesOnlyRTM", () => {
 
 /** The bytes that an app ships for some exports, minified and with gzip. Its bundler puts the fallback to HTTP into a file of its own. */
 function sizeOfApp(contents, external = ["./no-websocket.js", "react"]) {
-  const { buildSync } = createRequire(join(SDK, "../../../target/node/"))("esbuild");
-  const options = { bundle: true, minify: true, format: "esm", target: "es2022", tsconfigRaw: {}, write: false, external };
-  return gzipSync(buildSync({ ...options, stdin: { contents, resolveDir: SDK } }).outputFiles[0].contents).length;
+  const options = ["--bundle", "--minify", "--format=esm", "--target=es2022", "--tsconfig-raw={}"];
+  options.push(...external.map((path) => `--external:${path}`));
+  return gzipSync(execFileSync(join(SDK, "../../../target/node/esbuild"), options, { cwd: SDK, input: contents })).length;
 }
 
 test("sizes_areReported_andAnAppShipsOnlyWhatItImports", (context) => {

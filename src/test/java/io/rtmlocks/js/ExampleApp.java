@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.js;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.rtmlocks.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +17,7 @@ import java.util.stream.Collectors;
 /** The examples in react-and-vue.md, as a browser without a bundler runs them, and the libraries that they take from npm. */
 public final class ExampleApp {
     private static final Path LIBRARIES = Path.of("target/libraries");
-    private static final String ESBUILD = "target/node/node_modules/esbuild/bin/esbuild";
+    private static final String ESBUILD = "target/node/esbuild";
     private static final Path PAGE = Path.of("src/test/js/hooks/examples.jsx");
     private static final Pattern BLOCK = Pattern.compile("(?s)```jsx?\n// (\\S+)\n(.*?)```");
 
@@ -71,8 +70,7 @@ public final class ExampleApp {
             command.add(Files.writeString(directory.resolve(example.getKey()), example.getValue())
                     .toString());
         }
-        NodeRuntime.Outcome outcome = NodeRuntime.run(command);
-        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+        Programs.run(new ProcessBuilder(command));
         Map<String, String> modules = new HashMap<>();
         try (var files = Files.list(output)) {
             for (Path file : files.toList()) {
