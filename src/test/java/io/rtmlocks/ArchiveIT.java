@@ -1,17 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.rtmlocks.browser.Browsers;
+import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.tls.TestCertificate;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.Writer;
+import java.lang.management.ManagementFactory;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+import jdk.management.jfr.FlightRecorderMXBean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,12 +34,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.PROCESS)
 class ArchiveIT {
 
+    private static final String SHORT_RUN = "-XX:TieredStopAtLevel=1";
+
     @TempDir
     private static Path directory;
 
     private static Path home;
 
     private final List<Process> processes = new ArrayList<>();
+    private final Map<String, String> variables = new HashMap<>();
 
     @BeforeAll
     static void unpack() throws Exception {
@@ -77,13 +92,87 @@ class ArchiveIT {
         try {
             Files.writeString(archive, "from another JVM");
 
-            readyUrl(start("-XX:TieredStopAtLevel=1", "dev", "--port", "0"));
+            readyUrl(start(SHORT_RUN, "dev", "--port", "0"));
 
             assertThat(log()).doesNotContainIgnoringCase("archive");
         } finally {
             Files.delete(archive);
             Files.move(original, archive);
         }
+    }
+
+    @Test
+    void node_worksWithAnAgentJmxFlightRecorderAndADebugger() throws Exception {
+        int agentPort = FreePorts.one();
+        int jmxPort = FreePorts.one();
+        Files.copy(Path.of("target/other-jars/jmx_prometheus_javaagent.jar"), directory.resolve("agent.jar"));
+        Files.writeString(directory.resolve("agent.yaml"), "rules: []");
+        variables.put("JAVA_TOOL_OPTIONS", "-javaagent:agent.jar=127.0.0.1:" + agentPort + ":agent.yaml");
+        String debugger = " -agentlib:jdwp=transport=dt_socket,server=y,suspend=n,quiet=y,address=127.0.0.1:0 ";
+
+        readyUrl(start(SHORT_RUN + debugger + jmxOptions(jmxPort), "dev", "--port", "0"));
+
+        assertThat(Scrape.of(agentPort).text()).contains("jmx_scrape_error 0");
+        try (JMXConnector jmx = JMXConnectorFactory.connect(
+                new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + jmxPort + "/jmxrmi"))) {
+            FlightRecorderMXBean recorder =
+                    ManagementFactory.getPlatformMXBean(jmx.getMBeanServerConnection(), FlightRecorderMXBean.class);
+            long recording = recorder.newRecording();
+            recorder.startRecording(recording);
+            recorder.stopRecording(recording);
+            recorder.copyTo(recording, "node.jfr");
+        }
+        assertThat(directory.resolve("node.jfr")).isNotEmptyFile();
+    }
+
+    static String jmxOptions(int port) {
+        return Stream.of("host=127.0.0.1", "port=" + port, "authenticate=false", "ssl=false")
+                .map(option -> " -Dcom.sun.management.jmxremote." + option)
+                .reduce("-Djava.rmi.server.hostname=127.0.0.1", String::concat);
+    }
+
+    @Test
+    void authoritiesOfTheMachine_areTrusted_unlessATrustStoreIsNamed() throws Exception {
+        TestCertificate certificate = new TestCertificate(directory, "localhost");
+        variables.put("RTM_HTTP_TLS_CERTIFICATE", certificate.certificate().toString());
+        variables.put("RTM_HTTP_TLS_KEY", certificate.privateKey().toString());
+        String url = "https://localhost:"
+                + URI.create(readyUrl(start(SHORT_RUN, "dev", "--port", "0"))).getPort();
+        String[] health = {"health", "--url", url + "/health/ready"};
+        assertThat(outputOf("", health)).contains("PKIX");
+
+        String unreadable = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+        Files.writeString(directory.resolve("machine.pem"), unreadable + Files.readString(certificate.certificate()));
+        variables.put("SSL_CERT_FILE", "machine.pem");
+        Files.copy(home.resolve("runtime/lib/security/cacerts"), directory.resolve("own-store"));
+
+        assertThat(outputOf("", health)).startsWith("ready");
+        assertThat(outputOf("-Djavax.net.ssl.trustStore=own-store", health)).contains("PKIX");
+        String socketUrl = url.replace("https", "wss") + "/rtm";
+        assertThat(outputOf(
+                        "", "exec", "--url", socketUrl, "--user", "alice", "--create", "c/l", "--", "echo", "it works"))
+                .startsWith("it works");
+        variables.putAll(Map.of(
+                "RTM_AUTH_MODE",
+                "jwt",
+                "RTM_AUTH_KEYS_URL",
+                url + "/keys",
+                "RTM_AUTH_ISSUER",
+                url,
+                "RTM_AUTH_AUDIENCE",
+                "a"));
+        assertThat(outputOf("", "token", "check"))
+                .as("an outbound request gets an answer")
+                .contains("status 404");
+    }
+
+    /** Standard output, followed by standard error. */
+    private String outputOf(String javaOptions, String... arguments) throws IOException {
+        Process command = start(SHORT_RUN + " " + javaOptions, arguments);
+        try (Writer input = command.outputWriter(UTF_8)) {
+            input.write("a.login.token\n");
+        }
+        return new String(command.getInputStream().readAllBytes(), UTF_8) + log();
     }
 
     @Test
@@ -101,6 +190,7 @@ class ArchiveIT {
                 .directory(directory.toFile())
                 .redirectError(directory.resolve("standard-error.log").toFile());
         builder.environment().clear();
+        builder.environment().putAll(variables);
         builder.environment().put("PATH", directory.resolve("path").toString());
         builder.environment().put("JAVA_OPTS", javaOptions);
         Process process = builder.start();
@@ -110,7 +200,7 @@ class ArchiveIT {
 
     private static String readyUrl(Process node) throws IOException {
         String line = node.inputReader().readLine();
-        assertThat(line).as(ArchiveIT::log).startsWith("ready http://");
+        assertThat(line).as(ArchiveIT::log).startsWith("ready http");
         return line.split(" ")[1];
     }
 

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.admin.Gaps;
 import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.tls.TrustedAuthorities;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -125,6 +126,7 @@ final class AdminApiOptions extends ConsoleCommand {
 
     private JsonObject send(HttpRequest.Builder request) throws FailedException, InterruptedException {
         if (client == null) {
+            TrustedAuthorities.installFor(url.toString());
             client = HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
         }
         try {

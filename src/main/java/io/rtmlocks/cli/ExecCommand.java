@@ -11,6 +11,7 @@ import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.config.ExecVariable;
+import io.rtmlocks.tls.TrustedAuthorities;
 import io.rtmlocks.wire.Field;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.UnicodeText;
@@ -371,6 +372,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         try {
             ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId());
             urls.stream().skip(1).forEach(builder::url);
+            urls.forEach(TrustedAuthorities::installFor);
             builder.token(token(token, ExecVariable.RTM_LOGIN_TOKEN.name()));
             return stream ? builder.stream() : builder;
         } catch (IllegalArgumentException e) {

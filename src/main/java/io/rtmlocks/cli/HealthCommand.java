@@ -2,6 +2,7 @@
 package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Config;
+import io.rtmlocks.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -55,6 +56,7 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     private int checkHealth(URI healthUrl) throws IOException {
+        TrustedAuthorities.installFor(healthUrl.toString());
         HttpURLConnection connection = (HttpURLConnection) healthUrl.toURL().openConnection();
         connection.setConnectTimeout(TIMEOUT_MS);
         connection.setReadTimeout(TIMEOUT_MS);

@@ -4,6 +4,7 @@ package io.rtmlocks.outbound;
 import io.rtmlocks.text.TextFile;
 import io.rtmlocks.text.UnreadableFileException;
 import io.rtmlocks.tls.Credentials;
+import io.rtmlocks.tls.TrustedAuthorities;
 import io.rtmlocks.tls.UnusablePemException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
@@ -23,7 +24,6 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 
 /** Which servers an {@link OutboundClient} trusts, and the certificate that it shows them. */
 final class OutboundTls {
@@ -58,7 +58,7 @@ final class OutboundTls {
 
     private static TrustManagerFactory trustManagers(String authorityFile)
             throws IOException, GeneralSecurityException, UnusablePemException {
-        List<X509Certificate> authorities = new ArrayList<>(authoritiesOfJava());
+        List<X509Certificate> authorities = new ArrayList<>(defaultAuthorities());
         if (!authorityFile.isEmpty()) {
             authorities.addAll(Credentials.readTrustAnchors(Path.of(authorityFile)));
         }
@@ -67,24 +67,15 @@ final class OutboundTls {
                     "Java finds no certificate in its trust store: set javax.net.ssl.trustStorePassword, or "
                             + USE_SETTING);
         }
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (X509Certificate authority : authorities) {
-            store.setCertificateEntry(String.valueOf(store.size()), authority);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory;
+        return TrustedAuthorities.trustManagers(authorities);
     }
 
-    private static List<X509Certificate> authoritiesOfJava() throws IOException, GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    private static List<X509Certificate> defaultAuthorities() throws IOException, GeneralSecurityException {
         try {
-            factory.init((KeyStore) null);
+            return TrustedAuthorities.read();
         } catch (KeyStoreException e) {
             throw new IOException("javax.net.ssl.trustStore is not a key store that Java can open: " + USE_SETTING, e);
         }
-        return List.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers());
     }
 
     private static KeyStoreOptions keyStoreOptions(String file) throws IOException {

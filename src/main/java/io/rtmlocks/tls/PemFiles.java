@@ -12,6 +12,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads certificates and private keys from PEM files. */
 final class PemFiles {
@@ -45,6 +46,27 @@ final class PemFiles {
             throw new UnusablePemException(file, "the file contains no certificate");
         }
         return chain;
+    }
+
+    /** Leaves out what Java cannot read: one odd certificate in the machine's bundle must not stop the program. */
+    static List<X509Certificate> usableCertificates(Path bundle) {
+        try {
+            return PemBlock.parse(read(bundle).lenientText()).stream()
+                    .filter(block -> block.label().equals("CERTIFICATE"))
+                    .flatMap(block -> certificateIn(block).stream())
+                    .toList();
+        } catch (UnusablePemException | IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    private static Optional<X509Certificate> certificateIn(PemBlock block) {
+        try {
+            return Optional.of((X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(block.bytes())));
+        } catch (CertificateException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     private static List<byte[]> encodedCertificates(TextFile content) {
