@@ -208,10 +208,12 @@ public final class Membership {
 
     /** Blocks until the other members are found or the join times out. */
     private static HazelcastInstance hazelcast(Config config, JoinAuthenticator authenticator) {
+        HazelcastMismatch mismatch = new HazelcastMismatch();
         try {
             return HazelcastInstanceFactory.newHazelcastInstance(
-                    config, HazelcastInstanceFactory.createInstanceName(config), authenticator.nodeContext());
+                    config, HazelcastInstanceFactory.createInstanceName(config), authenticator.nodeContext(mismatch));
         } catch (IllegalStateException e) {
+            mismatch.throwIfSeen();
             List<String> older = authenticator.olderPeers();
             throw older.isEmpty()
                     ? e

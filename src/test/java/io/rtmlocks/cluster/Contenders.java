@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 
 /** Real clients with their default options. Each queues for the lock {@code l} of a channel, and keeps it until it is stopped. */
-final class Contenders {
+final class Contenders implements AutoCloseable {
 
     static final String GRANTED = "granted";
 
@@ -89,6 +89,12 @@ final class Contenders {
         } else {
             client.close();
         }
+    }
+
+    @Override
+    public void close() {
+        javaClients.values().forEach(LocksClient::close);
+        scriptInput.close();
     }
 
     /** What the client has told its application so far. */

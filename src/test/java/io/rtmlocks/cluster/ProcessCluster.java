@@ -198,9 +198,15 @@ final class ProcessCluster implements AutoCloseable {
     /** Sends SIGTERM and waits until the process has ended. */
     void drain(int node) throws IOException, InterruptedException {
         signal(node, "TERM");
+        awaitExit(node);
+    }
+
+    /** @return the exit status */
+    int awaitExit(int node) throws InterruptedException {
         if (!processes.get(node).waitFor(READY_SECONDS_MAX, TimeUnit.SECONDS)) {
             throw new AssertionError("node " + node + " does not end; its log: " + logText(node));
         }
+        return processes.get(node).exitValue();
     }
 
     void signal(int node, String name) throws IOException, InterruptedException {
