@@ -3,7 +3,11 @@
 # Configure it with RTM_… variables; conf/rtm-locks.yaml documents each setting. To keep locks across restarts, mount a volume:
 #   docker run -v rtm-locks:/var/lib/rtm-locks -e RTM_DATA_DIR=/var/lib/rtm-locks …
 
-FROM maven:3.9-eclipse-temurin-17-noble AS build
+# To use other base images, pass --build-arg. The first needs a JDK and Maven, and the second the system libraries of that JDK.
+ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17-noble
+ARG BASE_IMAGE=ubuntu:24.04
+
+FROM $BUILD_IMAGE AS build
 WORKDIR /src
 COPY pom.xml ./
 COPY .mvn .mvn
@@ -11,9 +15,9 @@ COPY src src
 COPY conf conf
 COPY web-demo web-demo
 COPY LICENSE NOTICE package.json ./
-RUN mvn --no-transfer-progress -DskipTests -P 'all,!quick' verify
+RUN mvn --batch-mode --no-transfer-progress -DskipTests -Parchive verify
 
-FROM ubuntu:24.04
+FROM $BASE_IMAGE
 RUN useradd --system --uid 10001 --no-create-home --shell /usr/sbin/nologin rtm-locks \
     && install -d -m 700 -o 10001 /var/lib/rtm-locks
 # The content of the archive: the jar, its Java runtime, the class archive and the launcher.
@@ -29,8 +33,9 @@ EXPOSE 8080
 
 # Checks liveness rather than readiness, which is the command's default, because Swarm restarts an unhealthy container.
 # Each check starts a JVM, so the interval is long. Kubernetes uses HTTP probes instead.
+# The check gets an empty environment, because the node's Java options may start an agent or open a port for JMX.
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s --retries=3 \
-    CMD ["rtm-locks", "health", "--url", "http://127.0.0.1:9080/health/live"]
+    CMD ["env", "-i", "/opt/rtm-locks/bin/rtm-locks", "health", "--url", "http://127.0.0.1:9080/health/live"]
 
 # The launcher replaces itself with Java, which becomes process 1, receives the signal and drains.
 STOPSIGNAL SIGTERM

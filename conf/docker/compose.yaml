@@ -1,10 +1,11 @@
 # A cluster of three nodes on this machine. Run these commands from the root of the repository:
 #
-#   mkdir -p secrets && openssl rand -hex 32 > secrets/cluster && openssl rand -hex 32 > secrets/hmac
+#   mkdir -p -m 700 secrets && openssl rand -hex 32 > secrets/cluster && openssl rand -hex 32 > secrets/hmac
 #   docker compose -f conf/docker/compose.yaml --project-directory . up --build
 #
+# Git and the image's build both ignore the folder secrets.
 # The nodes serve http://localhost:8080/, :8081 and :8082. Clients need a token:
-#   RTM_AUTH_HMAC_SECRET_FILE=secrets/hmac java -jar target/rtm-locks.jar token create -u alice
+#   docker compose … exec node-a rtm-locks token create -u alice
 # Restart one node at a time, when the others can do without it, and wait until it is ready:
 #   until docker compose … exec node-a rtm-locks health --stoppable; do sleep 1; done
 #   docker compose … restart node-a

@@ -182,8 +182,11 @@ spec:
           lifecycle:
             # Gives the Service time to remove the pod before the node drains, and waits until the other nodes can do without it.
             # To stop the whole cluster without that wait, delete the pods with --grace-period=10.
+            # The check runs without the node's Java options, which may start an agent or open a port for JMX.
             preStop:
-              exec: {command: [timeout, "125", sh, -c, "sleep 5; until rtm-locks health --stoppable; do sleep 2; done"]}
+              exec:
+                command: [timeout, "125", sh, -c,
+                  "unset JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS; sleep 5; until rtm-locks health --stoppable; do sleep 2; done"]
           # Java takes the number of processors from a limit, not from a request. Without a limit it counts those of the machine, and starts a
           # thread for each: then set the variable JAVA_OPTS to -XX:ActiveProcessorCount=2.
           resources:

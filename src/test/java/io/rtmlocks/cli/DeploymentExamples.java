@@ -62,7 +62,9 @@ final class DeploymentExamples {
     private void checkCommands(List<String> lines) {
         List<String> startCommand = new ArrayList<>(execForm(lines, "ENTRYPOINT "));
         startCommand.addAll(execForm(lines, "CMD "));
-        List<String> healthCommand = execForm(lines, "HEALTHCHECK ");
+        List<String> healthCommand = execForm(lines, "HEALTHCHECK ").stream()
+                .dropWhile(List.of("env", "-i")::contains)
+                .toList();
         checkCommand(startCommand, "serve");
         checkCommand(healthCommand, "health");
     }

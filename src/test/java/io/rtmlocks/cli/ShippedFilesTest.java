@@ -59,6 +59,16 @@ class ShippedFilesTest {
     }
 
     @Test
+    void secretsOfTheComposeFile_areIgnoredByGit() throws Exception {
+        String command = """
+                files=$(docker-compose -f "$1" --project-directory "$2" config --format json | jq -er '.secrets[].file') &&
+                cp .gitignore "$2" && cd "$2" && git init --quiet &&
+                for file in $files; do git check-ignore --quiet "$file" || echo "$file"; done""";
+
+        assertThat(findings(command, Path.of("conf/docker/compose.yaml"))).isEmpty();
+    }
+
+    @Test
     void queriesOfTheDashboard_areValidPromQl() throws Exception {
         JsonArray rules = new JsonArray();
         for (Object panel :

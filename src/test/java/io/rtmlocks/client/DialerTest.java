@@ -14,8 +14,11 @@ import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The client reaches a name if any of its addresses answers. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
 class DialerTest {
     private static final int TIMEOUT_MILLIS = 600_000;
 

@@ -91,7 +91,7 @@ class WatchdogTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
     void execThatDiesBeforeItKnowsTheProcessId_stillTakesTheCommandWithIt() throws Exception {
         ProcessBuilder marked = new ProcessBuilder("sleep", "600");
         marked.environment().put("MARK", mark);
