@@ -111,7 +111,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Another minor version rules out a rolling upgrade: see src/docs/internals/releasing.md. -->
+      <!-- Another minor version rules out a rolling upgrade: see src/docs/internals/contributing.md. -->
       <dependency>
         <groupId>com.hazelcast</groupId>
         <artifactId>hazelcast</artifactId>

@@ -192,7 +192,7 @@ auth:
 
 # How the node reaches other servers: the receivers of webhooks, and auth.keysUrl.
 outbound:
-  # A PEM file with certificate authorities that the node trusts beside those of Java. A change takes a restart.
+  # A PEM file with certificate authorities that the node trusts beside those of Java and the machine. A change takes a restart.
   tlsAuthority: ""
   # The URL of an HTTP proxy, such as http://proxy.example.com:3128 or http://USER:PASSWORD@proxy.example.com:3128. It is never printed.
   # If it is empty, Java's properties such as https.proxyHost apply. The variable HTTPS_PROXY is not read.
