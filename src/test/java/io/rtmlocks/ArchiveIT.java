@@ -138,20 +138,21 @@ class ArchiveIT {
         variables.put("RTM_HTTP_TLS_KEY", certificate.privateKey().toString());
         String url = "https://localhost:"
                 + URI.create(readyUrl(start(SHORT_RUN, "dev", "--port", "0"))).getPort();
-        String[] health = {"health", "--url", url + "/health/ready"};
-        assertThat(outputOf("", health)).contains("PKIX");
+        String[] listNodes = {"nodes", "list", "--url", url};
+        assertThat(outputOf("", listNodes)).contains("PKIX");
 
         String unreadable = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
         Files.writeString(directory.resolve("machine.pem"), unreadable + Files.readString(certificate.certificate()));
         variables.put("SSL_CERT_FILE", "machine.pem");
         Files.copy(home.resolve("runtime/lib/security/cacerts"), directory.resolve("own-store"));
 
-        assertThat(outputOf("", health)).startsWith("ready");
-        assertThat(outputOf("-Djavax.net.ssl.trustStore=own-store", health)).contains("PKIX");
+        assertThat(outputOf("", listNodes)).doesNotContain("No answer");
+        assertThat(outputOf("-Djavax.net.ssl.trustStore=own-store", listNodes)).contains("PKIX");
         String socketUrl = url.replace("https", "wss") + "/rtm";
         assertThat(outputOf(
                         "", "exec", "--url", socketUrl, "--user", "alice", "--create", "c/l", "--", "echo", "it works"))
                 .startsWith("it works");
+        assertThat(outputOf("", "health", "--url", url + "/health/ready")).startsWith("ready");
         variables.putAll(Map.of(
                 "RTM_AUTH_MODE",
                 "jwt",
