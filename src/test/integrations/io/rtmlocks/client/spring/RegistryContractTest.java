@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,7 +100,7 @@ class RegistryContractTest {
 
         @Test
         void onlyTheOwner_renews_alsoWhenInterrupted() {
-            Consumer<String> renewal = (Consumer<String>) apps.get(0);
+            Consumer<String> renewal = ((Supplier<Consumer<String>>) apps.get(0)).get();
             lock.lock();
             Thread.currentThread().interrupt();
             renewal.accept(name);

@@ -5,6 +5,7 @@ import io.rtmlocks.client.LocksClient;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.h2.Driver;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -23,7 +24,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * the JDK, so that a test can load it with either version.
  */
 @SuppressWarnings("rawtypes")
-public final class SpringApp implements Function<String, Lock>, Consumer<String>, AutoCloseable {
+public final class SpringApp implements Function<String, Lock>, Supplier<Consumer<String>>, AutoCloseable {
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 
     /** @param url of a database for Spring's own registry, or of a node for ours */
@@ -50,10 +51,10 @@ public final class SpringApp implements Function<String, Lock>, Consumer<String>
         return context.getBean(LockRegistry.class).obtain(key);
     }
 
-    /** Renews a lock. */
+    /** The function that renews a lock. */
     @Override
-    public void accept(String key) {
-        context.getBean(RenewableLockRegistry.class).renewLock(key);
+    public Consumer<String> get() {
+        return context.getBean(RenewableLockRegistry.class)::renewLock;
     }
 
     @Override
