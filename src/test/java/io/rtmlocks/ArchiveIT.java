@@ -152,7 +152,7 @@ class ArchiveIT {
         assertThat(outputOf(
                         "", "exec", "--url", socketUrl, "--user", "alice", "--create", "c/l", "--", "echo", "it works"))
                 .startsWith("it works");
-        assertThat(outputOf("", "health", "--url", url + "/health/ready")).startsWith("ready");
+        assertThat(outputOf("", "health", "--url", url + "/health/ready")).contains("\"status\":\"ready\"");
         variables.putAll(Map.of(
                 "RTM_AUTH_MODE",
                 "jwt",

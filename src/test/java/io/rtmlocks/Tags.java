@@ -3,8 +3,8 @@ package io.rtmlocks;
 
 /**
  * The JUnit tags of this project. {@code mvn verify} runs the tests without a tag, which need only a JDK, Maven and a POSIX shell.
- * {@code mvn verify -Pall} runs every test, and needs Linux. No test skips itself: if something is missing, it fails and says what to
- * install.
+ * {@code mvn verify -Pall} runs every test, and needs Linux. No test skips itself there: if something is missing, it fails and says
+ * what to install.
  */
 public final class Tags {
 
