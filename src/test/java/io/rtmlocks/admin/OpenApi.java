@@ -22,7 +22,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** The OpenAPI description of the administration API. */
 final class OpenApi {
-    static final Path FILE = Path.of("src/docs/reference/admin-openapi.yaml");
+    static final Path FILE = Path.of("src/main/resources/admin/openapi.yaml");
 
     private static final String ROOT = "/admin/api/v1";
     private static final List<String> METHODS = List.of("get", "post", "put", "delete");

@@ -1,1 +1,0 @@
-../../main/resources/admin/openapi.yaml

@@ -1,1 +1,0 @@
-../../main/resources/api/openapi.yaml
