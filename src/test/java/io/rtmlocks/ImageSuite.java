@@ -60,7 +60,8 @@ class ImageSuite {
 
         Process node = startNode(container);
         Programs.run(inside(container, healthCheck));
-        assertThat(Programs.run("curl", "--silent", "http://127.0.0.1:8080/sdk/dist/react.min.js")).contains("\"use client\";");
+        assertThat(Programs.run("curl", "--silent", "http://127.0.0.1:8080/sdk/dist/react.min.js"))
+                .contains("\"use client\";");
         JsonObject request = JsonObject.of("lockName", "l", "create", true, "seconds", 3_600);
         JsonObject lease = new JsonObject(alice.send("POST", LEASES, request).body());
         assertThat(lease.getString("id")).as(lease.encode()).isNotNull();
@@ -104,7 +105,8 @@ class ImageSuite {
     /** A copy of the tracked files, as they are in a checkout that ignored {@code .gitattributes}. */
     private Path sourcesWithWindowsLineEnds() throws Exception {
         Path sources = Files.createDirectory(directory.resolve("sources"));
-        String copy = "git ls-files -z | xargs -0 cp --parents -t \"$0\" && grep -rIlZ . \"$0\" | xargs -0 sed -i 's/$/\\r/'";
+        String copy =
+                "git ls-files -z | xargs -0 cp --parents -t \"$0\" && grep -rIlZ . \"$0\" | xargs -0 sed -i 's/$/\\r/'";
         Programs.run("sh", "-c", copy, sources.toString());
         return sources;
     }

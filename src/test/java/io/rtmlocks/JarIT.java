@@ -3,6 +3,7 @@ package io.rtmlocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
@@ -57,6 +58,29 @@ class JarIT {
                         .doesNotContain("junit-jupiter");
             }
         }
+    }
+
+    @Test
+    void testingJar_grantsALock_withOnlyItsDependencies() throws Exception {
+        Path program = Files.writeString(directory.resolve("InMemory.java"), """
+                class InMemory {
+                    public static void main(String... args) throws Exception {
+                        try (var node = new io.rtmlocks.testing.MemoryNode()) {
+                            var grant = node.connect("alice").acquire("room", "seat", io.rtmlocks.client.AcquireOptions.CREATE);
+                            System.out.println("granted " + grant.lockName());
+                        }
+                    }
+                }
+                """);
+        Path jackson = Path.of(JsonFactory.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        String classPath = "target/rtm-locks-testing.jar:target/rtm-locks-client.jar:" + jackson;
+
+        assertThat(Programs.run(System.getProperty("java.home") + "/bin/java", "-cp", classPath, program.toString()))
+                .contains("granted seat");
     }
 
     @Test

@@ -53,6 +53,20 @@ class SdkPackageTest {
         node.close();
     }
 
+    /** npm then builds the package itself, with its own esbuild. */
+    @Test
+    @Tag(Tags.EXTERNAL)
+    void packageFromAGitUrl_hasTheSameBundles(@TempDir Path directory) throws Exception {
+        String install = """
+                mkdir "$0/origin" "$0/app" && cp -r --parents .gitignore LICENSE package.json src/build src/main/js "$0/origin"
+                cd "$0/origin" && git init -q && git add . && git -c user.name=test -c user.email= commit -qm sources
+                npm install --prefix "$0/app" --no-audit --no-fund "git+file://$0/origin"
+                diff -rq "$0/app/node_modules/rtm-locks/src/main/js/dist" "$1/node_modules/rtm-locks/dist"
+                """;
+
+        Programs.run("sh", "-ec", install, directory.toString(), app.toString());
+    }
+
     @Test
     void packageHasLicenceAndReadme() {
         assertThat(app.resolve("node_modules/rtm-locks")).isDirectoryContaining("glob:**/{LICENSE,README.md}");
