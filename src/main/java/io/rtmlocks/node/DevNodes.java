@@ -93,7 +93,9 @@ public final class DevNodes {
         hints.add(
                 "Clients need a login token, so the demo page, which has none, cannot log in. To create a token for alice:");
         // The launcher of the archive sets this property.
-        String command = System.getProperty("rtm.command", "java -jar " + System.getProperty("java.class.path"));
+        String launcher = System.getProperty("rtm.command");
+        String command =
+                launcher == null ? "java -jar " + quoted(System.getProperty("java.class.path")) : quoted(launcher);
         hints.add("  " + secret + command + " token create -u alice");
         hints.add(
                 "In a page: new RTM({ url, userId: \"alice\", getToken: () => \"TOKEN\" }). For exec: RTM_LOGIN_TOKEN=TOKEN.");
@@ -101,6 +103,11 @@ public final class DevNodes {
             hints.add("Each start generates a new secret unless you set one yourself.");
         }
         return hints;
+    }
+
+    /** Double quotes keep a path with spaces together in the shells of all systems. */
+    private static String quoted(String path) {
+        return path.contains(" ") ? '"' + path + '"' : path;
     }
 
     private @Nullable String variable(ConfigKey key) {

@@ -46,8 +46,8 @@ class DevNodesTest {
     void devNodesWithLoginTokens_sayHowToMakeOne() {
         DevNodes nodes = new DevNodes(2, null, Map.of("RTM_AUTH_MODE", "jwt"));
         String command = nodes.hints().get(2);
-        String secret =
-                command.replaceAll(".*RTM_AUTH_HMAC_SECRET=(\\w{64}) java -jar \\S+ token create -u alice", "$1");
+        String secret = command.replaceAll(
+                ".*RTM_AUTH_HMAC_SECRET=(\\w{64}) java -jar (\\S+|\".+\") token create -u alice", "$1");
 
         assertThat(nodes.hints().get(0)).contains("10080 to 10081 and 10180 to 10181");
         assertThat(nodes.configs())
