@@ -288,9 +288,9 @@ paths:
               properties:
                 userId: { type: string }
                 sessionId: { type: string }
-              oneOf:
-                - required: [userId]
-                - required: [sessionId]
+              description: Has either `userId` or `sessionId`.
+              minProperties: 1
+              maxProperties: 1
       responses:
         "200":
           description: The number of ended sessions; 0 if none matched.

@@ -1,4 +1,5 @@
 # The parts that are marked as generated come from RequestFields.java. src/docs/internals/add-a-field.md says how to change them.
+# Rules that relate several fields are stated in words, because generators make unusable clients of `not`, `anyOf` and `oneOf`.
 openapi: 3.0.3
 info:
   title: rtm-locks HTTP API
@@ -382,36 +383,24 @@ components:
   schemas:
     Name:
       type: string
-      description: At most 256 bytes in UTF-8, without control characters.
+      description: At most 256 bytes in UTF-8, without control characters. The name `_admin` is reserved.
       minLength: 1
       maxLength: 256
       pattern: '^[^\x00-\x1F\x7F-\x9F]*$'
-      not: {enum: [_admin]}
     ChannelType: {type: string, enum: [MESSAGE, STREAM]}
     Mode: {type: string, enum: [exclusive, shared]}
     LeaseRequest:
       type: object
       additionalProperties: false
-      not:
-        anyOf:
-          - description: Both or neither of `lockName` and `lockNames`.
-            not: {oneOf: [{required: [lockName]}, {required: [lockNames]}]}
-          - description: A take-over of several locks, other than at once from their own user.
-            required: [takeOver, lockNames]
-            properties:
-              lockNames: {type: array, minItems: 2, items: {}}
-              takeOver: {not: {required: [own], properties: {own: {enum: [true]}, noticeSeconds: {maximum: 0}}}}
-          - description: A take-over in the shared mode.
-            required: [takeOver, mode]
-            properties: {mode: {enum: [shared]}}
-          - description: A notice without a wait.
-            required: [takeOver]
-            properties: {takeOver: {required: [noticeSeconds], properties: {noticeSeconds: {minimum: 1}}}, waitMs: {maximum: 1000}}
+      description: >-
+        Has either `lockName` or `lockNames`. A take-over needs the exclusive mode, and a `waitMs` that is longer than its notice, if it
+        has one.
       # generated from RequestFields: TAKE_LEASE body
       required: [seconds]
       properties:
         lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "One lock. Give either this or `lockNames`."}
-        lockNames: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"},
+        lockNames: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref: "#/components/schemas/Name"}, nullable:
+          true,
           description: "Several locks at once, in place of `lockName`."}
         seconds: {type: integer, minimum: 1, maximum: 86400,
           description: "How long the lease lasts, from the grant or the extension. The maximum hold time of a lock caps it."}
@@ -456,7 +445,7 @@ components:
       additionalProperties: false
       # generated from RequestFields: COMMIT_LEASE body
       properties:
-        storage: {type: array, items: {$ref: "#/components/schemas/Change"},
+        storage: {type: array, items: {$ref: "#/components/schemas/Change"}, nullable: true,
           description: "The items to write to the storage of the channel."}
         majorRevision: {type: integer, format: int64, minimum: -1, maximum: 9007199254740991,
           description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked. The
@@ -652,15 +641,10 @@ components:
           description: "The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is checked. The default
           is -1."}
       # end of generated part
-    InvalidGuard:
-      description: A write has no guard, a `ticket`, or both `lockName` and `fencingToken`.
-      anyOf:
-        - required: [lockName, ticket]
-        - oneOf: [{required: [lockName]}, {required: [fencingToken]}]
     Write:
       type: object
       additionalProperties: false
-      not: {$ref: "#/components/schemas/InvalidGuard"}
+      description: Has no guard, a `ticket`, or both `lockName` and `fencingToken`.
       # generated from RequestFields: WRITE_STORAGE body
       required: [data]
       properties:
@@ -678,10 +662,10 @@ components:
     Removal:
       type: object
       additionalProperties: false
-      not: {$ref: "#/components/schemas/InvalidGuard"}
+      description: Has no guard, a `ticket`, or both `lockName` and `fencingToken`.
       # generated from RequestFields: REMOVE_FROM_STORAGE body
       properties:
-        data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/RemovedKey"},
+        data: {type: array, minItems: 1, items: {$ref: "#/components/schemas/RemovedKey"}, nullable: true,
           description: "The keys to remove. Without it, all keys are removed."}
         majorRevision: {type: integer, format: int64, minimum: -1, maximum: 9007199254740991,
           description: "The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is checked. The

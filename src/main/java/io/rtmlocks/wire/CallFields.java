@@ -53,6 +53,10 @@ public final class CallFields {
                         "the body has the unknown field '" + name + "'; this operation takes " + bodyFields);
             }
         }
+        if (values.containsKey(LOCK_NAME.name())) {
+            // Many serializers write a list that is not set as an empty one.
+            values.remove(LOCK_NAMES.name(), List.of());
+        }
         values.putAll(urlFields);
         return new CallFields(fields);
     }

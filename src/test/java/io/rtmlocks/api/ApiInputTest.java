@@ -84,16 +84,10 @@ class ApiInputTest {
             LeaseRequest | false | 'seconds':9, 'lockName':'256 LETTERS!'
             LeaseRequest | false | 'seconds':9, 'lockName':''
             LeaseRequest | false | 'seconds':9, 'lockName':'a\\tb'
-            LeaseRequest | false | 'seconds':9, 'lockName':'a', 'for':'_admin'
-            LeaseRequest | false | 'seconds':9
-            LeaseRequest | false | 'seconds':9, 'lockName':'a', 'lockNames':['b']
             LeaseRequest | false | 'seconds':9, 'lockNames':['a','a']
             LeaseRequest | false | 'seconds':9, 'lockName':'a', 'maxHolders':1000001
             LeaseRequest | true  | 'seconds':9, 'lockNames':['a'], 'takeOver':{'noticeSeconds':0}, 'mode':'exclusive'
-            LeaseRequest | false | 'seconds':9, 'lockNames':['a','b'], 'takeOver':{}
             LeaseRequest | true  | 'seconds':9, 'lockNames':['a','b'], 'for':'ann', 'takeOver':{'own':true}
-            LeaseRequest | false | 'seconds':9, 'lockName':'a', 'takeOver':{}, 'mode':'shared'
-            LeaseRequest | false | 'seconds':9, 'lockName':'a', 'takeOver':{'noticeSeconds':1}
             LeaseRequest | true  | 'seconds':9, 'lockName':'a', 'takeOver':{'noticeSeconds':1}, 'waitMs':1001
             LockSettings | true  | 'maxHoldSeconds':31536000
             LockSettings | false | 'maxHoldSeconds':31536001
@@ -102,11 +96,7 @@ class ApiInputTest {
             Write        | false | 'data':[{'key':'é','value':''}]
             Write        | true  | 'data':[{'key':'k','value':''}], 'lockName':'a', 'fencingToken':1
             Write        | false | 'data':[{'key':'k','value':''}], 'lockName':'a', 'fencingToken':0
-            Write        | false | 'data':[{'key':'k','value':''}], 'lockName':'a'
-            Write        | false | 'data':[{'key':'k','value':''}], 'fencingToken':1
-            Write        | false | 'data':[{'key':'k','value':''}], 'lockName':'a', 'fencingToken':1, 'ticket':'t'
             Removal      | true  | 'data':[{'key':'k'}], 'ticket':'t'
-            Removal      | false | 'lockName':'a'
             """)
     void description_allowsABodyExactlyIfTheServiceDoes(String schema, boolean isValid, String fields) {
         String body = '{' + fields.replace("200 EMOJI", "🎉".repeat(200)).replace("256 LETTERS", "x".repeat(256)) + '}';
@@ -118,6 +108,37 @@ class ApiInputTest {
         assertThat(ApiDescription.allows(schema, body.replace('\'', '"')))
                 .as("the description")
                 .isEqualTo(isValid);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            LeaseRequest | 'seconds':9, 'lockName':'a', 'for':'_admin'
+            LeaseRequest | 'seconds':9
+            LeaseRequest | 'seconds':9, 'lockName':'a', 'lockNames':['b']
+            LeaseRequest | 'seconds':9, 'lockNames':['a','b'], 'takeOver':{}
+            LeaseRequest | 'seconds':9, 'lockName':'a', 'takeOver':{}, 'mode':'shared'
+            LeaseRequest | 'seconds':9, 'lockName':'a', 'takeOver':{'noticeSeconds':1}
+            Write        | 'data':[{'key':'k','value':''}], 'lockName':'a'
+            Write        | 'data':[{'key':'k','value':''}], 'fencingToken':1
+            Write        | 'data':[{'key':'k','value':''}], 'lockName':'a', 'fencingToken':1, 'ticket':'t'
+            Removal      | 'lockName':'a'
+            """)
+    void ruleThatTheDescriptionStatesInWords_isEnforced(String schema, String fields) {
+        String[] operation = OPERATIONS.get(schema).split(" ", -1);
+
+        send(operation[0], schema + '/' + operation[1], '{' + fields + '}').expect(400);
+    }
+
+    @Test
+    void emptyList_countsAsUnset_unlessThatWouldClearTheStorage() {
+        String lease = send("POST", "empty/leases", "{'lockName':'a','lockNames':[],'seconds':900,'create':true}")
+                .expect(201)
+                .json()
+                .getString("id");
+
+        send("POST", "empty/leases/" + lease + "/commit", "{'storage':[]}").expect(200);
+        send("POST", "empty/leases", "{'lockNames':[],'seconds':900}").expect(400);
+        send("POST", "empty/storage/remove", "{'data':[]}").expect(400);
     }
 
     @ParameterizedTest

@@ -56,8 +56,14 @@ enum SchemaFields {
             lines.add(indent + "  properties:");
             group.members().forEach(member -> addProperty(member, indent + "    ", lines));
         } else {
-            addFlow(indent, field.name() + ": {" + schema(field), field, lines);
+            addFlow(indent, field.name() + ": {" + schema(field) + nullable(field), field, lines);
         }
+    }
+
+    /** Generated clients send an empty list for one that is not set, unless it is nullable. */
+    private String nullable(Field field) {
+        boolean isList = field.type() instanceof FieldType.Names || field.type() instanceof FieldType.Items;
+        return this == OPEN_API && isList && !field.isRequired() ? ", nullable: true" : "";
     }
 
     /** Ends a flow mapping with the description, which gets lines of its own unless it fits behind {@code start}. */
