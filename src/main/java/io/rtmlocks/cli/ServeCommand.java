@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.config.ResolvedSettings;
@@ -29,6 +30,10 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         Config settings = resolved.toConfig();
         settings.log().apply();
         resolved.secretWarnings().forEach(warning -> LogEvent.SECRET_AMBIGUOUS.log(LOG, "why", warning));
+        // Log rotation and certificate renewal send SIGHUP to ask for a reload. A terminal sends it when it closes.
+        if (!ProcessSignals.isInForeground()) {
+            ProcessSignals.onHangUp(() -> LogEvent.SIGHUP_IGNORED.log(LOG));
+        }
         boolean isDefault =
                 settings.limits().connections() == HeapShares.current().connections();
         ProcessLimits.current().check(settings.limits(), isDefault);

@@ -104,6 +104,9 @@ public enum LogEvent {
             Level.INFO, "deleted the data of a replica, which its shard has removed or which has been set aside"),
 
     SECRET_AMBIGUOUS(Level.WARN, "other programs may read a secret differently: save it as plain text in UTF-8"),
+    SIGHUP_IGNORED(
+            Level.INFO,
+            "SIGHUP has no effect: certificates and keys are reloaded automatically, and settings need a restart"),
     KEYS_CHANGED(Level.INFO, "auth.keysFile or auth.ticketKeysFile has changed: the new keys are in use"),
     KEY_SKIPPED(Level.WARN, "a key of auth.keysFile or auth.keysUrl cannot be used: the others are in use"),
     KEYS_UNUSABLE(Level.WARN, "auth.keysFile or auth.ticketKeysFile cannot be used: the previous keys stay in use"),

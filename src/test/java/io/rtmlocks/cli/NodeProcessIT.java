@@ -2,12 +2,14 @@
 package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
+import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.version.FormatVersion;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -69,7 +71,7 @@ class NodeProcessIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"TERM", "INT"})
+    @ValueSource(strings = {"TERM", "INT", "HUP"})
     void devNode_servesAfterReady_andOnSignalClosesClientsWith1001AndExitsWith0(String signal) throws Exception {
         // A shell starts background processes with SIGINT ignored, and a JVM keeps it that way.
         prefix = List.of("env", "--default-signal");
@@ -159,6 +161,40 @@ class NodeProcessIT {
         assertThat(node.waitFor()).isEqualTo(ExitStatus.OK);
         health = start(Map.of(), "health", "--url", ready.group(2));
         assertThat(health.waitFor()).isEqualTo(ExitStatus.FAILED);
+    }
+
+    @Test
+    void serveWithoutATerminal_ignoresSighup() throws Exception {
+        prefix = List.of("setsid", "env", "--default-signal");
+        Process node = start(Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_PORT", "0"), "serve");
+        Matcher ready = awaitReady(node);
+
+        sendSignal(node, "HUP");
+
+        await().until(() -> Files.readString(logFile()).contains("sighup-ignored"));
+        assertThat(get(ready.group(2)).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void commandForAPlatformThatSetsPort_servesThere() throws Exception {
+        String command = Files.readAllLines(Path.of("src/docs/operating/proxies.md")).stream()
+                .filter(line -> line.contains("$PORT"))
+                .findFirst()
+                .orElseThrow();
+        prefix = List.of("sh", "-c", command.replace("java -jar rtm-locks.jar", "\"$0\" \"$@\""));
+        int port = FreePorts.one();
+
+        Process node =
+                start(Map.of("PORT", "" + port, "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET, "RTM_MANAGEMENT_PORT", "0"));
+
+        assertThat(node.inputReader(StandardCharsets.UTF_8).readLine()).startsWith("ready");
+        assertThat(get("http://127.0.0.2:" + port + "/health/serving").statusCode())
+                .isEqualTo(200);
+        new ApiClient(port, ApiClient.token("shop", "*=*"))
+                .send("PUT", "channels/c/locks/l", null)
+                .expect(200);
+        sendSignal(node, "TERM");
+        assertThat(node.waitFor()).isEqualTo(ExitStatus.OK);
     }
 
     @Test

@@ -104,6 +104,11 @@ public final class ProcessSignals {
         };
     }
 
+    /** From now on, SIGHUP runs the action instead of ending the process. */
+    public static void onHangUp(Runnable action) {
+        AutoCloseable unused = setHandler(Kind.HUP, type -> proxy(type, action));
+    }
+
     /** Ignores all these signals from now on. */
     static void ignoreAll() {
         for (Kind kind : Kind.values()) {
