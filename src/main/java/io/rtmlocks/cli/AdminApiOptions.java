@@ -3,22 +3,17 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.admin.Gaps;
 import io.rtmlocks.config.ConfigKey;
-import io.rtmlocks.tls.TrustedAuthorities;
+import io.rtmlocks.outbound.HttpUrl;
+import io.rtmlocks.outbound.OutboundClient;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -27,8 +22,8 @@ import picocli.CommandLine.Option;
 
 /** The options {@code --url} and {@code --token}, and requests to the administration API that they select. */
 final class AdminApiOptions extends ConsoleCommand {
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final int PAGE_SIZE = 500;
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t -~\\x80-\\xFF]*");
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
 
     @Option(
@@ -46,11 +41,11 @@ final class AdminApiOptions extends ConsoleCommand {
                     + " other users of this machine can read process arguments.")
     private @Nullable String token;
 
-    private @Nullable HttpClient client;
+    private @Nullable ManagementClient client;
 
     /** @param path the path and query below {@code /admin/api/v1/} */
     JsonObject get(String path) throws FailedException, InterruptedException {
-        return send(request(path).GET());
+        return send(path, null);
     }
 
     /** Reads the pages of the list with this name, up to a number of entries. The result has the gaps of all pages. */
@@ -109,38 +104,34 @@ final class AdminApiOptions extends ConsoleCommand {
     }
 
     JsonObject post(String path, JsonObject body) throws FailedException, InterruptedException {
-        return send(
-                request(path).header("Content-Type", "application/json").POST(BodyPublishers.ofString(body.encode())));
+        return send(path, body.encode());
     }
 
-    private HttpRequest.Builder request(String path) {
-        String baseUrl = requireHttp(url).toString().replaceAll("/+$", "");
+    private Map<String, String> headers() {
         String bearerToken = token(token, ConfigKey.MANAGEMENT_TOKEN.environmentVariable());
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(baseUrl + "/admin/api/v1/" + path));
-        try {
-            return bearerToken == null ? request : request.header("Authorization", "Bearer " + bearerToken);
-        } catch (IllegalArgumentException e) {
+        if (bearerToken == null) {
+            return Map.of("Content-Type", "application/json");
+        }
+        if (!HEADER_VALUE.matcher(bearerToken).matches()) {
             throw usageError("the management token has a line break or another character that HTTP cannot carry");
         }
+        return Map.of("Content-Type", "application/json", "Authorization", "Bearer " + bearerToken);
     }
 
-    private JsonObject send(HttpRequest.Builder request) throws FailedException, InterruptedException {
+    private JsonObject send(String path, @Nullable String requestBody) throws FailedException, InterruptedException {
+        HttpUrl node = requireHttp(url);
         if (client == null) {
-            TrustedAuthorities.installFor(url.toString());
-            client = HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
+            client = new ManagementClient(node, environment());
         }
+        String root = node.pathAndQuery().replaceAll("/+$", "") + "/admin/api/v1/";
+        OutboundClient.Response response = client.send(root + path, headers(), requestBody);
         try {
-            HttpResponse<String> response =
-                    client.send(request.timeout(REQUEST_TIMEOUT).build(), BodyHandlers.ofString());
             JsonObject body = new JsonObject(response.body());
-            if (response.statusCode() != 200) {
+            if (response.status() != 200) {
                 throw new FailedException(
-                        body.getString("error", "the node responded with HTTP status " + response.statusCode()));
+                        body.getString("error", "the node responded with HTTP status " + response.status()));
             }
             return body;
-        } catch (IOException e) {
-            throw new FailedException("No answer from " + url + " (" + e
-                    + "). Check that --url is the management port of a running node.");
         } catch (DecodeException e) {
             throw new FailedException(
                     "The answer from " + url + " is not JSON. Check that --url is the management port of a node.");

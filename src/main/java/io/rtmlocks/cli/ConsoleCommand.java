@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Secret;
 import io.rtmlocks.config.ValueRule;
+import io.rtmlocks.outbound.HttpUrl;
 import io.rtmlocks.wire.LockPath;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -114,12 +115,9 @@ abstract class ConsoleCommand {
     }
 
     /** Checks that the value of {@code --url} is the address of a port. */
-    URI requireHttp(URI url) {
-        boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-        if (!isHttp || url.getHost() == null || url.getHost().isEmpty()) {
-            throw usageError("--url " + url + ": expected http://HOST:PORT");
-        }
-        return url;
+    HttpUrl requireHttp(URI url) {
+        return HttpUrl.parse(url.toString())
+                .orElseThrow(() -> usageError("--url " + url + ": expected http://HOST:PORT"));
     }
 
     /** Prints rows in columns that are as wide as their longest text. */

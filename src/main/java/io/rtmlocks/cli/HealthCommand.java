@@ -2,12 +2,14 @@
 package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Config;
-import io.rtmlocks.tls.TrustedAuthorities;
+import io.rtmlocks.outbound.HttpUrl;
+import io.rtmlocks.outbound.OutboundClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,35 +43,47 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean asksStoppable;
 
     @Override
-    public Integer call() throws FailedException {
-        URI given = url == null ? configuredHealthUrl() : withPath(requireHttp(url));
-        URI healthUrl = asksStoppable ? given.resolve("stoppable") : given;
+    public Integer call() throws FailedException, InterruptedException {
+        HttpUrl node = requireHttp(url == null ? configuredHealthUrl() : url);
+        URI given = withPath(URI.create(node.pathAndQuery()));
+        URI check = asksStoppable ? given.resolve("stoppable") : given;
+        Answer answer =
+                !node.isTls() && node.host().matches("[0-9.]+|\\[.*") ? askAddress(node, check) : ask(node, check);
+        if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+            throw new FailedException("No answer from " + node + check
+                    + ": no health check was found at this URL. Check that --url is the management port of a node");
+        }
+        out().printLines(answer.text());
+        return answer.status() == HttpURLConnection.HTTP_OK ? ExitStatus.OK : ExitStatus.FAILED;
+    }
+
+    private record Answer(int status, String text) {}
+
+    private Answer ask(HttpUrl node, URI check) throws FailedException, InterruptedException {
+        OutboundClient.Response response =
+                new ManagementClient(node, environment()).send(check.toString(), Map.of(), null);
+        return new Answer(response.status(), response.body().toString());
+    }
+
+    /** A container asks its own address every few seconds. Loading the full client would triple the processor time of each check. */
+    private static Answer askAddress(HttpUrl node, URI check) throws FailedException {
         try {
-            return checkHealth(healthUrl);
-        } catch (IOException | ClassCastException | IllegalArgumentException e) {
-            throw new FailedException("No answer from " + healthUrl + ": " + e.getMessage());
+            HttpURLConnection connection = (HttpURLConnection)
+                    URI.create(node.toString() + check).toURL().openConnection();
+            connection.setConnectTimeout(TIMEOUT_MS);
+            connection.setReadTimeout(TIMEOUT_MS);
+            int status = connection.getResponseCode();
+            try (InputStream body =
+                    status == HttpURLConnection.HTTP_OK ? connection.getInputStream() : connection.getErrorStream()) {
+                return new Answer(status, body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            throw new FailedException("No answer from " + node + check + ": " + e.getMessage());
         }
     }
 
-    private static URI withPath(URI url) {
-        return url.getPath().isEmpty() || url.getPath().equals("/") ? url.resolve("/health/ready") : url;
-    }
-
-    private int checkHealth(URI healthUrl) throws IOException {
-        TrustedAuthorities.installFor(healthUrl.toString());
-        HttpURLConnection connection = (HttpURLConnection) healthUrl.toURL().openConnection();
-        connection.setConnectTimeout(TIMEOUT_MS);
-        connection.setReadTimeout(TIMEOUT_MS);
-        if (connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND) {
-            throw new IOException(
-                    "no health check was found at this URL. Check that --url is the management port of a node");
-        }
-        boolean isReady = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-        try (InputStream body = isReady ? connection.getInputStream() : connection.getErrorStream()) {
-            String text = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
-            out().printLines(text);
-        }
-        return isReady ? ExitStatus.OK : ExitStatus.FAILED;
+    private static URI withPath(URI target) {
+        return target.getPath().equals("/") ? target.resolve("/health/ready") : target;
     }
 
     private URI configuredHealthUrl() {

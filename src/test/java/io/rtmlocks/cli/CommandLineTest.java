@@ -15,8 +15,11 @@ import io.rtmlocks.auth.TokenVerifier;
 import io.rtmlocks.ops.ManagementVerticle;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
+import io.rtmlocks.tls.TestCertificate;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -356,6 +359,37 @@ class CommandLineTest {
         vertx.close().toCompletionStage().toCompletableFuture().get();
         assertThat(run(environment, "health")).isEqualTo(ExitStatus.FAILED);
         assertThat(err.toString()).contains("No answer from " + address);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"health", "nodes list --json"})
+    void nodeBehindTls_isAskedUnderItsName(String command, @TempDir Path folder) throws Exception {
+        TestCertificate certificate = new TestCertificate(folder, "localhost");
+        HttpServerOptions options = new HttpServerOptions()
+                .setSsl(true)
+                .setSni(true)
+                .setKeyCertOptions(certificate.credentials().keyStoreOptions());
+        Vertx vertx = Vertx.vertx();
+        try {
+            int port = vertx.createHttpServer(options)
+                    .requestHandler(request -> request.response()
+                            .setStatusCode(503)
+                            .end(JsonObject.of(
+                                            "error",
+                                            "asked as " + request.connection().indicatedServerName())
+                                    .encode()))
+                    .listen(0, "127.0.0.1")
+                    .await()
+                    .actualPort();
+            Map<String, String> environment = Map.of(
+                    "RTM_OUTBOUND_TLS_AUTHORITY", certificate.certificate().toString());
+
+            assertThat(run(environment, command + " --url https://localhost:" + port))
+                    .isEqualTo(ExitStatus.FAILED);
+            assertThat(out.toString() + err).contains("asked as localhost");
+        } finally {
+            vertx.close().await();
+        }
     }
 
     @Test
