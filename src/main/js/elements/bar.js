@@ -128,7 +128,7 @@ export function createBar(host, onAction, onDraftSettled) {
       showCountdown(view.endsAt);
       offers = latestOffers;
       showDrafts();
-      bar.part.toggle("urgent", view.warnings.length > 0 || view.state === "stale");
+      bar.setAttribute("part", view.warnings.length > 0 || view.state === "stale" ? "bar urgent" : "bar");
       if (focused instanceof HTMLElement && (focused.hidden || !focused.isConnected)) bar.focus();
     },
   };

@@ -11,6 +11,8 @@ const sheets = new Map();
 
 /** Unlike a `<style>`, a constructed style sheet needs no exception in a Content Security Policy. */
 export function adoptStyles(/** @type {DocumentOrShadowRoot} */ root, /** @type {string} */ css) {
+  // jsdom has none.
+  if (!root.adoptedStyleSheets) return;
   const sheet = sheets.get(css) ?? new CSSStyleSheet();
   if (!sheets.has(css)) sheet.replaceSync(css);
   sheets.set(css, sheet);

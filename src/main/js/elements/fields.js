@@ -89,7 +89,7 @@ export function labelOf(element) {
   const root = /** @type {Document} */ (element.getRootNode());
   const cell = element.closest("td");
   const labelledBy = element.getAttribute("aria-labelledby")?.split(" ").map((id) => textOf(root.getElementById?.(id)));
-  return textOf(element.closest("label") ?? (element.id ? root.querySelector(`label[for="${CSS.escape(element.id)}"]`) : null))
+  return textOf(element.closest("label") ?? (element.id ? root.querySelector(`label[for=${JSON.stringify(element.id)}]`) : null))
     || labelledBy?.join(" ").trim()
     || element.getAttribute("aria-label")
     || (cell && textOf(cell.closest("table")?.tHead?.rows[0]?.cells[cell.cellIndex]))

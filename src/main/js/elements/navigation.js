@@ -2,7 +2,9 @@
 /** How the document was opened. After Back, and in Firefox after a reload, a browser fills fields with the values that they had before. */
 import { reloadMemory } from "./memory.js";
 
-const entry = /** @type {PerformanceNavigationTiming | undefined} */ (globalThis.document && performance.getEntriesByType("navigation")[0]);
+// A server has no document, and jsdom has no entries.
+const entries = globalThis.document && performance.getEntriesByType?.("navigation");
+const entry = /** @type {PerformanceNavigationTiming | undefined} */ (entries?.[0]);
 const ownReload = entry && reloadMemory.read().type;
 if (ownReload) reloadMemory.write({ type: undefined });
 

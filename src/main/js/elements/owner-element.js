@@ -14,7 +14,7 @@ export class RtmLockOwnerElement extends BaseElement {
 
   constructor() {
     super();
-    this.#text.part.add("owner");
+    this.#text.setAttribute("part", "owner");
     this.attachShadow({ mode: "open" }).append(this.#text);
   }
 

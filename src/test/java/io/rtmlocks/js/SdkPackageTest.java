@@ -72,7 +72,6 @@ class SdkPackageTest {
         assertThat(app.resolve("node_modules/rtm-locks")).isDirectoryContaining("glob:**/{LICENSE,README.md}");
     }
 
-    /** Only {@code using} is a module alone. */
     @Test
     void entryPoints_canBeRequired() throws IOException {
         JsonObject exports = new JsonObject(Files.readString(app.resolve("node_modules/rtm-locks/package.json")))
@@ -80,7 +79,32 @@ class SdkPackageTest {
 
         assertThat(exports.fieldNames())
                 .filteredOn(name -> exports.getValue(name) instanceof JsonObject entry && !entry.containsKey("require"))
-                .containsExactly("./using");
+                .isEmpty();
+    }
+
+    @Test
+    @Tag(Tags.EXTERNAL)
+    void entryPoints_loadInNodeAndInJest(@TempDir Path project) throws Exception {
+        NodeRuntime.install(
+                project,
+                "jest@30.2.0",
+                "jest-environment-jsdom@30.2.0",
+                "react@19.2.0",
+                "vue@3.5.22",
+                app.resolve("rtm-locks.tgz").toString());
+        Path program = Files.copy(PROGRAMS.resolve("entry-points.mjs"), project.resolve("entry-points.mjs"));
+        Files.copy(PROGRAMS.resolve("entry-points.cjs"), project.resolve("entry-points.test.cjs"));
+        String jest = project.resolve("node_modules/jest/bin/jest.js").toString();
+        String configuration = JsonObject.of("rootDir", project.toString(), "transform", JsonObject.of())
+                .encode();
+
+        for (List<String> command : List.of(
+                List.of(program.toString()),
+                List.of(jest, "--config", configuration, "--env=node"),
+                List.of(jest, "--config", configuration, "--env=jsdom"))) {
+            NodeRuntime.Outcome outcome = NodeRuntime.run(command);
+            assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+        }
     }
 
     @ParameterizedTest

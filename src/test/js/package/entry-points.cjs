@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A test for Jest, with or without jsdom, which has a document but lacks much of a browser. */
+const { expect, jest: { spyOn }, test } = require("@jest/globals");
+
+test.each(Object.keys(require("rtm-locks/package.json").exports))("%s loads", (path) => {
+  expect(Object.keys(require(path.replace(".", "rtm-locks")))).not.toEqual([]);
+});
+
+if (globalThis.document) {
+  test("the elements take a lock", async () => {
+    const errors = spyOn(console, "error");
+    const { LockService } = require("rtm-locks/testing");
+    const rtm = new LockService().client("alice");
+    require("rtm-locks/elements").setClient(rtm);
+    const { body } = globalThis.document;
+    body.innerHTML = `<rtm-lock channel="c" name="l"><form><input id="title" name="title"></form></rtm-lock>
+      <rtm-lock-owner channel="c" name="l"></rtm-lock-owner>`;
+
+    while (!body.firstChild.editable) await new Promise((resolve) => setTimeout(resolve, 10));
+
+    const input = body.querySelector("input");
+    input.value = "new";
+    input.dispatchEvent(new globalThis.InputEvent("input", { bubbles: true }));
+
+    expect(errors).not.toHaveBeenCalled();
+    expect((await rtm.lock.getLock({ channel: "c" })).lockDetails[0].owner).toBe("alice");
+    body.replaceChildren();
+    await rtm.logout();
+  });
+}
