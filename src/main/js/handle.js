@@ -3,13 +3,14 @@
  * The handle of a page: `import { lockHandle } from "rtm-locks/handle"`. It is a store of one lock at a time. When it turns to another
  * lock, the former one is saved and let go by itself.
  */
-import { HANDLE_PORT, OFF } from "./api/handle-port.js";
+import { OFF } from "./api/handle-port.js";
 import { BUSY } from "./base/errors.js";
 import { createStore } from "./base/events.js";
 import { identityOf } from "./base/values.js";
 import { clearDrafts, clearingListeners, createDrafts } from "./handle/drafts.js";
 import { createEditing } from "./handle/editing.js";
 import { readHandleOptions } from "./handle/options.js";
+import { portOf } from "./handle/port.js";
 /** @import { Editing } from "./handle/editing.js" */
 /** @import { HandleOptions, Loose } from "./rtm-locks.js" */
 
@@ -17,10 +18,7 @@ export { clearDrafts };
 
 /** @type {typeof import("./handle.js").lockHandle} */
 export function lockHandle(rtm, initial) {
-  /** @type {import("./api/handle-port.js").HandlePort | undefined} */
-  const offered = Reflect.get(rtm?.lock ?? {}, HANDLE_PORT)?.();
-  if (!offered) throw new TypeError("the first argument of lockHandle must be a client of the same version of rtm-locks");
-  const port = offered;
+  const port = portOf(rtm);
   /** @type {{ key: string, editing: Editing } | undefined} */
   let current;
   /** What the handle has turned away from in this task: it may turn back, as React's StrictMode does. @type {Map<string, Editing>} */

@@ -31,6 +31,7 @@ import { now } from "./base/clock.js";
 import { LockLostError, RtmError, refusal, waitsForItself } from "./base/errors.js";
 import { createEvents } from "./base/events.js";
 import { defaultUrl, toWebSocketUrl } from "./base/urls.js";
+import { blockerOf } from "./locks/lock-turns.js";
 import { createSession } from "./session/session.js";
 /** @import { RTMOptions } from "./rtm-locks.js" */
 
@@ -48,7 +49,7 @@ export default class RTM {
     const port = {
       ...session,
       keep: (...claim) => createKeeper(session, ...claim),
-      now, LockLostError, refusal, waitsForItself, readDuration, readPageClaim,
+      now, LockLostError, refusal, waitsForItself, readDuration, readPageClaim, blockerOf,
     };
     const inChannel = (/** @type {"subscribe" | "unsubscribe"} */ op) => async (/** @type {unknown} */ channel, fields = {}) =>
       subscriptions[op](readRequest(op, { channel, ...fields }));

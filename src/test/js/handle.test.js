@@ -2,6 +2,7 @@
 /** The handle of a page: the rows of the table in editing.js. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
 import { lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory, sleep } from "./in-memory.js";
 
@@ -48,6 +49,28 @@ test("handle_waits_loads_savesByItself_andReleases", inMemory(async ({ advance, 
   assert.deepEqual([await released, await ownerNow(), log], [true, "", ["load", "save", "save"]]);
   assert.deepEqual(statuses, ["pending", "waiting", "pending", "held", "ending", "idle"]);
 }));
+
+/** By release: what its client offers to a handle. MixedSdkSuite runs the real files of the previous one. */
+const EARLIER_PORTS = {
+  "0.2.0": ({ listeners: { authorized, hidden, logout } }) => ({ listeners: { authorized, hidden, logout } }),
+  "0.3.0": ({ listeners, isOnline, writers }) => ({ listeners, isOnline, writers: { ...writers, register: undefined } }),
+};
+
+for (const [release, partsOf] of Object.entries(EARLIER_PORTS)) {
+  test(`handle_worksWithTheCachedClientOf ${release}`, inMemory(async ({ advance, alice, ownerNow }) => {
+    const { keep, grants, isEnded, now, LockLostError, refusal, waitsForItself, ...rest } = alice.lock[HANDLE_PORT]();
+    const port = { keep, grants, isEnded, now, LockLostError, refusal, waitsForItself, ...partsOf(rest) };
+    alice.lock[HANDLE_PORT] = () => port;
+    const { handle, log } = editor(alice, { saveAfterMs: 1000 });
+    await advance(500);
+    handle.touch();
+    await advance(1400);
+    assert.deepEqual([await ownerNow(), log], ["alice", ["load", "save"]]);
+    handle.update(null);
+    await advance(100);
+    assert.equal(await ownerNow(), "");
+  }));
+}
 
 test("handle_thatIsOffOrManual_sendsNothing_untilTheFirstEdit", inMemory(async ({ advance, alice, ops }) => {
   const off = lockHandle(alice, null);

@@ -2,6 +2,8 @@
 /**
  * What a client offers to `rtm-locks/handle`. That module may come from another bundle than the client, so it gets the client's clock and
  * errors from here rather than importing copies of them.
+ *
+ * The two may also be of different releases. Remove nothing from the port, and give each addition a fallback in handle/port.js.
  */
 
 /**
@@ -18,6 +20,7 @@
  * @property {typeof import("../base/errors.js").waitsForItself} waitsForItself
  * @property {typeof import("../base/arguments.js").readDuration} readDuration
  * @property {typeof import("../base/arguments.js").readPageClaim} readPageClaim
+ * @property {typeof import("../locks/lock-turns.js").blockerOf} blockerOf
  *
  * @typedef {import("./keeper.js").Keeper} Keeper
  * @typedef {import("../session/session.js").Session} Session

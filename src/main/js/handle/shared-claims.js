@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The handles of a client that want the same lock in the same mode share one claim, with one grant and one place in the queue. */
 import { identityOf } from "../base/values.js";
-import { blockerOf } from "../locks/lock-turns.js";
 /** @import { HandlePort } from "../api/handle-port.js" */
 /** @import { ClaimOptions } from "../base/internal.js" */
 /** @import { Grant, LockLostError, QueueEntry, RtmError } from "../rtm-locks.js" */
@@ -66,7 +65,7 @@ function createSharedClaim(port, first, onOver) {
     },
   });
 
-  const blocker = blockerOf(keeper.claim);
+  const blocker = port.blockerOf(keeper.claim);
   const state = {
     /** @type {Grant | undefined} */
     grant: undefined,

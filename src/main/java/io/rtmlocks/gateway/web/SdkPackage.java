@@ -37,7 +37,7 @@ record SdkPackage(String path, Buffer tarball) {
         return new SdkPackage(path, Buffer.buffer(tarball.toByteArray()));
     }
 
-    private static byte[] resource(String name) throws IOException {
+    static byte[] resource(String name) throws IOException {
         try (InputStream file = Objects.requireNonNull(SdkPackage.class.getResourceAsStream(name), name)) {
             return file.readAllBytes();
         }

@@ -42,7 +42,7 @@ public final class StaticFiles {
 
     private static final String DEMO_ROOT = "/web-demo";
 
-    /** A new release reaches browsers after that many seconds; until then, a reload does not wait for the SDK. */
+    /** A reload does not wait for the SDK. A page may therefore get files of two releases: see {@link SdkModules}. */
     private static final String SDK_CACHE_CONTROL = "max-age=300, stale-while-revalidate=86400";
 
     private static final String TICKET_KEYS = "/.well-known/jwks.json";
@@ -193,9 +193,9 @@ public final class StaticFiles {
     }
 
     private static Optional<Buffer> read(String name) throws IOException {
-        SdkModule module = SdkModule.ALL.get(name);
-        if (module != null) {
-            return read(module.path()).map(script -> Buffer.buffer(module.wrap(script.toString())));
+        Optional<String> module = SdkModules.read(name);
+        if (module.isPresent()) {
+            return module.map(Buffer::buffer);
         }
         // A page of the manual keeps the name of its Markdown source, so that links are the same as in the repository.
         return readResource(name.endsWith(".md") ? name + ".html" : name);
@@ -267,51 +267,6 @@ public final class StaticFiles {
         private static boolean acceptsGzip(HttpServerRequest request) {
             String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
             return accepted != null && accepted.contains("gzip") && !accepted.matches(".*gzip *; *q=0(\\.0*)?( *,.*)?");
-        }
-    }
-
-    /**
-     * A part of the SDK for {@code import} from a node, as one file: a page on a slow line would load its modules one after the other. It
-     * is made from the file for {@code require}, so all parts have the same classes.
-     *
-     * @param folder of the file for {@code require} and its source map, as seen from the module
-     * @param bundle the name of that file
-     * @param head what it takes for granted; in its first line, so that the source map stays true
-     * @param tail its exports
-     */
-    private record SdkModule(String folder, String bundle, String head, String tail) {
-
-        /** By path. */
-        static final Map<String, SdkModule> ALL = Map.of(
-                "/sdk/rtm-locks.js",
-                new SdkModule("dist/", "rtm-locks.min.js", "const module = { exports: {} }; ", """
-
-                        const { exports: RTM } = module;
-                        export { RTM as default, RTM };
-                        export const { LockLostError, RtmError } = RTM;
-                        """),
-                "/sdk/handle.js",
-                new SdkModule("dist/", "handle.min.js", "const exports = {}; ", """
-
-                        export const { lockHandle } = exports;
-                        """),
-                "/sdk/testing/index.js",
-                new SdkModule("../dist/", "testing.min.js", """
-                        import RTM from "../rtm-locks.js"; const require = () => RTM, exports = {}; \
-                        """, """
-
-                        export const { LockService } = exports;
-                        """));
-
-        String path() {
-            return "/sdk/dist/" + bundle;
-        }
-
-        String wrap(String script) {
-            return head
-                    + script.replace("sourceMappingURL=", "sourceMappingURL=" + folder)
-                            .replace("import(\"./", "import(\"./" + folder)
-                    + tail;
         }
     }
 }

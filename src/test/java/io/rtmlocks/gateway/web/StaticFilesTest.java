@@ -91,7 +91,15 @@ class StaticFilesTest {
     void handle_isOneFile() throws IOException, InterruptedException {
         assertThat(request("GET", "/sdk/handle.js").body())
                 .doesNotContain("from \"./")
-                .contains("export const { lockHandle }");
+                .contains("export const { lockHandle, clearDrafts }");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "several", "using", "react", "vue", "elements", "testing/index"})
+    void entryPoint_importsNoFileButTheClientAndTheHandle(String name) throws IOException, InterruptedException {
+        assertThat(request("GET", "/sdk/" + name + ".js").body())
+                .contains("export const {")
+                .doesNotContainPattern("from \"\\.+/(?!(rtm-locks|handle)\\.js)");
     }
 
     @Test

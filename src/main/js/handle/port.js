@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Gets the port of a client, which may be of an earlier release than the handle: a browser caches the two files separately. */
+import { HANDLE_PORT } from "../api/handle-port.js";
+import { withoutUnset } from "../base/values.js";
+import { createWriters } from "../locks/writers.js";
+/** @import { HandlePort } from "../api/handle-port.js" */
+
+/** Fills in what an earlier client lacks. @param {import("../rtm-locks.js").RTM} rtm */
+export function portOf(rtm) {
+  /** @type {HandlePort | undefined} */
+  const port = Reflect.get(rtm?.lock ?? {}, HANDLE_PORT)?.();
+  if (!port) throw new TypeError("the first argument of lockHandle must be a client of rtm-locks");
+
+  // Since 0.3.0
+  port.isOnline ??= () => true;
+  port.listeners.online ??= new Set();
+  port.writers ??= createWriters();
+
+  // Since 0.4.0
+  port.writers.register ??= () => () => {};
+  port.readDuration ??= (_name, given) => (typeof given === "number" ? given : undefined);
+  port.readPageClaim ??= withoutUnset;
+  port.blockerOf ??= () => undefined;
+  return port;
+}
