@@ -19,7 +19,7 @@ export function portOf(rtm) {
   // Since 0.4.0
   port.writers.register ??= () => () => {};
   port.readDuration ??= (_name, given) => (typeof given === "number" ? given : undefined);
-  port.readPageClaim ??= withoutUnset;
+  port.readPageClaim ??= /** @type {HandlePort["readPageClaim"]} */ (withoutUnset);
   port.blockerOf ??= () => undefined;
   return port;
 }
