@@ -47,12 +47,13 @@ export class App {
     const page = (this.page = new SimulatedPage(world, name, world.Sdk, storage, { document }));
     page.note = (what, text = "") => this.#note(what, text);
     // `onFrame` is not called for the session of a stand-in, whose grants the app never sees.
-    let connection;
-    page.hears = (frame, over) => over === connection && this.witness.hears(frame);
+    // During a failover, the page's own session has two connections.
+    const connections = new WeakSet();
+    page.hears = (frame, over) => (world.isOverHttp ? !over : connections.has(over)) && this.witness.hears(frame);
     const onHttpFrame = (way, text) => (way === "in" ? isHeartbeat(text) || page.hears(JSON.parse(text)) : page.note("sends", text));
     const network = world.isOverHttp
       ? { WebSocket: page.RTM.HttpSocket, onFrame: onHttpFrame }
-      : { WebSocket: page.WebSocket, onFrame: (way) => way === "out" && (connection = page.latestSender) };
+      : { WebSocket: page.WebSocket, onFrame: (way) => way === "out" && connections.add(page.latestSender) };
     const options = { url: URLS, userId, token: this.draw.maybe(0.5, "first"), requestTimeoutMs: undefined, ...network };
     this.rtm = world.loose.client(new page.RTM(world.loose.options(options)));
     this.#countReleases();

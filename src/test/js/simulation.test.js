@@ -37,6 +37,20 @@ test("noTrouble_breaksAPromise_andEveryFieldOfTheProtocolIsSent", async () => {
   if (SEEDS_REACH_RARE_CASES) assert.deepEqual([...unsent], NEVER_SENT);
 });
 
+test("witness_hearsTheOldConnection_whileThePageTriesAnotherNode", async () => {
+  const world = new Simulation(1, sdkOfPage);
+  world.isCalm = world.server.isCalm = true;
+  const { page, rtm, witness } = world.open("page", "alice");
+  page.run(() => rtm.lock.keepLock({ channel: "c", lockName: "b" }, () => {}));
+  await world.advance(5000);
+  const old = page.latestSender;
+  world.hang(page, old);
+  while (page.latestSender === old && world.now < 60_000) await world.advance(1);
+  assert.deepEqual([old.readyState, page.connections.size], [1, 2]);
+  page.hears({ type: "LOCK_LOST", cause: "DEADLINE", fencingToken: 7 }, old);
+  assert.deepEqual([...witness.expired], [7]);
+});
+
 /** Otherwise a seed would say nothing. */
 test("theSameSeed_isTheSameRun", async () => {
   const told = [[], []];
