@@ -58,6 +58,26 @@ test("validationError_goesOnWithTheSameBefore_alsoWithoutAVersion", () => {
   }
 });
 
+test("draft_thatHasReplacedASubmittedText_isNotBasedOnIt", () => {
+  const tab = newTab();
+  const page = tab.open(1, "old");
+  page.set("submitted");
+  page.send(1);
+  page.set("earlier", "use");
+  page.set("earlier and more");
+  assert.deepEqual(tab.open(2, "submitted").offers(), ["earlier and more: copy, unsaved, changed"]);
+});
+
+test("use_duringASave_stillLearnsWhatWasStored", () => {
+  const page = newTab().open(1, "old");
+  page.set("submitted");
+  page.send(1);
+  page.set("earlier", "use");
+  page.confirm(1);
+  page.set("old");
+  assert.equal(page.hasEdits(), true);
+});
+
 test("confirmation_removesOnlyItsOwnSubmission", () => {
   const tab = newTab();
   for (const [id, text] of ["failed", "9.5"].entries()) {

@@ -38,7 +38,8 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  * @property {string} text
  * @property {Basis} basis of the rendering in which it began
  * @property {unknown} [before] absent if it is unknown
- * @property {{ id: number, value: unknown }} [sent] the latest submission of its field
+ * @property {{ id: number, value: unknown, isReplaced?: boolean }} [sent] the latest submission of its field, and whether something like
+ * "Use" has replaced that text since
  *
  * @typedef {FieldId & Change} Edit
  *
@@ -75,7 +76,10 @@ const revealsSecret = ({ label, text, value, before }) =>
 const wasSent = (/** @type {Edit} */ { sent, value }) => isSame(sent?.value, value);
 
 /** @param {Edit} edit @param {unknown} stored */
-const isBasedOn = ({ before, sent }, stored) => isAlike(before, stored) || isAlike(sent?.value, stored);
+const isBasedOn = ({ before, sent }, stored) => isAlike(before, stored) || (!sent?.isReplaced && isAlike(sent?.value, stored));
+
+/** The history of a value that replaces an edit instead of continuing it. @param {Edit} edit */
+const historyAfter = ({ basis, before, sent }) => ({ basis, before, sent: sent && { ...sent, isReplaced: true } });
 
 /** @param {Drafts | undefined} drafts @returns {Edit[]} */
 const listOf = (drafts) => drafts?.list().map((json) => JSON.parse(json)) ?? [];
@@ -193,7 +197,8 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       const cause = findCause();
       const isReplaced = edit && cause !== "user" && (cause === "use" || !survivesIn(edit, reading));
       if (isReplaced) setAside(edit);
-      if (cause !== "script" || (edit && !isReplaced)) put(editOf(reading, edit ?? { before: previous.value, basis: rendering.basis }));
+      const history = isReplaced ? historyAfter(edit) : edit ?? { before: previous.value, basis: rendering.basis };
+      if (cause !== "script" || (edit && !isReplaced)) put(editOf(reading, history));
       backUp();
       return cause;
     },
