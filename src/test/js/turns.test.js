@@ -126,6 +126,15 @@ test("equalReaders_shareARefusal", inMemory(async ({ alice, bob, ops }) => {
   assert.deepEqual(ops(), ["acquireLock", "acquireLock"]);
 }));
 
+for (const [name, options] of [
+  ["theDefaultChannelType", { ...READ, channelType: "MESSAGE" }],
+  ["theOrderOfTheirOptions", { mode: "shared", ...LOCK, channelType: undefined }],
+]) test(`readers_thatDifferOnlyIn_${name}_shareAnAcquire`, inMemory(async ({ advance, alice, ops }) => {
+  for (const each of [LOCK, { ...READ, channelType: undefined }, options]) alice.lock.withLock(each, () => sleep(100));
+  await advance(1000);
+  assert.deepEqual(ops(), ["acquireLock", "releaseLock", "acquireLock", "releaseLock"]);
+}));
+
 test("readers_thatHaveLetAWriterGoFirst_runTogether", inMemory(async ({ advance, alice, bob }) => {
   const log = [];
   alice.lock.withLock(READ, () => sleep(100));

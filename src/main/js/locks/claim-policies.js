@@ -40,8 +40,14 @@ const takeOverFieldsOf = ({ takeOver }, { retry }) => ({ takeOver, retry: retry 
 /** To a claim that does not wait, another wait of its session means that the lock is in use. @type {ClaimPolicy["errorOf"]} */
 const inUseIfWaiting = ({ waits }, error) => (!waits && error.errorCode === WAITS_ALREADY ? inUse() : error);
 
-/** A reader that listens to the queue needs an acquire of its own. @param {ClaimOptions} options */
-const readerKeyOf = ({ signal, onWaiting, onWanted, ...fields }) => (onWaiting || onWanted ? undefined : JSON.stringify(fields));
+/**
+ * Only readers of one lock are compared, so the key leaves out how they name it. One that listens to the queue needs an acquire of its own.
+ * @param {ClaimOptions} options
+ */
+const readerKeyOf = ({ channel, channelType, lockName, signal, onWaiting, onWanted, ...fields }) => {
+  if (onWaiting || onWanted) return undefined;
+  return JSON.stringify(Object.fromEntries(Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1))));
+};
 
 /** @type {ClaimPolicy} */
 export const CALL = {
