@@ -67,6 +67,12 @@ final class RawRequest {
         if (known != null) {
             request.checkRemoval(given);
             request.check(fields, known);
+            given.forEach((name, value) -> {
+                // The copy lacks these fields, but a misspelt guard is a mistake whatever its value.
+                if (value == null && !known.contains(String.valueOf(name))) {
+                    request.onUnknown(String.valueOf(name), "", absentFrom(fields, known));
+                }
+            });
         }
         return fields;
     }
@@ -102,15 +108,18 @@ final class RawRequest {
         Map<?, ?> understood = new LinkedHashMap<>(object);
         understood.keySet().retainAll(known);
         RequestCheck.check(operation, understood);
-        // The type of the channel may be only the default that the client has added.
-        List<String> absent = known.stream()
-                .filter(name -> !object.containsKey(name) || name.equals("channelType"))
-                .toList();
         object.forEach((name, value) -> {
             if (!understood.containsKey(name)) {
-                onUnknown(name.toString(), value, absent);
+                onUnknown(name.toString(), value, absentFrom(object, known));
             }
         });
+    }
+
+    /** The type of the channel may be only the default that the client has added. */
+    private static List<String> absentFrom(Map<?, ?> object, List<String> known) {
+        return known.stream()
+                .filter(name -> !object.containsKey(name) || name.equals("channelType"))
+                .toList();
     }
 
     private void onUnknown(String name, Object value, List<String> absent) {

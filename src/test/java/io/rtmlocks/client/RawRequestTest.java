@@ -2,6 +2,7 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.BadFrameException;
@@ -116,6 +117,15 @@ class RawRequestTest {
         node.refuse(commit, -12014);
 
         assertThat(grant.validFor()).isPositive();
+    }
+
+    @Test
+    void misspeltGuardThatIsNull_isRefusedLikeTheGuardItself() {
+        Map<String, Object> given = new HashMap<>(Map.of("channel", "c", "data", ITEMS));
+        given.put("lock", null);
+
+        assertThatThrownBy(() -> RawRequest.fieldsOf("setChannelMetadata", given))
+                .hasMessageContaining("did you mean 'lockName'");
     }
 
     private static void compare(String operation, Map<String, Object> given, Supplier<Map<String, Object>> entrance) {
