@@ -23,20 +23,13 @@ import java.util.function.ToLongFunction;
  * <p>Every replica keeps a history, so a failover loses nothing. A replica that installs a snapshot starts with an empty one. When the
  * records take too much memory, those of the locks are removed that have not been changed or read for the longest time.
  *
- * <p>Keeping records is expensive, because the garbage collector copies each. When they come so fast that the history would last less than
- * {@value #SPAN_MILLIS_MIN} ms, nobody could read them anyway. Ordinary grants and releases are then left out, until the oldest records
- * have reached that age. Confined to the shard's context.
- *
- * <p>Keeping the records as bytes in a ring would not help: encoding them costs as much as the garbage collector saves.
+ * <p>Confined to the shard's context.
  */
 public final class LockHistory {
 
     /** The most events, and the most holds, that are kept of one lock. */
     public static final int PER_LOCK_MAX = 100;
 
-    static final int SPAN_MILLIS_MIN = 2_000;
-
-    private static final long NEVER = -SPAN_MILLIS_MIN;
     private static final int INITIAL_CAPACITY = 16;
     private static final float LOAD_FACTOR = 0.75f;
 
@@ -52,9 +45,6 @@ public final class LockHistory {
 
     private long bytes;
 
-    /** When the lock that was removed last had its latest event. */
-    private long removedUtcMillis = NEVER;
-
     private record Records(Deque<LockEvent> events, Deque<Hold> holds) {}
 
     /** @param bytesMax for the events and holds of all locks together */
@@ -66,24 +56,12 @@ public final class LockHistory {
         for (Effect effect : effects) {
             if (effect instanceof Effect.LockEventPublished published) {
                 LockEvent event = published.event();
-                boolean isOrdinary =
-                        event.type() == LockEvent.Type.ACQUIRED || event.cause() == LockEvent.Cause.RELEASED;
-                if (!isOrdinary || hasRoomAt(event.utcMillis())) {
-                    add(event, recordsOf(event.channel(), event.lockName()).events, LockHistory::bytesOf);
-                }
+                add(event, recordsOf(event.channel(), event.lockName()).events, LockHistory::bytesOf);
             } else if (effect instanceof Effect.HoldEnded ended) {
                 Hold hold = ended.hold();
-                boolean isOrdinary = hold.end() != null && hold.end().cause() == LockEvent.Cause.RELEASED;
-                if (!isOrdinary || hasRoomAt(hold.changedUtcMillis())) {
-                    add(hold, recordsOf(hold.channel(), hold.lockName()).holds, LockHistory::bytesOf);
-                }
+                add(hold, recordsOf(hold.channel(), hold.lockName()).holds, LockHistory::bytesOf);
             }
         }
-    }
-
-    /** The clock may have been set back. */
-    private boolean hasRoomAt(long utcMillis) {
-        return Math.abs(utcMillis - removedUtcMillis) >= SPAN_MILLIS_MIN;
     }
 
     private Records recordsOf(ChannelKey channel, String lockName) {
@@ -103,8 +81,6 @@ public final class LockHistory {
             Iterator<Records> oldest = byLock.values().iterator();
             Records records = oldest.next();
             oldest.remove();
-            removedUtcMillis =
-                    records.events.isEmpty() ? NEVER : records.events.getLast().utcMillis();
             bytes -= LOCK_BYTES;
             records.events.forEach(event -> bytes -= bytesOf(event));
             records.holds.forEach(hold -> bytes -= bytesOf(hold));
@@ -129,7 +105,6 @@ public final class LockHistory {
     void clear() {
         byLock.clear();
         bytes = 0;
-        removedUtcMillis = NEVER;
     }
 
     /** @return the events of a lock, the oldest first; also of a removed lock */

@@ -16,7 +16,7 @@ class IdleMemoryTest {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
 
         IdleMemory.enable();
-        assertThat(jvm.getVMOption(OPTION).getValue()).isEqualTo("10000");
+        assertThat(jvm.getVMOption(OPTION).getValue()).isEqualTo("60000");
 
         jvm.setVMOption(OPTION, "0");
         IdleMemory.enable();

@@ -86,18 +86,17 @@ class LockHistoryTest {
     }
 
     @Test
-    void historyTurnsOverTooFast_onlyOrdinaryEventsAreLeftOut_andOnlyForAWhile() {
+    void historyTurnsOverFast_lockThatIsKeptHasAllItsEvents() {
         LockHistory history = new LockHistory(() -> FOUR_EVENTS_BYTES);
         List.of("a", "b", "b", "c").forEach(lock -> addEvent(history, lock));
 
         addEvent(history, "c", LockEvent.Type.ACQUIRED);
         addEvent(history, "c", LockEvent.Type.EXPIRED);
-        seq += LockHistory.SPAN_MILLIS_MIN;
         addEvent(history, "c", LockEvent.Type.ACQUIRED);
 
         assertThat(history.transitionsOf(CHANNEL, "c"))
                 .extracting(LockEvent::seq)
-                .containsExactly(4L, 6L, 7L + LockHistory.SPAN_MILLIS_MIN);
+                .containsExactly(4L, 5L, 6L, 7L);
     }
 
     private void addEvent(LockHistory history, String lock) {
