@@ -79,7 +79,7 @@ final class NodeGauges {
     }
 
     private void observeShards() {
-        sumOfShards(Metric.SHARDS_HOSTED, shard -> 1);
+        sumOfShards(Metric.SHARDS_HOSTED, shard -> shard.isMember() ? 1 : 0);
         sumOfShards(Metric.SHARDS_LED, shard -> shard.isLeader() ? 1 : 0);
         sumOfShards(Metric.CHANNELS, shard -> shard.table().channels());
         sumOfShards(Metric.LOCKS, shard -> shard.table().locks());

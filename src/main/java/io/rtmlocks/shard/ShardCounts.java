@@ -9,6 +9,7 @@ import io.rtmlocks.log.ShardLog;
 /**
  * The size and the load of a replica.
  *
+ * @param isMember whether this node has a replica at all; it runs a verticle for the other shards too
  * @param isLeader whether it leads its shard
  * @param table the size of the table, 0 on a follower
  * @param journal the same of its journal
@@ -16,6 +17,7 @@ import io.rtmlocks.log.ShardLog;
  * @param queuedCommands the number of commands that are not appended to the log yet
  */
 public record ShardCounts(
+        boolean isMember,
         boolean isLeader,
         LockTable.Counts table,
         Journal.Counts journal,

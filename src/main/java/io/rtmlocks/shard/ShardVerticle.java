@@ -369,8 +369,15 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     public ShardCounts counts() {
         return leader == null
                 ? new ShardCounts(
-                        false, LockTable.Counts.NONE, Journal.Counts.NONE, CallRecords.Counts.NONE, 0, log.status())
+                        log.isMember(),
+                        false,
+                        LockTable.Counts.NONE,
+                        Journal.Counts.NONE,
+                        CallRecords.Counts.NONE,
+                        0,
+                        log.status())
                 : new ShardCounts(
+                        true,
                         true,
                         table().counts(),
                         table().journal().counts(clock.now().utcMillis()),
