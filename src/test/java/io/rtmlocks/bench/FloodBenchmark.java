@@ -149,7 +149,7 @@ public final class FloodBenchmark {
             List<Callable<Flood>> both = List.of(
                     () -> run(user, first.getValue(), phaseMillis),
                     () -> run(stranger, second.getValue(), phaseMillis));
-            long nodesBefore = ProcessStatistics.cpuMillisWithoutCompiler(nodes.pids());
+            long nodesBefore = ProcessStatistics.cpuMillis(nodes.pids());
             long ownBefore = ProcessStatistics.ownCpuMillis();
             for (var done : floods.invokeAll(both)) {
                 done.get();
@@ -157,7 +157,7 @@ public final class FloodBenchmark {
             all.add(report(first.getKey() + " + " + second.getKey(), latencies.getIntervalHistogram()));
             System.out.printf(
                     "    the nodes used %.2f cores without their compilers, and the load %.2f%n",
-                    (double) (ProcessStatistics.cpuMillisWithoutCompiler(nodes.pids()) - nodesBefore) / phaseMillis,
+                    (double) (ProcessStatistics.cpuMillis(nodes.pids()) - nodesBefore) / phaseMillis,
                     (double) (ProcessStatistics.ownCpuMillis() - ownBefore) / phaseMillis);
         }
         return all;

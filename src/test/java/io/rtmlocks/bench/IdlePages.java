@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** What pages cost that follow documents, hold some locks, and do nothing. Memory is that after a full collection. */
-record IdlePages(String name, int pages) implements FreshServersWorkload {
+record IdlePages(String name, int pages, Page.Owners owners) implements FreshServersWorkload {
 
     private static final int WARM_UP_PAGES = 500;
 
     /** Every page gets the same number of heartbeats in this time. */
-    private static final double IDLE_SECONDS = 3 * Times.HEARTBEAT_MILLIS / 1e3;
+    private static final double IDLE_SECONDS = 6 * Times.HEARTBEAT_MILLIS / 1e3;
 
     @Override
     public Map<Measure, Double> measure(BenchmarkEnvironment stage, Servers servers) throws Exception {
@@ -53,7 +53,7 @@ record IdlePages(String name, int pages) implements FreshServersWorkload {
             throws Exception {
         List<Endpoint> nodes = servers.endpoints();
         stage.forEach(IntStream.range(from, to).boxed().toList(), number -> {
-            Page page = Page.ofDocuments(stage, counts, number, pages);
+            Page page = Page.ofDocuments(stage, counts, number, pages, owners);
             page.onDropped(() -> failure.accept(new IllegalStateException("a page lost its connection")));
             return page.logIn(attempt -> nodes.get(number / 3 % nodes.size())).compose(v -> page.show());
         });

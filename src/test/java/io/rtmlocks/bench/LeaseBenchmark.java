@@ -125,13 +125,21 @@ public final class LeaseBenchmark {
         Pair etcd = (client, turn) -> lockAndUnlock(etcdPorts.get(turn % NODES), etcdLease, client);
         warmUp(own);
         window(etcd, CLIENTS_MAX, WINDOW_SECONDS);
-        System.out.println("| clients | rtm-locks, p50 of a pair, µs | etcd | ratio |\n|---|---|---|---|");
+        System.out.println(
+                "| clients | p50 of a pair, µs | etcd | ratio | pairs/s | etcd | ratio |\n|---|---|---|---|---|---|---|");
         for (int clients : List.of(1, CLIENTS_MAX)) {
             for (int round = 0; round < ROUNDS; round++) {
-                double ownMicros = window(own, clients, WINDOW_SECONDS);
-                double etcdMicros = window(etcd, clients, WINDOW_SECONDS);
+                Window ours = window(own, clients, WINDOW_SECONDS);
+                Window theirs = window(etcd, clients, WINDOW_SECONDS);
                 System.out.printf(
-                        "| %d | %.0f | %.0f | %.2f |%n", clients, ownMicros, etcdMicros, ownMicros / etcdMicros);
+                        "| %d | %.0f | %.0f | %.2f | %.0f | %.0f | %.2f |%n",
+                        clients,
+                        ours.medianMicros,
+                        theirs.medianMicros,
+                        ours.medianMicros / theirs.medianMicros,
+                        ours.perSecond,
+                        theirs.perSecond,
+                        ours.perSecond / theirs.perSecond);
             }
         }
     }
@@ -163,7 +171,7 @@ public final class LeaseBenchmark {
     }
 
     private long compilerMillis() throws IOException {
-        return ProcessStatistics.cpuMillis(servers.pids()) - ProcessStatistics.cpuMillisWithoutCompiler(servers.pids());
+        return ProcessStatistics.cpuMillisWithCompiler(servers.pids()) - ProcessStatistics.cpuMillis(servers.pids());
     }
 
     private void awaitIdleNodes() {
@@ -173,7 +181,7 @@ public final class LeaseBenchmark {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(IDLE_CHECK_MILLIS))
                 .until(() -> {
-                    long millis = ProcessStatistics.cpuMillis(servers.pids());
+                    long millis = ProcessStatistics.cpuMillisWithCompiler(servers.pids());
                     return 100 * (millis - lastMillis.getAndSet(millis)) < IDLE_PERCENT * IDLE_CHECK_MILLIS;
                 });
     }
@@ -183,8 +191,9 @@ public final class LeaseBenchmark {
         Future<?> run(int client, int turn);
     }
 
-    /** @return the median time of a pair, in µs */
-    private double window(Pair pair, int clients, int seconds) {
+    private record Window(double medianMicros, double perSecond) {}
+
+    private Window window(Pair pair, int clients, int seconds) {
         awaitIdleNodes();
         List<Long> nanos = Collections.synchronizedList(new ArrayList<>());
         long endNanos = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
@@ -194,7 +203,7 @@ public final class LeaseBenchmark {
                         .toList())
                 .await();
         Collections.sort(nanos);
-        return nanos.get(nanos.size() / 2) / 1e3;
+        return new Window(nanos.get(nanos.size() / 2) / 1e3, (double) nanos.size() / seconds);
     }
 
     private static void loop(Pair pair, int client, int turn, long endNanos, List<Long> nanos, Promise<Void> done) {

@@ -5,6 +5,8 @@ import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.ops.Scrape;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -14,15 +16,15 @@ import java.util.stream.IntStream;
 
 /**
  * A node that has all the pages fails, and they resume their sessions at the others. An owner is back with its login, any page when it has
- * its subscriptions again. An owner that is back later than the ttl allows has given its lock up, even if the service has kept it.
+ * its subscriptions again. An owner counts as late if its grant runs out at any time, also while the watchers return.
  *
  * @param isFrozen whether the node falls silent like a dead machine; otherwise it is killed, which closes its connections
  */
-record NodeFailover(String name, int pages, boolean isFrozen) implements FreshServersWorkload {
+record NodeFailover(String name, int pages, Page.Owners owners, boolean isFrozen) implements FreshServersWorkload {
 
     private static final long WAIT_SECONDS_MAX = 60;
 
-    /** Real survivors have served clients before. With more pages than this, their return is warm-up enough. */
+    /** Real survivors have served clients before. */
     private static final int WARM_UP_VIEWS = 3_000;
 
     @Override
@@ -32,10 +34,11 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
         Endpoint full = servers.endpoints().get(victim);
         Page.Counts counts = new Page.Counts();
         List<Page> all = IntStream.range(0, pages)
-                .mapToObj(i -> Page.ofDocuments(stage, counts, i, pages))
+                .mapToObj(i -> Page.ofDocuments(stage, counts, i, pages, owners))
                 .toList();
-        for (int i = 0; i < WARM_UP_VIEWS / pages; i++) {
-            stage.forEach(all, page -> PageViews.reload(page, servers));
+        List<Page> early = all.subList(0, Math.min(pages, WARM_UP_VIEWS / 3));
+        for (int views = 0; views < WARM_UP_VIEWS; views += early.size()) {
+            stage.forEach(early, page -> PageViews.reload(page, servers));
         }
         stage.forEach(
                 all,
@@ -47,7 +50,11 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
                 Measure.LOST_LEADERS,
                 Scrape.of(servers.managementPorts().get(victim)).value("rtm_shards_led"));
         Usage before = Usage.of(servers, victim);
-        Return result = new Return(List.copyOf(servers.endpoints().subList(0, victim)), isFrozen);
+        long cpuMillisBefore = ProcessStatistics.cpuMillis(servers.pids().subList(0, victim));
+        Return result = new Return(
+                List.copyOf(servers.endpoints().subList(0, victim)),
+                servers.pids().subList(0, victim),
+                isFrozen);
         values.putAll(stage.runOnEventLoop(() -> {
             counts.failedLogins = 0;
             all.forEach(result::expect);
@@ -57,11 +64,15 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
                 servers.kill(victim);
             }
             return Future.any(result.allBack.future(), stage.after(TimeUnit.SECONDS.toMillis(WAIT_SECONDS_MAX)))
-                    .map(any -> result.end());
+                    .map(any -> result.end(all));
         }));
         Usage used = Usage.of(servers, victim).since(before);
 
         values.put(Measure.SERVER_CPU_MICROS, 1e3 * used.cpuMillis() / pages);
+        if (result.ownersBack == result.expectedOwners) {
+            values.put(
+                    Measure.OWNER_CPU_MICROS, 1e3 * (result.ownersBackCpuMillis - cpuMillisBefore) / result.ownersBack);
+        }
         values.put(Measure.COMMANDS_PER_OP, used.commands() / pages);
         values.put(Measure.ELECTIONS, used.elections());
         values.put(Measure.FAILED_LOGINS, (double) counts.failedLogins);
@@ -72,18 +83,21 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
     /** The return of the pages. Confined to the event loop. */
     private static final class Return {
         private final List<Endpoint> survivors;
+        private final List<Long> pids;
         private final boolean isFrozen;
         private final Promise<Void> allBack = Promise.promise();
         private int expected;
         private int back;
         private int expectedOwners;
-        private int ownersInTime;
+        private int ownersBack;
+        private long ownersBackCpuMillis;
         private long killedNanos;
         private long ownersBackNanos;
         private long allBackNanos;
         private boolean isOver;
 
-        Return(List<Endpoint> survivors, boolean isFrozen) {
+        Return(List<Endpoint> survivors, List<Long> pids, boolean isFrozen) {
+            this.pids = pids;
             this.isFrozen = isFrozen;
             this.survivors = survivors;
         }
@@ -103,15 +117,13 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
         }
 
         private void resume(Page page, int number, boolean isFirstTime) {
-            long boundNanos = page.confirmedNanos() + Page.VALID_NANOS;
             IntFunction<Endpoint> endpoints = attempt -> survivors.get((number + attempt) % survivors.size());
             (isFirstTime ? page.pauseAfterDrop() : page.pause(0))
                     .compose(v ->
                             isFrozen && isFirstTime && page.isOwner() ? page.move(endpoints, 0) : page.logIn(endpoints))
                     .compose(v -> {
                         if (page.isOwner() && isFirstTime) {
-                            ownersBackNanos = System.nanoTime();
-                            ownersInTime += ownersBackNanos - boundNanos < 0 ? 1 : 0;
+                            onOwnerBack();
                         }
                         return page.show();
                     })
@@ -123,6 +135,17 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
                     });
         }
 
+        private void onOwnerBack() {
+            ownersBackNanos = System.nanoTime();
+            if (++ownersBack == expectedOwners) {
+                try {
+                    ownersBackCpuMillis = ProcessStatistics.cpuMillis(pids);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+
         private void onBack() {
             allBackNanos = System.nanoTime();
             if (++back == expected) {
@@ -130,7 +153,7 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
             }
         }
 
-        Map<Measure, Double> end() {
+        Map<Measure, Double> end(List<Page> all) {
             isOver = true;
             return Map.of(
                     Measure.OWNERS_BACK_MILLIS,
@@ -138,7 +161,9 @@ record NodeFailover(String name, int pages, boolean isFrozen) implements FreshSe
                     Measure.ALL_BACK_MILLIS,
                     Math.max(0, allBackNanos - killedNanos) / 1e6,
                     Measure.LATE_OWNERS,
-                    (double) expectedOwners - ownersInTime,
+                    (double) all.stream()
+                            .filter(page -> page.hasExpiredSince(killedNanos))
+                            .count(),
                     Measure.UNSERVED_PAGES,
                     (double) expected - back);
         }

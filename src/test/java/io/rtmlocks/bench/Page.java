@@ -22,8 +22,9 @@ import java.util.function.IntFunction;
 final class Page {
 
     /** For how long a page trusts a lock with the default ttl. */
-    static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(980L * Times.TTL_SECONDS);
+    private static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(980L * Times.TTL_SECONDS);
 
+    private static final long ASK_BELOW_NANOS = TimeUnit.MILLISECONDS.toNanos(3L * Times.HEARTBEAT_MILLIS / 2);
     private static final Set<Integer> UNDECIDED = Set.of(-14002, -14009);
     private static final int LEAVES_AND_MAY_RETURN = 4001;
     private static final long RETRY_MILLIS = 500;
@@ -35,6 +36,17 @@ final class Page {
     private static final int COMES_BACK = 4000;
     private static final int ATTEMPTS_MAX = 30;
     private static final String HEARTBEAT = "{\"event\":\"heartbeat\"";
+
+    /** Which pages of a workload hold a lock. */
+    enum Owners {
+        NONE,
+        EVERY_FIFTH,
+        ALL;
+
+        boolean include(int number) {
+            return this == ALL || (this == EVERY_FIFTH && number % 5 == 0);
+        }
+    }
 
     /** What happened to all pages of a workload. */
     static final class Counts {
@@ -68,6 +80,7 @@ final class Page {
     private long lastAnswer;
     private long lastAnswerNanos;
     private long confirmedNanos;
+    private long expiredNanos = System.nanoTime();
     private long spreadMillis = SPREAD_MILLIS_MIN;
 
     Page(BenchmarkEnvironment stage, Counts counts, String user, Content content) {
@@ -79,21 +92,28 @@ final class Page {
 
     /** One of so many pages of an app with documents. Each follows one to three of them, and every fifth holds a lock. */
     static Page ofDocuments(BenchmarkEnvironment stage, Counts counts, int number, int pages) {
+        return ofDocuments(stage, counts, number, pages, Owners.EVERY_FIFTH);
+    }
+
+    static Page ofDocuments(BenchmarkEnvironment stage, Counts counts, int number, int pages, Owners owners) {
         int documents = Math.max(3, pages / 3);
         List<String> channels = List.of(0, 1, 2).subList(0, 1 + number % 3).stream()
                 .map(each -> "doc-" + (number / 3 + each * (documents / 3)) % documents)
                 .toList();
         return new Page(
-                stage, counts, "user-" + number, new Content(channels, number % 5 == 0 ? "field-" + number : ""));
+                stage,
+                counts,
+                "user-" + number,
+                new Content(channels, owners.include(number) ? "field-" + number : ""));
     }
 
     boolean isOwner() {
         return !content.lockName.isEmpty();
     }
 
-    /** When it sent the last thing that the service has confirmed. It can trust its lock for the ttl from then. */
-    long confirmedNanos() {
-        return confirmedNanos;
+    /** Whether its grant has run out at any moment since then, so that a real page would have given its lock up. */
+    boolean hasExpiredSince(long nanos) {
+        return isOwner() && (isExpired() || expiredNanos - nanos > 0);
     }
 
     void onEvent(Consumer<String> handler) {
@@ -187,12 +207,15 @@ final class Page {
 
     private Future<Void> logInOver(LoadSocket opened) {
         socket = opened;
+        lastAnswer = 0;
+        long sentNanos = System.nanoTime();
         return send(++lastId, loginRequest()).compose(reply -> {
             if (reply.getInteger("errorCode") != 0) {
                 socket.close(LEAVES_AND_MAY_RETURN);
                 return Future.failedFuture(user + " cannot log in: " + reply);
             }
             onLoggedIn(reply);
+            onConfirmed(sentNanos);
             return Future.succeededFuture();
         });
     }
@@ -293,12 +316,33 @@ final class Page {
 
     private void onHeartbeat(JsonObject heartbeat) {
         if (heartbeat.getBoolean("quorum") && lastAnswer > 0 && heartbeat.getLong("acked") == lastAnswer) {
-            confirmedNanos = Math.max(confirmedNanos, lastAnswerNanos);
+            onConfirmed(lastAnswerNanos);
         }
         spreadMillis = Math.max(SPREAD_MILLIS_MIN, heartbeat.getLong("spreadMs", 0L));
         lastAnswer = heartbeat.getLong("n");
         lastAnswerNanos = System.nanoTime();
         socket.send("{\"op\":\"heartbeat\",\"n\":" + lastAnswer + '}');
+        if (fencingToken != 0 && confirmedNanos + VALID_NANOS - lastAnswerNanos < ASK_BELOW_NANOS) {
+            askAboutGrant();
+        }
+    }
+
+    /** Heartbeats fall short (protocol/heartbeats.md). */
+    private void askAboutGrant() {
+        long sentNanos = System.nanoTime();
+        require(JsonObject.of("op", "getLock", "channel", content.channels.get(0), "lockName", content.lockName))
+                .onSuccess(reply -> onConfirmed(sentNanos));
+    }
+
+    private void onConfirmed(long sentNanos) {
+        if (isExpired()) {
+            expiredNanos = System.nanoTime();
+        }
+        confirmedNanos = Math.max(confirmedNanos, sentNanos);
+    }
+
+    private boolean isExpired() {
+        return System.nanoTime() - confirmedNanos > VALID_NANOS;
     }
 
     private void onEnd(String reason) {

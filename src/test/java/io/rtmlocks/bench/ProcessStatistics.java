@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -16,7 +17,7 @@ final class ProcessStatistics {
 
     private ProcessStatistics() {}
 
-    static long cpuMillis(Collection<Long> pids) throws IOException {
+    static long cpuMillisWithCompiler(Collection<Long> pids) throws IOException {
         long millis = 0;
         for (long pid : pids) {
             millis += cpuMillis(pid);
@@ -24,9 +25,9 @@ final class ProcessStatistics {
         return millis;
     }
 
-    /** The same without the threads of the JVM's compilers. */
-    static long cpuMillisWithoutCompiler(Collection<Long> pids) throws IOException {
-        long millis = cpuMillis(pids);
+    /** Without the threads of the JVM's compilers, which are busy for longer than a workload runs. */
+    static long cpuMillis(Collection<Long> pids) throws IOException {
+        long millis = cpuMillisWithCompiler(pids);
         for (long pid : pids) {
             try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid), "task"))) {
                 millis -= threads.mapToLong(ProcessStatistics::compilerMillis).sum();
@@ -48,10 +49,10 @@ final class ProcessStatistics {
     }
 
     static long ownCpuMillis() throws IOException {
-        return cpuMillis(ProcessHandle.current().pid());
+        return cpuMillis(List.of(ProcessHandle.current().pid()));
     }
 
-    /** The same, and that of their children which have ended. */
+    /** Of all threads, and of the children that have ended. */
     static long cpuMillisWithEnded(Collection<Long> pids) throws IOException {
         long millis = 0;
         for (long pid : pids) {

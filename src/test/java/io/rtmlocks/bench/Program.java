@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
  * where it listens when it serves. All get the same memory.
  */
 interface Program {
-    List<String> JAVA_OPTIONS = List.of("-Xms64m", "-Xmx512m", "-Dfile.encoding=UTF-8");
+    /** The time of a compiler thread that has ended could not be told from that of the others. */
+    List<String> JAVA_OPTIONS =
+            List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-Xms64m", "-Xmx512m", "-Dfile.encoding=UTF-8");
 
     /** Any that is long enough. */
     String CLUSTER_SECRET = "the benchmark's nodes know each other by this text";

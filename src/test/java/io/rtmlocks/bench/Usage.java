@@ -37,8 +37,7 @@ record Usage(
 
     /** @param nodes only so many of the first processes count */
     static Usage of(Servers servers, int nodes) throws IOException {
-        double cpuMillis =
-                ProcessStatistics.cpuMillisWithoutCompiler(servers.pids().subList(0, nodes));
+        double cpuMillis = ProcessStatistics.cpuMillis(servers.pids().subList(0, nodes));
         double seconds = System.nanoTime() / 1e9;
         List<Scrape> scrapes =
                 servers.managementPorts().stream().limit(nodes).map(Scrape::of).toList();

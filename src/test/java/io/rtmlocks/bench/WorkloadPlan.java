@@ -15,10 +15,16 @@ final class WorkloadPlan {
     static final List<String> PEERS = List.of("redis", "redisson", "redisson-fenced", "etcd-3", "zookeeper-3");
 
     private static final List<String> PAGE_WORKLOADS = List.of(
-            "views-3000", "failover-8000", "failover-17000", "frozen-8000", "on-sale-10000", "idle-pages-10000");
+            "views-3000",
+            "failover-100",
+            "owners-3200",
+            "frozen-8000",
+            "watchers-3000",
+            "on-sale-10000",
+            "idle-pages-10000");
 
     private static final Pattern SIZED_NAME =
-            Pattern.compile("(views|failover|frozen|on-sale|idle-pages)-([1-9][0-9]{1,5})");
+            Pattern.compile("(views|failover|frozen|owners|on-sale|idle-pages|watchers)-([1-9][0-9]{1,5})");
 
     private final Map<String, Target> targets = new LinkedHashMap<>();
     private final Map<Workload, List<String>> plan = new LinkedHashMap<>();
@@ -56,8 +62,8 @@ final class WorkloadPlan {
         add(new Program.Node(name, classPath, false, Map.of()));
         add(new Program.Node(name + "-gateways2", classPath, false, Map.of("RTM_HTTP_THREADS", "2")));
         add(new Program.Node(name + "-disk", classPath, true, Map.of()));
-        add(new Program.Cluster(name + "-5-disk", classPath, 5, true, Map.of()));
-        add(new Program.Cluster(name + "-7-disk", classPath, 7, true, Map.of()));
+        add(new Program.Cluster(name + "-6-disk", classPath, 6, true, Map.of()));
+        add(new Program.Cluster(name + "-9-disk", classPath, 9, true, Map.of()));
         add(new Program.Cluster(name + "-3", classPath, 3, false, Map.of()));
         add(new Program.Cluster(name + "-3-disk", classPath, 3, true, Map.of()));
         add(new Program.Cluster(name + "-3-disk-shards1", classPath, 3, true, Map.of("RTM_CLUSTER_SHARDS", "1")));
@@ -115,6 +121,7 @@ final class WorkloadPlan {
         plan.put(
                 new StartUp("start-3"),
                 concat(List.of(withAffixes("bare-", singleNode, "-3"), withAffixes("", singleNode, "-dev3"))));
+        plan.put(new ScalingOut("scaling"), clustersOfAnySize(singleNode));
         plan.put(new IdleNodes("idle-nodes"), threeNodes);
     }
 
@@ -125,15 +132,25 @@ final class WorkloadPlan {
         }
         int pages = Integer.parseInt(sized.group(2));
         List<String> threeNodes = withAffixes("", jars, "-3-disk");
-        List<String> anySize =
-                concat(List.of(threeNodes, withAffixes("", jars, "-5-disk"), withAffixes("", jars, "-7-disk")));
+        List<String> anySize = clustersOfAnySize(jars);
         switch (sized.group(1)) {
             case "views" -> plan.put(new PageViews(name, pages), anySize);
-            case "failover" -> plan.put(new NodeFailover(name, pages, false), threeNodes);
-            case "frozen" -> plan.put(new NodeFailover(name, pages, true), threeNodes);
+            case "failover" -> plan.put(new NodeFailover(name, pages, Page.Owners.EVERY_FIFTH, false), threeNodes);
+            case "frozen" -> plan.put(new NodeFailover(name, pages, Page.Owners.EVERY_FIFTH, true), threeNodes);
+            case "owners" -> plan.put(new NodeFailover(name, pages, Page.Owners.ALL, false), threeNodes);
+            case "watchers" -> plan.put(new IdlePages(name, pages, Page.Owners.NONE), jars);
             case "on-sale" -> plan.put(new OnSale(name, pages), threeNodes);
-            default -> plan.put(new IdlePages(name, pages), concat(List.of(List.of("floor"), jars, anySize)));
+            default ->
+                plan.put(
+                        new IdlePages(name, pages, Page.Owners.EVERY_FIFTH),
+                        concat(List.of(List.of("floor"), jars, anySize)));
         }
+    }
+
+    private static List<String> clustersOfAnySize(List<String> jars) {
+        return concat(Stream.of("-3-disk", "-6-disk", "-9-disk")
+                .map(suffix -> withAffixes("", jars, suffix))
+                .toList());
     }
 
     private static List<String> withAffixes(String prefix, List<String> names, String suffix) {
