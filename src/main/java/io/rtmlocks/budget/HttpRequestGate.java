@@ -8,6 +8,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -63,7 +64,11 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private long waitingBytes;
     private boolean isRetryScheduled;
 
+    /** The decoder keeps a buffer for the longest line that it has seen, which grows by doubling. */
+    private int lineBufferBytes;
+
     // Of the latest request that was let through
+    private boolean isComplete;
     private boolean isResponding;
     private boolean isAuthenticated;
     private boolean hasToken;
@@ -101,6 +106,12 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         }
     }
 
+    /** Whether the latest request of this connection has been let through with its whole body. */
+    public static boolean hasWholeRequest(Channel channel) {
+        HttpRequestGate gate = channel.pipeline().get(HttpRequestGate.class);
+        return gate != null && gate.isComplete;
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext newContext) {
         context = newContext;
@@ -120,7 +131,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
 
     @Override
     public long bufferedBytes() {
-        return unparsedBytes * UNPARSED_FACTOR + waitingBytes + bufferedBytes;
+        return unparsedBytes * UNPARSED_FACTOR + lineBufferBytes + waitingBytes + bufferedBytes;
     }
 
     @Override
@@ -134,29 +145,51 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
             context.fireChannelRead(message);
             return;
         }
-        Part part = measure(http);
+        Part part = http instanceof HttpRequest head ? ofHead(head) : ofBody((HttpContent) http);
         unparsedBytes = Math.min(lastReadBytes, Math.max(0, unparsedBytes - part.length));
         waiting.add(part);
         waitingBytes += part.bufferedBytes;
         letThrough();
     }
 
-    private static Part measure(HttpObject message) {
-        if (!(message instanceof HttpRequest head)) {
-            int length = ((HttpContent) message).content().readableBytes();
-            // The buffer that collects a body grows by doubling.
-            return new Part(message, length + REQUEST_LINE_BYTES, 2 * length);
-        }
-        int length = REQUEST_LINE_BYTES + head.uri().length();
-        int overhead = MESSAGE_OVERHEAD_BYTES;
+    /** Drops what the service never reads, and a browser can send a lot of: cookies, and the query of a WebSocket's URL. */
+    private Part ofHead(HttpRequest head) {
+        int length = onLine(REQUEST_LINE_BYTES + head.uri().length());
+        int keptBytes = MESSAGE_OVERHEAD_BYTES + length;
         for (Iterator<Map.Entry<CharSequence, CharSequence>> all =
                         head.headers().iteratorCharSequence();
                 all.hasNext(); ) {
             Map.Entry<CharSequence, CharSequence> header = all.next();
-            length += header.getKey().length() + header.getValue().length() + SEPARATOR_BYTES;
-            overhead += HEADER_OVERHEAD_BYTES;
+            int lineLength = onLine(lengthOf(header));
+            length += lineLength;
+            keptBytes += HttpHeaderNames.COOKIE.contentEqualsIgnoreCase(header.getKey())
+                    ? 0
+                    : HEADER_OVERHEAD_BYTES + lineLength;
         }
-        return new Part(message, length, length + overhead);
+        head.headers().remove(HttpHeaderNames.COOKIE);
+        int query = head.uri().indexOf('?');
+        if (query >= 0 && head.headers().contains(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)) {
+            head.setUri(head.uri().substring(0, query));
+        }
+        return new Part(head, length, keptBytes);
+    }
+
+    private Part ofBody(HttpContent part) {
+        if (part instanceof LastHttpContent last) {
+            last.trailingHeaders().forEach(trailer -> onLine(lengthOf(trailer)));
+        }
+        int length = part.content().readableBytes();
+        // The buffer that collects a body grows by doubling.
+        return new Part(part, length + REQUEST_LINE_BYTES, 2 * length);
+    }
+
+    private static int lengthOf(Map.Entry<? extends CharSequence, ? extends CharSequence> header) {
+        return header.getKey().length() + header.getValue().length() + SEPARATOR_BYTES;
+    }
+
+    private int onLine(int length) {
+        lineBufferBytes = Math.max(lineBufferBytes, 2 * Integer.highestOneBit(length));
+        return length;
     }
 
     private void letThrough() {
@@ -167,6 +200,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
                 beginRequest(head);
             }
             requestBytes += next.length;
+            isComplete = next.message instanceof LastHttpContent;
             if (isResponding) {
                 bufferedBytes += next.bufferedBytes;
             } else {

@@ -3,7 +3,9 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.budget.Account;
+import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.RequestRates;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -50,6 +52,8 @@ final class ClientConnection implements ClientSocket.Listener {
     private Timer tokenWarningTimer = Timer.NONE;
     private boolean isTokenDue;
     private @Nullable ClientSession session;
+    private @Nullable DeferredSubscribes deferred;
+    private long rightsBytes;
     private long renewals;
     private long acceptedRenewal;
 
@@ -80,6 +84,7 @@ final class ClientConnection implements ClientSocket.Listener {
         newSession.onLoggedIn(
                 account, () -> new RequestRates(gateway.config().limits(), gateway.timers()::monotonicMillis));
         socket.onLoggedIn(account);
+        countMemoryOf(newSession.access().rights());
         closeTimer.cancel();
     }
 
@@ -89,11 +94,31 @@ final class ClientConnection implements ClientSocket.Listener {
         }
     }
 
+    /** The session has been resumed during an {@link OwnerRush}. */
+    void deferSubscribes(ClientSession resumed) {
+        deferred = new DeferredSubscribes(text -> {
+            if (resumed.isConnectedBy(socket) && !resumed.isEnding()) {
+                onText(text);
+            }
+        });
+        gateway.rush().defer(deferred::release);
+    }
+
+    /** These take the place of the connection's earlier rights in the node's {@link ConnectionMemory}. */
+    private void countMemoryOf(Rights rights) {
+        long bytes = (long) (rights.rules().size() + rights.locksMax().size()) * ConnectionMemory.RULE_BYTES;
+        gateway.memory().add(bytes - rightsBytes);
+        rightsBytes = bytes;
+    }
+
     @Override
     public void onText(String text) {
         int length = text.length();
         try {
             RequestFrame frame = RequestFrame.read(text);
+            if (deferred != null && (deferred.defers(frame.operation(), text) || socket.isClosed())) {
+                return;
+            }
             if (session == null) {
                 onFrameOfStranger(frame, length);
             } else if (isAdmitted(session, frame, length)) {
@@ -148,7 +173,7 @@ final class ClientConnection implements ClientSocket.Listener {
         return refusal == null;
     }
 
-    /** Refuses the frame otherwise. What gets past a limit and can be repeated without end counts as junk, like what is refused. */
+    /** Refuses the frame otherwise. A repeatable request that is exempt from a limit still counts as junk. */
     private boolean isAdmitted(ClientSession session, RequestFrame frame, int length) {
         Admission.Refusal refusal = socket.isOverByteRate() ? TOO_MANY_BYTES : admission.refusalOf(session, frame);
         if (refusal == null) {
@@ -211,6 +236,7 @@ final class ClientConnection implements ClientSocket.Listener {
         boolean isLatest = renewal > acceptedRenewal && session.isConnectedBy(socket);
         if (isLatest) {
             acceptedRenewal = renewal;
+            countMemoryOf(access.rights());
             gateway.presence().renewAccess(session, access);
             scheduleTokenExpiry(access, true);
         }
@@ -320,7 +346,10 @@ final class ClientConnection implements ClientSocket.Listener {
 
     @Override
     public void onIdle() {
-        if (session == null || session.isEnding()) {
+        if (deferred != null) {
+            deferred.release();
+        }
+        if (session == null || session.isEnding() || socket.isClosed()) {
             return;
         }
         PendingLogin resuming = session.pendingLogin();
@@ -350,6 +379,7 @@ final class ClientConnection implements ClientSocket.Listener {
         closeTimer.cancel();
         tokenWarningTimer.cancel();
         onClosed.accept(this);
+        countMemoryOf(Rights.NONE);
         leaveAccount();
         if (session != null && session.isConnectedBy(socket)) {
             gateway.presence().onConnectionClosed(session, closure);

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.budget.Accounts;
+import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.fanout.Subscriptions;
@@ -36,6 +37,8 @@ record Gateway(
         SignOuts signOuts,
         SessionLocator locator,
         LoginQueue logins,
+        OwnerRush rush,
+        ConnectionMemory memory,
         Heartbeats heartbeats,
         PublicUrls publicUrls) {
 

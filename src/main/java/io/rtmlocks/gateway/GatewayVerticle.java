@@ -201,7 +201,14 @@ public final class GatewayVerticle extends VerticleBase {
         GatewayLoad load = new GatewayLoad(shared.settings.backlogMax(), clocks::monotonicMillis);
         Subscriptions subscriptions = new Subscriptions(
                 new ChannelFeeds(
-                        shardSender, meters, timers, context, shared.settings.fanOut(), load, bus.isFirstGateway()),
+                        shardSender,
+                        meters,
+                        timers,
+                        context,
+                        shared.settings.fanOut(),
+                        load,
+                        shared.limits.memory(),
+                        bus.isFirstGateway()),
                 new SubscriptionLimits(config.limits(), meters),
                 shardSender,
                 meters,
@@ -235,6 +242,8 @@ public final class GatewayVerticle extends VerticleBase {
                 signOuts,
                 new SessionLocator(bus, sessions, shardSender, presence, timers),
                 new LoginQueue(context, timers, shared.settings.resumesMax()),
+                new OwnerRush(timers, shared.settings.resumesMax() / 4),
+                shared.limits.memory(),
                 new Heartbeats(shardSender, timers, config.session().heartbeatMs(), shared.clients::get),
                 new PublicUrls(bus, config.node().name(), config.http().publicUrl()));
     }
@@ -332,7 +341,8 @@ public final class GatewayVerticle extends VerticleBase {
             socket.close(CloseCode.ORIGIN_REFUSED);
         } else if (isDraining) {
             socket.close(CloseCode.DRAINING);
-        } else if (clients > shared.settings.connectionsMax()) {
+        } else if (clients > shared.settings.connectionsMax()
+                || !shared.limits.memory().hasRoomFor(clients, bus.stateBudget().freeBytes())) {
             socket.closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED);
         }
     }

@@ -60,6 +60,7 @@ final class Login implements PendingLogin {
     private Access access;
     private @Nullable ClientSession resumedSession;
     private boolean isTakeover;
+    private boolean isFromLostNode;
 
     /** Whether a gateway or a shard knows the session; one is enough. */
     private boolean isKnown;
@@ -115,8 +116,27 @@ final class Login implements PendingLogin {
         if (resumeToken.isEmpty()) {
             findSession();
         } else {
-            gateway.logins().add(this, isUrgent);
+            awaitTurn();
         }
+    }
+
+    private void awaitTurn() {
+        Claims origin = gateway.sessions().findElsewhere(resumeToken, userId);
+        isFromLostNode = origin != null && gateway.locator().isLost(origin.gatewayAddress());
+        if (isFromLostNode && isUrgent) {
+            gateway.rush().onOwnerArrived();
+        }
+        long sinceMillis = gateway.timers().millis();
+        if (isInRush() && !isUrgent) {
+            onQueued();
+            gateway.rush().defer(() -> gateway.logins().add(this, false, sinceMillis));
+        } else {
+            gateway.logins().add(this, isUrgent, sinceMillis);
+        }
+    }
+
+    private boolean isInRush() {
+        return isFromLostNode && gateway.rush().isUnderWay();
     }
 
     boolean isAbandoned() {
@@ -235,7 +255,7 @@ final class Login implements PendingLogin {
         }
     }
 
-    /** The {@link LoginQueue} makes this login wait. */
+    /** This login has to wait for its turn. */
     void onQueued() {
         gateway.meters()
                 .limits()
@@ -379,6 +399,11 @@ final class Login implements PendingLogin {
         session.delivery().release();
         gateway.publicUrls().sendTo(session);
         connection.scheduleTokenExpiry(session.access(), false);
+        if (isInRush()) {
+            connection.deferSubscribes(session);
+            // The sooner heartbeats confirm a grant again, the fewer owners ask their shards.
+            gateway.heartbeats().sendIfConfirmed(session);
+        }
         connection.socket().resumeReading();
     }
 }

@@ -4,8 +4,10 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 
@@ -33,7 +35,7 @@ final class LoginQueue {
     private final int underWayMax;
     private final Set<Login> underWay = new LinkedHashSet<>();
     private final Queue<Waiting> urgent = new ArrayDeque<>();
-    private final Queue<Waiting> others = new ArrayDeque<>();
+    private final Queue<Waiting> others = new PriorityQueue<>(Comparator.comparingLong(Waiting::sinceMillis));
     private boolean isStartScheduled;
 
     LoginQueue(Context context, TimerWheel timers, int underWayMax) {
@@ -42,11 +44,12 @@ final class LoginQueue {
         this.timers = timers;
     }
 
-    void add(Login login, boolean isUrgent) {
+    /** @param sinceMillis when the login began to wait */
+    void add(Login login, boolean isUrgent, long sinceMillis) {
         if (isEmpty() && underWay.size() < underWayMax) {
             start(login);
         } else {
-            (isUrgent ? urgent : others).add(new Waiting(login, timers.millis()));
+            (isUrgent ? urgent : others).add(new Waiting(login, sinceMillis));
             login.onQueued();
         }
     }
@@ -60,8 +63,10 @@ final class LoginQueue {
     }
 
     private void start(Login login) {
-        underWay.add(login);
-        login.begin();
+        if (!login.isAbandoned()) {
+            underWay.add(login);
+            login.begin();
+        }
     }
 
     /** The login needs nothing more from the shards. Does nothing when it is called again. */
@@ -81,10 +86,7 @@ final class LoginQueue {
     private void startWaiting() {
         isStartScheduled = false;
         for (int i = 0; i < STARTS_PER_TURN_MAX && !isEmpty() && underWay.size() < underWayMax; i++) {
-            Login next = (urgent.isEmpty() ? others : urgent).remove().login;
-            if (!next.isAbandoned()) {
-                start(next);
-            }
+            start((urgent.isEmpty() ? others : urgent).remove().login);
         }
         scheduleStart();
     }

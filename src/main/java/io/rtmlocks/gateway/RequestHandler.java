@@ -58,7 +58,6 @@ final class RequestHandler {
      */
     boolean onRequest(ClientConnection connection, ClientSession session, RequestFrame frame, int frameLength, int cost)
             throws BadFrameException {
-        long receivedMillis = connection.socket().lastReceivedMillis();
         Request request = authorize(connection, session.access(), frame);
         if (request == null
                 || !canBePending(connection, session, frame, request)
@@ -69,7 +68,8 @@ final class RequestHandler {
         pending.onAdmitted(gateway.admission().begin(session.account(), request, cost));
         countUntilReply(connection.socket(), pending, frameLength);
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;
-        gateway.timeouts().track(pending, receivedMillis, waitMillis, new ClientSender(connection, session, pending));
+        gateway.timeouts()
+                .track(pending, gateway.timers().millis(), waitMillis, new ClientSender(connection, session, pending));
         subscriptions.submit(session, pending, frame.isCompact());
         return true;
     }

@@ -11,9 +11,10 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
 
 /** A WebSocket client that writes any bytes, also those that the protocol forbids. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
 
     static final int TEXT = 1;
     static final int CLOSE = 8;
@@ -27,7 +28,7 @@ final class RawClient implements AutoCloseable {
     private static final int LENGTH_64 = 127;
 
     /** A frame from the server; {@code opcode} -1 is the end of the connection. */
-    record Received(int opcode, byte[] payload) {
+    public record Received(int opcode, byte[] payload) {
         static final Received END = new Received(-1, new byte[0]);
 
         String text() {
@@ -35,7 +36,7 @@ final class RawClient implements AutoCloseable {
         }
 
         /** The name of this frame in tables of outcomes. */
-        String outcome() {
+        public String outcome() {
             return switch (opcode) {
                 case -1 -> "end";
                 case TEXT -> "text";
@@ -56,8 +57,12 @@ final class RawClient implements AutoCloseable {
 
     /** Opens a TCP connection. */
     RawClient(int port) {
+        this(SocketFactory.getDefault(), port);
+    }
+
+    public RawClient(SocketFactory sockets, int port) {
         try {
-            socket = new Socket(InetAddress.getLoopbackAddress(), port);
+            socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             in = new DataInputStream(socket.getInputStream());
@@ -67,7 +72,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Opens a WebSocket. */
-    static RawClient upgraded(int port) {
+    public static RawClient upgraded(int port) {
         RawClient client = new RawClient(port);
         client.write(upgradeRequest(""));
         String head = client.readResponseHead();
@@ -92,14 +97,14 @@ final class RawClient implements AutoCloseable {
      *
      * @param headers additional ones, each with its line end
      */
-    static byte[] upgradeRequest(String headers) {
+    public static byte[] upgradeRequest(String headers) {
         return ("GET /rtm HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
                         + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n" + headers
                         + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    static byte[] text(String text) {
+    public static byte[] text(String text) {
         return frame(FINAL | TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -125,7 +130,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Writes until the server closes the connection. */
-    void write(byte[] bytes) {
+    public void write(byte[] bytes) {
         try {
             socket.getOutputStream().write(bytes);
             socket.getOutputStream().flush();
@@ -146,7 +151,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** The next frame that is neither a ping nor a heartbeat, or the end. Answers pings and close frames. */
-    Received nextFrame() {
+    public Received nextFrame() {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         while (System.nanoTime() < deadline) {
             Received received = read();
@@ -179,7 +184,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** The head of the HTTP response, or what came before the end of the connection. */
-    String readResponseHead() {
+    public String readResponseHead() {
         StringBuilder head = new StringBuilder();
         try {
             while (!head.toString().endsWith("\r\n\r\n")) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
+import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.LockListSync;
@@ -57,6 +58,7 @@ final class ChannelFeed {
             FanOutLimits limits,
             LongSupplier readNumbers,
             GatewayLoad load,
+            ConnectionMemory memory,
             boolean countsReceivers) {}
 
     private final ChannelKey channel;
@@ -100,15 +102,24 @@ final class ChannelFeed {
     /** @return a subscriber that is stopped */
     Subscriber add(ClientSession session, Subscriber.Options options) {
         Subscriber subscriber = new Subscriber(session, this, services, options);
+        services.memory.add(bytesOfOneMore());
         subscribers.add(subscriber);
         return subscriber;
     }
 
     void remove(Subscriber subscriber) {
-        if (subscribers.remove(subscriber) && subscribers.isEmpty()) {
+        if (!subscribers.remove(subscriber)) {
+            return;
+        }
+        services.memory.add(-bytesOfOneMore());
+        if (subscribers.isEmpty()) {
             copyTimer.cancel();
             onClosed.run();
         }
+    }
+
+    private int bytesOfOneMore() {
+        return ConnectionMemory.SUBSCRIPTION_BYTES + (subscribers.isEmpty() ? ConnectionMemory.CHANNEL_BYTES : 0);
     }
 
     FanOut fanOutFor(Subscriber.Options options) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
+import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
@@ -31,11 +32,12 @@ public final class ChannelFeeds {
             Context context,
             FanOutLimits limits,
             GatewayLoad load,
+            ConnectionMemory memory,
             boolean isFirstGateway) {
         this.shardSender = shardSender;
         this.scheduler = new FanOutScheduler(context, limits.writesPerTurn());
         this.services = new ChannelFeed.Services(
-                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, isFirstGateway);
+                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, memory, isFirstGateway);
     }
 
     private Map<ChannelKey, ChannelFeed> feedsOf(int shard) {

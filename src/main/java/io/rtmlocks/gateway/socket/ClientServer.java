@@ -4,6 +4,7 @@ package io.rtmlocks.gateway.socket;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.rtmlocks.api.HttpApi;
 import io.rtmlocks.api.Problem;
+import io.rtmlocks.budget.HttpRequestGate;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.time.TimerWheel;
@@ -49,6 +50,7 @@ public final class ClientServer {
     private static final String SUB_PROTOCOL = "rtm-locks.v1";
     private static final String METHODS = "GET, POST, OPTIONS";
     private static final int PREFLIGHT_CACHE_SECONDS = 7_200;
+    private static final int URL_LENGTH_MAX = 600;
     private static final int CLOSE_TIMEOUT_SECONDS = 2;
 
     private final Context context;
@@ -241,7 +243,7 @@ public final class ClientServer {
     }
 
     private void onHandshake(ServerWebSocketHandshake handshake) {
-        HttpResponseStatus refusal = handshake.path().equals(PATH)
+        HttpResponseStatus refusal = isForThisService(handshake)
                 ? handshakeGuard.refusalStatus(
                         nodeLimits.proxies().clientOf(handshake.remoteAddress(), handshake.headers()))
                 : HttpResponseStatus.NOT_FOUND;
@@ -252,12 +254,20 @@ public final class ClientServer {
         }
     }
 
+    /** The URL stays in memory, and no real one is longer than this once {@link HttpRequestGate} has removed its query. */
+    private static boolean isForThisService(ServerWebSocketHandshake handshake) {
+        String host = String.valueOf(handshake.headers().get(HttpHeaders.HOST));
+        return handshake.path().equals(PATH) && host.length() + handshake.uri().length() <= URL_LENGTH_MAX;
+    }
+
     private void onWebSocket(ServerWebSocket webSocket) {
         String address = nodeLimits.proxies().clientOf(webSocket.remoteAddress(), webSocket.headers());
         handshakeGuard.onUpgraded(webSocket, address);
         FrameTransport transport = new WebSocketTransport(
                 webSocket, address, writeCoalescer, task -> ((ContextInternal) context).dispatch(task));
         open(transport, isOriginAllowed(webSocket.headers(), webSocket.isSsl(), address));
+        // Vert.x keeps the handshake for as long as the WebSocket is open.
+        webSocket.headers().clear();
     }
 
     private void open(FrameTransport transport, boolean isOriginAllowed) {

@@ -244,11 +244,6 @@ public final class ClientSocket implements FrameTransport.Receiver {
         meters.limits().connectionRefused(limit, userId(), remoteAddress());
     }
 
-    /** @return when the last frame came */
-    public long lastReceivedMillis() {
-        return idleTimeout.lastReceivedMillis();
-    }
-
     /** Whether the client has sent more bytes than it may in a second, this frame included. */
     public boolean isOverByteRate() {
         return isOverByteRate;

@@ -67,12 +67,13 @@ final class HandshakeGuard {
             return;
         }
         ChannelPipeline pipeline = channel.pipeline();
-        RequestTimeout timeout = new RequestTimeout(address, limits, connectionLimits, timers, isLate -> {
-            if (isLate) {
-                meters.limitExceeded(Limit.HANDSHAKE_TIME, address);
-            }
-            close(channel);
-        });
+        RequestTimeout timeout = new RequestTimeout(
+                address, limits, connectionLimits, timers, () -> HttpRequestGate.hasWholeRequest(channel), isLate -> {
+                    if (isLate) {
+                        meters.limitExceeded(Limit.HANDSHAKE_TIME, address);
+                    }
+                    close(channel);
+                });
         pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), null, timeout);
         timeout.awaitRequest();
         HttpRequestGate.install(
@@ -107,7 +108,7 @@ final class HandshakeGuard {
 
     /** The head of a request has come that is no WebSocket handshake. */
     void onRequest(HttpServerRequest request) {
-        ifOpen(request, timeout -> timeout.onHead(request::isEnded));
+        ifOpen(request, RequestTimeout::awaitRequest);
     }
 
     private static void ifOpen(HttpServerRequest request, Consumer<RequestTimeout> action) {

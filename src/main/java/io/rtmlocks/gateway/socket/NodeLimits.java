@@ -3,13 +3,19 @@ package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.BufferBudget;
+import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.time.NodeClocks;
 import java.util.function.LongSupplier;
 
 /** What the limits count for a whole node. Its gateways share it. */
 public record NodeLimits(
-        ConnectionLimits connections, Accounts accounts, BufferBudget buffers, TrustedProxies proxies) {
+        ConnectionLimits connections,
+        ConnectionMemory memory,
+        Accounts accounts,
+        BufferBudget buffers,
+        TrustedProxies proxies) {
 
     /** The budget has room for a few of the largest messages, however large those are set. */
     private static final long FRAMES_IN_BUDGET_MIN = 8;
@@ -23,6 +29,9 @@ public record NodeLimits(
         TrustedProxies proxies = new TrustedProxies(config.http().trustedProxies());
         return new NodeLimits(
                 new ConnectionLimits(config.limits(), connectionsMax, proxies::contains, monotonicMillis.getAsLong()),
+                new ConnectionMemory(
+                        Math.max(connectionsMax, HeapShares.current().connections()),
+                        config.http().tls().isSet()),
                 new Accounts(config.limits(), monotonicMillis),
                 new BufferBudget(bufferBytes, monotonicMillis),
                 proxies);

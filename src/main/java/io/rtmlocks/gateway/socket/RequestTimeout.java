@@ -7,7 +7,6 @@ import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Closes an HTTP connection whose next request does not come, or is not complete in time.
@@ -36,6 +35,7 @@ final class RequestTimeout extends ChannelInboundHandlerAdapter {
     private final GatewayLimits limits;
     private final ConnectionLimits connectionLimits;
     private final TimerWheel timers;
+    private final BooleanSupplier isComplete;
     private final Listener listener;
     private Timer timer = Timer.NONE;
 
@@ -45,19 +45,19 @@ final class RequestTimeout extends ChannelInboundHandlerAdapter {
     private boolean haveBytesArrived;
     private boolean isCountedAsIdle;
 
-    /** Whether the latest request is complete; null before the first one. */
-    private @Nullable BooleanSupplier isComplete;
-
+    /** @param isComplete whether a request has come, and the latest one is complete */
     RequestTimeout(
             String address,
             GatewayLimits limits,
             ConnectionLimits connectionLimits,
             TimerWheel timers,
+            BooleanSupplier isComplete,
             Listener listener) {
         this.address = address;
         this.limits = limits;
         this.connectionLimits = connectionLimits;
         this.timers = timers;
+        this.isComplete = isComplete;
         this.listener = listener;
     }
 
@@ -71,13 +71,7 @@ final class RequestTimeout extends ChannelInboundHandlerAdapter {
     }
 
     private boolean isIdle() {
-        return !haveBytesArrived && isComplete != null && isComplete.getAsBoolean();
-    }
-
-    /** The head of a request has come. */
-    void onHead(BooleanSupplier isRequestComplete) {
-        isComplete = isRequestComplete;
-        awaitRequest();
+        return !haveBytesArrived && isComplete.getAsBoolean();
     }
 
     /** Starts the time for one more request. */

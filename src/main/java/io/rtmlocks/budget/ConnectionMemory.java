@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.budget;
+
+import io.rtmlocks.config.HeapShares;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Estimates the heap that the connections of a node keep for as long as they are open. {@code limits.connections} assumes ordinary pages,
+ * so a node whose pages take more can be full earlier. Thread-safe.
+ */
+public final class ConnectionMemory {
+
+    /** A socket with its session. */
+    public static final int SESSION_BYTES = 12 << 10;
+
+    /** In addition, if the node itself terminates TLS. */
+    public static final int TLS_BYTES = 12 << 10;
+
+    public static final int SUBSCRIPTION_BYTES = 512;
+
+    /** What the subscribers of a channel share. */
+    public static final int CHANNEL_BYTES = 1_280;
+
+    /** A rule of a login token, with names of ordinary length. */
+    public static final int RULE_BYTES = 256;
+
+    private final long shareBytes;
+    private final long bytesPerConnection;
+    private final LongAdder addedBytes = new LongAdder();
+
+    /** @param ordinaryConnections how many the heap is planned for */
+    public ConnectionMemory(int ordinaryConnections, boolean isTls) {
+        shareBytes = (long) ordinaryConnections * HeapShares.CONNECTION_BYTES;
+        bytesPerConnection = SESSION_BYTES + (isTls ? TLS_BYTES : 0L);
+    }
+
+    /** @param bytes of subscriptions, channels or rules; negative when they are gone */
+    public void add(long bytes) {
+        addedBytes.add(bytes);
+    }
+
+    /** @param spareBytes what the connections may take beyond their share, because the state does not use it */
+    public boolean hasRoomFor(int connections, long spareBytes) {
+        return connections * bytesPerConnection + addedBytes.sum() <= shareBytes + Math.max(0, spareBytes);
+    }
+}

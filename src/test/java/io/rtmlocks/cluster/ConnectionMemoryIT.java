@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.rtmlocks.Tags;
+import io.rtmlocks.api.ApiClient;
+import io.rtmlocks.budget.ConnectionMemory;
+import io.rtmlocks.config.HeapShares;
+import io.rtmlocks.gateway.RawClient;
+import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.tls.TestCertificate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import org.assertj.core.api.SoftAssertions;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whatever a connection brings to a real node is dropped, or counted in a share of the heap. */
+@Tag(Tags.PROCESS)
+class ConnectionMemoryIT {
+    private static final int CONNECTIONS = 100;
+    private static final String LONG = "x".repeat(28_000);
+    private static final String COOKIE = "Cookie: a=" + LONG + "\r\n";
+
+    private final List<RawClient> clients = new ArrayList<>();
+    private SocketFactory sockets = SocketFactory.getDefault();
+    private ProcessCluster node;
+
+    @TempDir
+    private Path directory;
+
+    private void start(Map<String, String> more) throws IOException {
+        Map<String, String> settings = new HashMap<>(more);
+        settings.put("RTM_LIMITS_HANDSHAKES_PER_SECOND_PER_ADDRESS", "0");
+        settings.put("RTM_HTTP_THREADS", "1");
+        settings.put("RTM_LIMITS_HANDSHAKE_WITHIN_MS", "10m");
+        settings.put("RTM_LIMITS_BYTES_PER_SECOND", "0");
+        settings.put("RTM_LIMITS_WORK_PER_SECOND", "0");
+        settings.put("RTM_SESSION_LOGIN_WITHIN_MS", "10m");
+        settings.put("RTM_SESSION_OFFLINE_AFTER_MS", "5m");
+        node = new ProcessCluster(1, directory, settings);
+    }
+
+    @AfterEach
+    void stop() {
+        clients.forEach(RawClient::close);
+        node.close();
+    }
+
+    @Test
+    void largeRequests_leaveNothingUncounted() throws IOException {
+        start(Map.of());
+        SoftAssertions all = new SoftAssertions();
+        for (String request : List.of(
+                upgrade(COOKIE),
+                upgrade("X-Identity: " + LONG + "\r\n"),
+                upgrade("").replace("/rtm", "/rtm?a=" + LONG),
+                upgrade("").replace("Host: ", "Host: " + LONG),
+                post("/rtm", COOKIE, "{\"received\":0}\n{\"id\":1,\"op\":\"ping\"}\n"),
+                post("/v1/channels/c/leases", COOKIE, LONG))) {
+            all.assertThat(uncountedBytesOf(i -> send(request)))
+                    .as(request.replace(LONG, "…"))
+                    .isLessThan(HeapShares.CONNECTION_BYTES);
+        }
+        all.assertAll();
+    }
+
+    @Test
+    void webSocketOverTls_staysWithinItsEstimate() throws Exception {
+        TestCertificate own = new TestCertificate(directory, "localhost");
+        start(Map.of(
+                "RTM_HTTP_TLS_CERTIFICATE",
+                own.certificate().toString(),
+                "RTM_HTTP_TLS_KEY",
+                own.privateKey().toString()));
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+        sockets = tls.getSocketFactory();
+
+        // A session and its subscriptions take the other part.
+        int socketBytes = HeapShares.CONNECTION_BYTES * 2 / 3;
+        assertThat(uncountedBytesOf(i -> send(upgrade(COOKIE)))).isLessThan(socketBytes + ConnectionMemory.TLS_BYTES);
+    }
+
+    @Test
+    void manySubscriptions_stayWithinTheirEstimate() throws IOException {
+        start(Map.of());
+        int subscriptions = 20;
+
+        long bytes = uncountedBytesOf(i -> {
+            TestClient page = node.login(0, "page-" + i);
+            IntStream.range(0, subscriptions)
+                    .forEach(each -> page.callSuccessfully("subscribe", "channel", i + "-" + each));
+        });
+
+        assertThat(bytes)
+                .isLessThan(ConnectionMemory.SESSION_BYTES
+                        + (long) subscriptions
+                                * (ConnectionMemory.SUBSCRIPTION_BYTES + ConnectionMemory.CHANNEL_BYTES));
+    }
+
+    @Test
+    void tokensWithManyRules_fillTheNodeEarlier_untilTheirPagesLeave() throws IOException {
+        start(Map.of(
+                "RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET, "RTM_LIMITS_STATE_BYTES", "4194304"));
+        String[] rules = IntStream.range(0, 500).mapToObj(i -> i + "/a=*").toArray(String[]::new);
+        long shareBytes = (long) new HeapShares(256L << 20).connections() * HeapShares.CONNECTION_BYTES;
+        List<TestClient> pages = new ArrayList<>();
+
+        while (acceptsConnection() && pages.size() < 1_200) {
+            String user = "page-" + pages.size();
+            TestClient page = node.connect(0);
+            page.callSuccessfully("login", "userId", user, "token", ApiClient.token(user, rules));
+            pages.add(page);
+        }
+
+        assertThat(node.liveHeapBytes(0)).isBetween(shareBytes / 2, HeapShares.PROCESS_BYTES + shareBytes);
+        pages.get(0).callSuccessfully("logout");
+        Awaitility.await().until(this::acceptsConnection);
+    }
+
+    private boolean acceptsConnection() {
+        try (RawClient client = RawClient.upgraded(node.webPort(0))) {
+            client.write(RawClient.text("{\"id\":1,\"op\":\"ping\"}"));
+            return !client.nextFrame().outcome().equals("close 1013");
+        }
+    }
+
+    private static String upgrade(String headers) {
+        return new String(RawClient.upgradeRequest(headers), US_ASCII);
+    }
+
+    private static String post(String path, String headers, String body) {
+        return "POST " + path + " HTTP/1.1\r\nHost: x\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n"
+                + body;
+    }
+
+    private void send(String request) {
+        RawClient client = new RawClient(sockets, node.webPort(0));
+        clients.add(client);
+        client.write(request.getBytes(US_ASCII));
+        assertThat(client.readResponseHead()).startsWith("HTTP/1.1 ");
+    }
+
+    /** The heap of one connection, less what the buffer budget counts. */
+    private long uncountedBytesOf(IntConsumer connect) throws IOException {
+        IntStream.range(-CONNECTIONS / 10, 0).forEach(connect);
+        long before = uncountedBytes();
+        IntStream.range(0, CONNECTIONS).forEach(connect);
+        return (uncountedBytes() - before) / CONNECTIONS;
+    }
+
+    private long uncountedBytes() throws IOException {
+        long countedBytes = (long) Scrape.of(node.managementPort(0)).value("rtm_buffer_bytes");
+        return node.liveHeapBytes(0) - countedBytes;
+    }
+}
