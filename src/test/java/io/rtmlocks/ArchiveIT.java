@@ -102,6 +102,7 @@ class ArchiveIT {
     }
 
     @Test
+    @SuppressWarnings("BanJNDI") // JMX clients connect this way, here to the node that the test has started.
     void node_worksWithAnAgentJmxFlightRecorderAndADebugger() throws Exception {
         int agentPort = FreePorts.one();
         int jmxPort = FreePorts.one();
