@@ -30,7 +30,8 @@
     <spring6.version>6.2.19</spring6.version>
     <spring6.integration.version>6.5.10</spring6.integration.version>
     <shedlock.version>7.10.1</shedlock.version>
-    <playwright.version>1.64.0</playwright.version>
+    <!-- The mouse of 1.64 gets no pointer capture in Chromium, which HookExamplesTest needs. -->
+    <playwright.version>1.62.0</playwright.version>
     <react.version>19.3.0</react.version>
     <jmh.version>1.37</jmh.version>
     <surefire.version>3.6.1</surefire.version>
