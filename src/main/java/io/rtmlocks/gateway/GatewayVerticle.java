@@ -199,20 +199,7 @@ public final class GatewayVerticle extends VerticleBase {
                 this::onStreamStarted,
                 request -> shardMessageHandler.onRefused(request));
         GatewayLoad load = new GatewayLoad(shared.settings.backlogMax(), clocks::monotonicMillis);
-        Subscriptions subscriptions = new Subscriptions(
-                new ChannelFeeds(
-                        shardSender,
-                        meters,
-                        timers,
-                        context,
-                        shared.settings.fanOut(),
-                        load,
-                        shared.limits.memory(),
-                        bus.isFirstGateway()),
-                new SubscriptionLimits(config.limits(), meters),
-                shardSender,
-                meters,
-                timers);
+        Subscriptions subscriptions = createSubscriptions(shardSender, timers, load);
         Presence presence = new Presence(sessions, subscriptions, shardSender, timers, shared.settings);
         SignOuts signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
         RequestTimeouts timeouts =
@@ -246,6 +233,21 @@ public final class GatewayVerticle extends VerticleBase {
                 shared.limits.memory(),
                 new Heartbeats(shardSender, timers, config.session().heartbeatMs(), shared.clients::get),
                 new PublicUrls(bus, config.node().name(), config.http().publicUrl()));
+    }
+
+    private Subscriptions createSubscriptions(ShardSender shardSender, TimerWheel timers, GatewayLoad load) {
+        ChannelFeeds feeds = new ChannelFeeds(
+                shardSender,
+                meters,
+                timers,
+                context,
+                shared.settings.fanOut(),
+                load,
+                shared.limits.memory(),
+                bus.isFirstGateway());
+        SubscriptionLimits limits =
+                new SubscriptionLimits(shared.settings.config().limits(), meters);
+        return new Subscriptions(feeds, limits, shardSender, meters, timers);
     }
 
     private void onStreamStarted(int shard) {

@@ -48,8 +48,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the server of one URL, and follows no redirect. A request fails with an {@link IOException} whose message names the server and the
- * cause, and nothing else of the URL.
+ * Sends requests to the server of one URL, and follows no redirect. A request fails with an {@link IOException} whose message names the
+ * server and the cause, and nothing else of the URL.
  *
  * <p>Thread-safe, and never blocks. All clients share an event loop of their own, and each name lookup gets a thread, so that no lookup,
  * TLS handshake or file delays a node's event loops. Names are resolved by Java, as for the rest of the process, and all their

@@ -61,8 +61,8 @@ public final class TrustedAuthorities {
     }
 
     /**
-     * Makes the JDK's clients in this process trust the authorities, if the URL needs TLS. A user who has named a trust store or a key store
-     * keeps Java's default context, which is the one that reads them.
+     * Makes the JDK's clients in this process trust the authorities, if the URL needs TLS. A user who has named a trust store or a key
+     * store keeps Java's default context, which is the one that reads them.
      */
     public static void installFor(String url) {
         if (!url.matches("(?i)(https|wss):.*")

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The manual's upgrade with a short stop, from this build with the previous minor version of Hazelcast to this build as it is. It runs alone
- * in the deep run, because three nodes have to start on one machine within the reconnect window.
+ * The manual's upgrade with a short stop, from this build with the previous minor version of Hazelcast to this build as it is. It runs
+ * alone in the deep run, because three nodes have to start on one machine within the reconnect window.
  */
 @Tag(Tags.PROCESS)
 class HazelcastUpgradeSuite {

@@ -58,6 +58,10 @@ class JoinAndRemoveIT {
                     .containsPattern("n1 +- +- +6 +");
             assertThat(Scrape.of(cluster.node(0).managementPort()).value("rtm_replica_restarts_total"))
                     .isZero();
+            assertThat(Scrape.of(cluster.node(1).managementPort()).value("rtm_shards_hosted"))
+                    .isEqualTo(6);
+            await().atMost(TIMEOUT)
+                    .until(() -> Scrape.of(cluster.node(0).managementPort()).value("rtm_shards_hosted") == 0);
 
             cluster.stop(0);
             TestClient bob = cluster.login(2, "bob");
