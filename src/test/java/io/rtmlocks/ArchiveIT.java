@@ -154,15 +154,12 @@ class ArchiveIT {
                         "", "exec", "--url", socketUrl, "--user", "alice", "--create", "c/l", "--", "echo", "it works"))
                 .startsWith("it works");
         assertThat(outputOf("", "health", "--url", url + "/health/ready")).contains("\"status\":\"ready\"");
-        variables.putAll(Map.of(
-                "RTM_AUTH_MODE",
-                "jwt",
-                "RTM_AUTH_KEYS_URL",
-                url + "/keys",
-                "RTM_AUTH_ISSUER",
-                url,
-                "RTM_AUTH_AUDIENCE",
-                "a"));
+        variables.put("RTM_AUTH_MODE", "jwt");
+        variables.put("RTM_AUTH_KEYS_URL", url + "/keys");
+        variables.put("RTM_AUTH_ALGORITHMS", "RS256");
+        variables.put("RTM_AUTH_ISSUER", url);
+        variables.put("RTM_AUTH_AUDIENCE", "a");
+        variables.put("RTM_AUTH_DEFAULT_ALLOW", "none");
         assertThat(outputOf("", "token", "check"))
                 .as("an outbound request gets an answer")
                 .contains("status 404");
