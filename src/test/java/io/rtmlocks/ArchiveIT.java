@@ -140,7 +140,7 @@ class ArchiveIT {
         String url = "https://localhost:"
                 + URI.create(readyUrl(start(SHORT_RUN, "dev", "--port", "0"))).getPort();
         String[] listNodes = {"nodes", "list", "--url", url};
-        assertThat(outputOf("", listNodes)).contains("PKIX");
+        assertThat(outputOf("", listNodes)).contains("not from a trusted authority");
 
         String unreadable = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
         Files.writeString(directory.resolve("machine.pem"), unreadable + Files.readString(certificate.certificate()));
@@ -148,7 +148,8 @@ class ArchiveIT {
         Files.copy(home.resolve("runtime/lib/security/cacerts"), directory.resolve("own-store"));
 
         assertThat(outputOf("", listNodes)).doesNotContain("No answer");
-        assertThat(outputOf("-Djavax.net.ssl.trustStore=own-store", listNodes)).contains("PKIX");
+        assertThat(outputOf("-Djavax.net.ssl.trustStore=own-store", listNodes))
+                .contains("not from a trusted authority");
         String socketUrl = url.replace("https", "wss") + "/rtm";
         assertThat(outputOf(
                         "", "exec", "--url", socketUrl, "--user", "alice", "--create", "c/l", "--", "echo", "it works"))
