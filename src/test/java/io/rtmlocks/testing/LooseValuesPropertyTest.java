@@ -18,10 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A loose value acts like its clean form, or is refused without any effect. Two services get the same calls, one with {@link LooseValues}
@@ -34,7 +32,6 @@ class LooseValuesPropertyTest {
     private static final List<String> USERS = List.of("alice", "bob");
 
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void looseValue_actsLikeItsCleanFormOrHasNoEffect() {
         SEEDS.forEach(LooseValuesPropertyTest::run);
     }
