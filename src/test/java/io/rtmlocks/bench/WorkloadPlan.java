@@ -62,6 +62,7 @@ final class WorkloadPlan {
         add(new Program.Node(name, classPath, false, Map.of()));
         add(new Program.Node(name + "-gateways2", classPath, false, Map.of("RTM_HTTP_THREADS", "2")));
         add(new Program.Node(name + "-disk", classPath, true, Map.of()));
+        add(new Program.Cluster(name + "-5-disk", classPath, 5, true, Map.of()));
         add(new Program.Cluster(name + "-6-disk", classPath, 6, true, Map.of()));
         add(new Program.Cluster(name + "-9-disk", classPath, 9, true, Map.of()));
         add(new Program.Cluster(name + "-3", classPath, 3, false, Map.of()));
@@ -148,7 +149,7 @@ final class WorkloadPlan {
     }
 
     private static List<String> clustersOfAnySize(List<String> jars) {
-        return concat(Stream.of("-3-disk", "-6-disk", "-9-disk")
+        return concat(Stream.of("-3-disk", "-5-disk", "-6-disk", "-9-disk")
                 .map(suffix -> withAffixes("", jars, suffix))
                 .toList());
     }
