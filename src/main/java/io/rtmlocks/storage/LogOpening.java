@@ -23,6 +23,7 @@ final class LogOpening {
     final LogReader found;
     private final Disk disk;
     private final LogOwner owner;
+    private final @Nullable OpenSegment current;
 
     LogOpening(Disk disk, LogOwner owner, StorageListener listener) throws IOException {
         this.disk = disk;
@@ -40,6 +41,9 @@ final class LogOpening {
                 .filter(report -> report.finding() != Finding.GOOD)
                 .forEach(report -> listener.warned(disk + "/" + report));
         found.failedReads.forEach(e -> listener.warned(disk + ": reading a snapshot failed and will be retried: " + e));
+        List<Segment> segments = found.segments;
+        current = found.endOfLog == 0 ? null : open(segments.get(segments.size() - 1), found.synced, found.endOfLog);
+        // This comes last: a snapshot is needed until the record that replaces it has been synced.
         deleteUnneeded();
     }
 
@@ -64,9 +68,8 @@ final class LogOpening {
 
     /** The last segment with records, or null if nothing can be appended to it. */
     @Nullable
-    OpenSegment current() throws IOException {
-        List<Segment> segments = found.segments;
-        return found.endOfLog == 0 ? null : open(segments.get(segments.size() - 1), found.synced, found.endOfLog);
+    OpenSegment current() {
+        return current;
     }
 
     /** The empty segment after it, null if there is none. */

@@ -2,11 +2,13 @@
 package io.rtmlocks.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.rtmlocks.Seeds;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
 import java.util.List;
 import java.util.Random;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,10 +18,45 @@ import org.junit.jupiter.api.Test;
 class PowerCutTest {
     private static final Seeds SEEDS = new Seeds(20, 100, 100);
     private static final int CUTS = 4;
+    private static final int CALLS_MAX = 25;
 
     @Test
     void powerCutAnywhere_keepsWhatWasDurable() {
         SEEDS.forEach(seed -> run(seed));
+    }
+
+    /** The killed process may have written the record of a snapshot without syncing it. */
+    @Test
+    void killDuringASnapshot_thenPowerCutWhileOpening_leavesOneOfTheSnapshots() throws Exception {
+        Random dice = new Random(1);
+        for (int killAfter = 0; killAfter < CALLS_MAX; killAfter++) {
+            for (int cutAfter = 0; cutAfter < CALLS_MAX; cutAfter++) {
+                SimulatedDisk disk = killedDuringSecondSnapshot(killAfter);
+                cutPowerIn(disk, cutAfter, () -> new TestLog(disk));
+
+                for (int cut = 0; cut < CUTS; cut++) {
+                    TestLog reopened = new TestLog(disk.afterPowerCut(dice));
+                    assertThat(TestLog.pieces(reopened.shard(0).restore())).containsAnyOf("first", "second");
+                }
+            }
+        }
+    }
+
+    private static SimulatedDisk killedDuringSecondSnapshot(int calls) throws StorageException {
+        TestLog log = new TestLog(new SimulatedDisk());
+        ShardStorage shard = log.shard(0);
+        shard.restore();
+        shard.saveSnapshot(1, 1, List.of(TestLog.bytes("first")));
+        log.threads.runAll();
+        shard.saveSnapshot(1, 2, List.of(TestLog.bytes("second")));
+        cutPowerIn(log.disk, calls, log.threads::runAll);
+        return log.disk.afterKill();
+    }
+
+    /** The work may also end before it has made that many calls. */
+    private static void cutPowerIn(SimulatedDisk disk, int calls, ThrowingCallable work) {
+        disk.cutPowerAfter(calls);
+        SimulatedDisk.PowerCut unused = catchThrowableOfType(SimulatedDisk.PowerCut.class, work);
     }
 
     private static void run(long seed) throws Exception {
