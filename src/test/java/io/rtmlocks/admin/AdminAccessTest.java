@@ -193,15 +193,14 @@ class AdminAccessTest {
         List<Socket> slow = new ArrayList<>();
         try {
             for (int i = 0; i < Admin.CONCURRENT_REQUESTS_MAX; i++) {
-                slow.add(send(
-                        LOOPBACK_NODE,
-                        "POST /admin/api/v1/disconnect HTTP/1.1\r\nHost: localhost\r\n"
-                                + "Content-Type: application/json\r\nContent-Length: 100\r\n\r\n{"));
+                slow.add(sendIncompleteBody());
             }
             AdminClient operator = new AdminClient(port(LOOPBACK_NODE));
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> operator.send("GET", "nodes", null).status() == 503);
+            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+                // The operator's own request may have taken the place of a slow one.
+                slow.add(sendIncompleteBody());
+                return operator.send("GET", "nodes", null).status() == 503;
+            });
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> operator.send("GET", "nodes", null).status() == 200);
@@ -210,6 +209,13 @@ class AdminAccessTest {
                 socket.close();
             }
         }
+    }
+
+    private static Socket sendIncompleteBody() throws IOException {
+        return send(
+                LOOPBACK_NODE,
+                "POST /admin/api/v1/disconnect HTTP/1.1\r\nHost: localhost\r\n"
+                        + "Content-Type: application/json\r\nContent-Length: 100\r\n\r\n{");
     }
 
     private static int port(RunningNode node) {
