@@ -2,6 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.vertx.core.json.JsonObject;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,9 +152,15 @@ final class LoadGenerators {
         Set<String> refusals = new TreeSet<>();
         int served = 0;
         for (int i = 0; i < amount; i++) {
-            RawClient client = new RawClient(node.port());
-            clients.add(client);
-            String outcome = connectAndLogin(client, header);
+            String outcome;
+            try {
+                RawClient client = new RawClient(node.port());
+                clients.add(client);
+                outcome = connectAndLogin(client, header);
+            } catch (UncheckedIOException e) {
+                // The node's reset can arrive before the call to connect has returned.
+                outcome = e.getMessage().contains("Connection reset") ? "end" : e.getMessage();
+            }
             if (outcome.equals("text")) {
                 served++;
             } else {
