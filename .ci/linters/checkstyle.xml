@@ -4,7 +4,7 @@
 <module name="Checker">
   <module name="SuppressionSingleFilter">
     <property name="id" value="main"/>
-    <property name="files" value="src.test."/>
+    <property name="files" value="src.(test|bench)."/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="tests"/>
