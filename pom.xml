@@ -33,7 +33,6 @@
     <!-- The mouse of 1.64 gets no pointer capture in Chromium, which HookExamplesTest needs. -->
     <playwright.version>1.62.0</playwright.version>
     <react.version>19.3.0</react.version>
-    <jmh.version>1.37</jmh.version>
     <surefire.version>3.6.1</surefire.version>
 
     <!-- The Node.js that bundles the SDK and runs its tests. Where the one from Playwright does not run, pass -Dnode=/path/to/node. -->
@@ -876,17 +875,9 @@
         <archive.phase>pre-integration-test</archive.phase>
         <sbom.phase>prepare-package</sbom.phase>
       </properties>
-      <!-- JMH and the compiler's settings repeat the profile bench, because one profile cannot activate another. -->
-      <dependencies>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-          <version>${jmh.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
+          <!-- The same as in the profile bench, because one profile cannot activate another. -->
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
@@ -894,13 +885,6 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
-                  <annotationProcessorPaths combine.children="append">
-                    <path>
-                      <groupId>org.openjdk.jmh</groupId>
-                      <artifactId>jmh-generator-annprocess</artifactId>
-                      <version>${jmh.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
                 </configuration>
               </execution>
             </executions>
@@ -1027,14 +1011,6 @@
     <!-- Compiles the benchmarks into target/test-classes, with the tests whose classes they use. -->
     <profile>
       <id>bench</id>
-      <dependencies>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-          <version>${jmh.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -1044,13 +1020,6 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
-                  <annotationProcessorPaths combine.children="append">
-                    <path>
-                      <groupId>org.openjdk.jmh</groupId>
-                      <artifactId>jmh-generator-annprocess</artifactId>
-                      <version>${jmh.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
                 </configuration>
               </execution>
             </executions>

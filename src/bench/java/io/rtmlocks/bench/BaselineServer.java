@@ -9,20 +9,14 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.ServerWebSocket;
 
 /**
- * The least that a WebSocket server of Vert.x can do for the same conversation: what the transport alone allows. As {@code floor}
- * it keeps locks, as {@code echo} it reads a request, keeps nothing, and writes an answer of the same kind.
+ * The least that a WebSocket server of Vert.x can do for the same conversation: what the transport alone allows.
  */
 final class BaselineServer {
     private final BaselineLocks locks = new BaselineLocks();
-    private final boolean isEcho;
-
-    BaselineServer(boolean isEcho) {
-        this.isEcho = isEcho;
-    }
 
     public static void main(String[] arguments) {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true));
-        new BaselineServer(arguments[0].equals("echo"))
+        new BaselineServer()
                 .listen(vertx)
                 .onSuccess(server -> System.out.println("ready http://127.0.0.1:" + server.actualPort() + "/"))
                 .onFailure(Throwable::printStackTrace);
@@ -51,7 +45,7 @@ final class BaselineServer {
             this.socket = socket;
             socket.textMessageHandler(this::onText);
             socket.closeHandler(v -> {
-                if (client != null && !isEcho) {
+                if (client != null) {
                     locks.onDisconnected(client);
                 }
             });
@@ -59,10 +53,6 @@ final class BaselineServer {
 
         private void onText(String text) {
             MinimalRequest frame = MinimalRequest.read(text);
-            if (isEcho) {
-                replyWithRequest(frame);
-                return;
-            }
             switch (frame.op) {
                 case "login" -> login(frame);
                 case "acquireLock" -> locks.acquire(client, frame);

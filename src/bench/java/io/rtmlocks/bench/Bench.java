@@ -14,7 +14,7 @@ import java.util.Map;
  * <pre>Bench [fast|full|table] [only=WORKLOAD,…] [targets=TARGET,…] [rounds=N] [seconds=S] [out=DIRECTORY] [NAME=JAR …]</pre>
  *
  * {@code own=JAR} says which jar the service is (target/rtm-locks.jar if not said). Any other NAME adds one to compare with, as
- * NAME (one node), NAME-3 (three processes) and NAME-dev3 (three nodes in a process). A class path will do for a jar.
+ * NAME (one node), NAME-disk, NAME-3-disk and so on. A class path will do for a jar.
  */
 public final class Bench {
 

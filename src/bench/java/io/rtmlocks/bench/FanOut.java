@@ -14,8 +14,7 @@ record FanOut(String name, int subscribers) implements Workload {
 
     @Override
     public Work open(BenchmarkEnvironment stage, Program program) throws Exception {
-        Servers servers = stage.servers(program);
-        return SocketWork.open(stage, servers, servers.endpoints(), subscribers + 1, new LockChanges());
+        return SocketWork.open(stage, stage.servers(program), subscribers + 1, new LockChanges());
     }
 
     /** The first client changes, all others hear. */

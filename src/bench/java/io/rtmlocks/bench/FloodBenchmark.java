@@ -80,7 +80,7 @@ public final class FloodBenchmark {
         Map<String, String> login = Map.of("RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", SECRET);
         List<Program.Command> commands = new ArrayList<>();
         for (Program.Command each :
-                new Program.Cluster("", System.getProperty("java.class.path"), 3, true, login).commands()) {
+                new Program.Cluster("", System.getProperty("java.class.path"), 3, login).commands()) {
             List<String> arguments = new ArrayList<>(each.arguments());
             arguments.addAll(
                     1 + Program.JAVA_OPTIONS.size(),

@@ -6,24 +6,14 @@ import java.util.List;
 /**
  * One lock is handed round among clients that all wait for it. Each holds it for a moment, so that the others really wait. The
  * latency is from the release until the next holder knows.
- *
- * @param isAcrossNodes whether the next holder is at another node than the one before; else all clients are at one node
  */
-record HandOff(String name, int waiters, boolean isAcrossNodes) implements Workload {
+record HandOff(String name, int waiters) implements Workload {
     private static final long HOLD_MILLIS = 2;
 
     @Override
     public Work open(BenchmarkEnvironment stage, Program program) throws Exception {
-        Servers servers = stage.servers(program);
-        List<Endpoint> endpoints =
-                isAcrossNodes ? servers.endpoints() : servers.endpoints().subList(0, 1);
         return SocketWork.open(
-                stage, servers, endpoints, waiters + 1, (sessions, window) -> new Rotation(window, sessions));
-    }
-
-    @Override
-    public String driverCommand() {
-        return "handoff waiters=" + waiters + " holdMillis=" + HOLD_MILLIS;
+                stage, stage.servers(program), waiters + 1, (sessions, window) -> new Rotation(window, sessions));
     }
 
     /** The going round of one window. The lock is another one in each, so that no node has an advantage. */

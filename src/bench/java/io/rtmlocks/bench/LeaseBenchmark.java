@@ -71,7 +71,7 @@ public final class LeaseBenchmark {
         Map<String, String> settings = Map.of("RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET);
         Path folder = Files.createTempDirectory("bench-etcd");
         List<Process> etcd = new ArrayList<>();
-        try (Servers servers = new Program.Cluster("own-3-disk", arguments[0], NODES, true, settings).launch()) {
+        try (Servers servers = new Program.Cluster("own-3-disk", arguments[0], NODES, settings).launch()) {
             List<Integer> ports = FreePorts.some(2 * NODES);
             for (int i = 0; i < NODES; i++) {
                 etcd.add(startEtcd(i, ports, folder));

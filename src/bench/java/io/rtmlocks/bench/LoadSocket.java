@@ -205,6 +205,12 @@ final class LoadSocket {
         return closed.future();
     }
 
+    /** Closes the connection without a close frame. */
+    void drop() {
+        ended = true;
+        socket.close();
+    }
+
     boolean hasEnded() {
         return ended;
     }

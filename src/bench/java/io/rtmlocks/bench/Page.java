@@ -50,9 +50,7 @@ final class Page {
 
     /** What happened to all pages of a workload. */
     static final class Counts {
-        long bytesReceived;
         int failedLogins;
-        int repeatedRequests;
         int lostLocks;
     }
 
@@ -61,7 +59,7 @@ final class Page {
      *
      * @param lockName of a lock that it holds in its first channel, empty for none
      */
-    record Content(List<String> channels, String lockName) {}
+    private record Content(List<String> channels, String lockName) {}
 
     private final BenchmarkEnvironment stage;
     private final Counts counts;
@@ -69,7 +67,6 @@ final class Page {
     private final Content content;
     private final Map<Long, Promise<JsonObject>> pending = new HashMap<>();
     private LoadSocket socket;
-    private Consumer<String> onEvent = event -> {};
     private Runnable onDropped = () -> {};
     private String resumeToken;
     private int attempt;
@@ -83,7 +80,7 @@ final class Page {
     private long expiredNanos = System.nanoTime();
     private long spreadMillis = SPREAD_MILLIS_MIN;
 
-    Page(BenchmarkEnvironment stage, Counts counts, String user, Content content) {
+    private Page(BenchmarkEnvironment stage, Counts counts, String user, Content content) {
         this.stage = stage;
         this.counts = counts;
         this.user = user;
@@ -114,10 +111,6 @@ final class Page {
     /** Whether its grant has run out at any moment since then, so that a real page would have given its lock up. */
     boolean hasExpiredSince(long nanos) {
         return isOwner() && (isExpired() || expiredNanos - nanos > 0);
-    }
-
-    void onEvent(Consumer<String> handler) {
-        onEvent = handler;
     }
 
     /** @param handler called when a connection ends after its login, unless the page has left */
@@ -190,8 +183,11 @@ final class Page {
         return result.future();
     }
 
-    /** Earlier connections are ignored from now on. */
+    /** Drops the earlier connection, which a frozen node would keep open until the benchmark runs out of file descriptors. */
     private Future<LoadSocket> connect(Endpoint endpoint) {
+        if (socket != null) {
+            socket.drop();
+        }
         int number = ++connections;
         isLoggedIn = false;
         return LoadSocket.connect(stage.net, endpoint, ifLatest(number, this::onText), ifLatest(number, this::onEnd));
@@ -283,7 +279,6 @@ final class Page {
             if (attempts == ATTEMPTS_MAX || !UNDECIDED.contains(reply.getInteger("errorCode"))) {
                 return Future.succeededFuture(reply);
             }
-            counts.repeatedRequests++;
             long pauseMillis = RETRY_MILLIS + ThreadLocalRandom.current().nextLong(RETRY_MILLIS);
             return stage.after(pauseMillis).compose(v -> ask(id, request, attempts + 1));
         });
@@ -300,7 +295,6 @@ final class Page {
     }
 
     private void onText(String text) {
-        counts.bytesReceived += text.length();
         if (text.startsWith("{\"id\":")) {
             JsonObject reply = new JsonObject(text);
             Promise<JsonObject> request = pending.remove(reply.getLong("id"));
@@ -309,8 +303,6 @@ final class Page {
             }
         } else if (text.startsWith(HEARTBEAT)) {
             onHeartbeat(new JsonObject(text));
-        } else {
-            onEvent.accept(text);
         }
     }
 

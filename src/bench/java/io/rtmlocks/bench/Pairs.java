@@ -20,12 +20,6 @@ record Pairs(String name, int clients, int locksPerClient) implements Workload {
         return SocketWork.ofStayingClients(stage, servers, clients, (sessions, window) -> new Loops(window, sessions));
     }
 
-    /** The same work of new clients, which log out when it is closed. */
-    Work openWithNewClients(BenchmarkEnvironment stage, Servers servers) throws Exception {
-        return SocketWork.open(
-                stage, servers, servers.endpoints(), clients, (sessions, window) -> new Loops(window, sessions));
-    }
-
     @Override
     public String driverCommand() {
         return "pairs clients=" + clients + " inflight=" + locksPerClient;

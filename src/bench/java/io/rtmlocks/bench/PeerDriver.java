@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process that drives a foreign peer with its usual client, and starts its servers (src/test/peers/README.md). A line in is a
+ * The process that drives a foreign peer with its usual client, and starts its servers (src/bench/peers/README.md). A line in is a
  * window, a line of JSON out what it measured.
  */
 final class PeerDriver implements AutoCloseable {
@@ -59,10 +59,8 @@ final class PeerDriver implements AutoCloseable {
         if (reply.containsKey("missing")) {
             throw new NotPresentException(reply.getString("missing"));
         }
-        for (String errorField : List.of("error", "unsupported")) {
-            if (reply.containsKey(errorField)) {
-                throw new IOException(reply.getString(errorField));
-            }
+        if (reply.containsKey("error")) {
+            throw new IOException(reply.getString("error"));
         }
         return reply;
     }
@@ -119,18 +117,7 @@ final class PeerDriver implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** @param name of a peer with a client in Java; with -3 for three servers */
-    static List<String> javaCommand(String name) {
-        List<String> arguments = new ArrayList<>(List.of("-jar", "src/test/peers/target/peers.jar"));
-        arguments.add(name.replace("-3", ""));
-        if (name.endsWith("-3")) {
-            arguments.add("nodes=3");
-        }
-        return Program.javaCommand(arguments);
-    }
-
-    /** One of those written for Node. */
-    static List<String> nodeCommand(String name) {
-        return List.of("node", "src/test/peers/fanout.mjs", name);
+    static List<String> command(String service, int nodes) {
+        return Program.javaCommand(List.of("-jar", "src/bench/peers/target/peers.jar", service, "nodes=" + nodes));
     }
 }

@@ -41,27 +41,12 @@ interface Program {
         return Servers.start(commands());
     }
 
-    /** A main class of these tests. */
-    record TestProgram(String name, Class<?> main, List<String> arguments) implements Program {
+    /** A main class of the benchmarks. */
+    record TestProgram(String name, Class<?> main) implements Program {
         @Override
         public List<Command> commands() {
-            return List.of(new Command(javaCommand(main, arguments.toArray(String[]::new)), Map.of()));
-        }
-    }
-
-    /** {@link BareVertxServer}, from the same jar as the service. */
-    record BareVertx(String name, String classPath, int nodes) implements Program {
-        @Override
-        public List<Command> commands() {
-            String tests = Path.of(URI.create(BareVertxServer.class
-                            .getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toString()))
-                    .toString();
-            return List.of(commandOf(
-                    List.of("-cp", classPath + ":" + tests, BareVertxServer.class.getName(), String.valueOf(nodes)),
-                    Map.of()));
+            List<String> arguments = List.of("-cp", System.getProperty("java.class.path"), main.getName());
+            return List.of(new Command(javaCommand(arguments), Map.of()));
         }
     }
 
@@ -70,25 +55,11 @@ interface Program {
      *
      * @param classPath a jar, or whatever {@code java -cp} takes
      * @param isDurable whether it keeps its state on disk
-     * @param settings variables RTM_… that differ from the defaults
      */
-    record Node(String name, String classPath, boolean isDurable, Map<String, String> settings) implements Program {
+    record Node(String name, String classPath, boolean isDurable) implements Program {
         @Override
         public List<Command> commands() throws IOException {
-            Map<String, String> all = new HashMap<>(settings);
-            all.putAll(dataSettings(isDurable));
-            return List.of(serviceCommand(classPath, List.of("serve"), all));
-        }
-    }
-
-    /** A durable node that the launcher of the archive starts. */
-    record Archive(String name) implements Program {
-        @Override
-        public List<Command> commands() throws IOException {
-            Map<String, String> settings = new HashMap<>(UNLIMITED_SETTINGS);
-            settings.putAll(dataSettings(true));
-            settings.put("JAVA_OPTS", String.join(" ", JAVA_OPTIONS));
-            return List.of(new Command(List.of(PackagedJar.LAUNCHER.toString(), "serve"), settings));
+            return List.of(serviceCommand(classPath, dataSettings(isDurable)));
         }
     }
 
@@ -102,12 +73,12 @@ interface Program {
     }
 
     /**
-     * The service as a cluster, a process a node, with encrypted messages between them. Variables RTM_… of the benchmark's own
+     * The service as a cluster, with a process and a data folder for each node, and encrypted messages. Variables RTM_… of the benchmark's own
      * environment are settings of all nodes.
      *
      * @param ownSettings variables RTM_… of this program alone
      */
-    record Cluster(String name, String classPath, int size, boolean isDurable, Map<String, String> ownSettings)
+    record Cluster(String name, String classPath, int size, Map<String, String> ownSettings)
             implements Program {
         @Override
         public int processes() {
@@ -121,7 +92,7 @@ interface Program {
             String members = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
             List<Command> commands = new ArrayList<>();
             for (int i = 0; i < size; i++) {
-                Map<String, String> settings = new HashMap<>(dataSettings(isDurable));
+                Map<String, String> settings = new HashMap<>(dataSettings(true));
                 settings.put("RTM_CLUSTER_SECRET", CLUSTER_SECRET);
                 System.getenv().forEach((name, value) -> {
                     if (name.startsWith("RTM_")) {
@@ -134,45 +105,22 @@ interface Program {
                 settings.put("RTM_MANAGEMENT_PORT", String.valueOf(managementPorts.get(i)));
                 settings.put("RTM_CLUSTER_MEMBERS", members);
                 settings.put("RTM_CLUSTER_SIZE", String.valueOf(size));
-                commands.add(serviceCommand(classPath, List.of("serve"), settings));
+                commands.add(serviceCommand(classPath, settings));
             }
             return commands;
         }
     }
 
-    /** The service as {@code dev --nodes}: all nodes in one process. */
-    record DevProgram(String name, String classPath, int size) implements Program {
-        @Override
-        public List<Command> commands() throws IOException {
-            int port = FreePorts.firstForDevNodes(size);
-            return List.of(serviceCommand(
-                    classPath,
-                    List.of("dev", "--nodes", String.valueOf(size), "--port", String.valueOf(port)),
-                    Map.of()));
-        }
-    }
-
-    private static Command serviceCommand(String classPath, List<String> arguments, Map<String, String> environment) {
-        List<String> javaArguments = new ArrayList<>(
+    private static Command serviceCommand(String classPath, Map<String, String> environment) {
+        List<String> arguments = new ArrayList<>(
                 classPath.endsWith(".jar") && !classPath.contains(":")
                         ? List.of("-jar", classPath)
                         : List.of("-cp", classPath, "io.rtmlocks.Main"));
-        javaArguments.addAll(arguments);
-        Map<String, String> settings = new HashMap<>(arguments.contains("serve") ? UNLIMITED_SETTINGS : Map.of());
+        // An earlier release would refuse the new settings in this checkout's conf/rtm-locks.yaml.
+        arguments.addAll(List.of("serve", "--config", "/dev/null"));
+        Map<String, String> settings = new HashMap<>(UNLIMITED_SETTINGS);
         settings.putAll(environment);
-        return commandOf(javaArguments, settings);
-    }
-
-    private static Command commandOf(List<String> javaArguments, Map<String, String> environment) {
-        return new Command(javaCommand(javaArguments), environment);
-    }
-
-    /** The command that starts a main class of these tests. */
-    static List<String> javaCommand(Class<?> main, String... arguments) {
-        List<String> javaArguments =
-                new ArrayList<>(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-        javaArguments.addAll(List.of(arguments));
-        return javaCommand(javaArguments);
+        return new Command(javaCommand(arguments), settings);
     }
 
     /** A command of Java with the memory that all have. */

@@ -9,51 +9,42 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 
-/** The one table: each goal with what was measured, and under it the absolute figures. */
+/** The median of each measure, and its ratio to that of the workload's first target. */
 final class ResultTable {
     private ResultTable() {}
 
     static String write(Samples readings, Path file) throws IOException {
-        List<String> lines = new ArrayList<>(goals(readings));
-        lines.add("");
-        lines.addAll(figures(readings));
+        List<String> lines = new ArrayList<>(List.of("| workload | target | median | ratio |", "|---|---|---|---|"));
+        for (String workload : readings.workloads()) {
+            List<String> targets = readings.targets(workload);
+            for (String target : targets) {
+                lines.addAll(rows(readings, workload, target, targets.get(0)));
+            }
+        }
         String text = String.join("\n", lines) + "\n";
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.writeString(file, text);
         return text;
     }
 
-    private static List<String> goals(Samples readings) {
-        List<String> lines = new ArrayList<>(List.of("| goal | target | measured | met |", "|---|---|---|---|"));
-        for (Goal goal : Goals.ALL) {
-            OptionalDouble measured = goal.measured(readings);
-            String value =
-                    measured.isEmpty() ? "not measured" : String.format(Locale.ROOT, "%.2f", measured.getAsDouble());
-            String met = measured.isEmpty() ? "" : goal.isMet(measured.getAsDouble()) ? "yes" : "**no**";
-            lines.add("| %s | %s | %s | %s |".formatted(goal.name(), goal.boundText(), value, met));
-        }
-        return lines;
-    }
-
-    private static List<String> figures(Samples readings) {
-        List<String> lines = new ArrayList<>(List.of("| workload | of | medians over the rounds |", "|---|---|---|"));
-        for (String workload : readings.workloads()) {
-            for (String target : readings.targets(workload)) {
-                lines.add("| %s | %s | %s |".formatted(workload, target, figures(readings, workload, target)));
-            }
-        }
-        return lines;
-    }
-
-    private static String figures(Samples readings, String workload, String target) {
-        List<String> shown = new ArrayList<>();
+    private static List<String> rows(Samples readings, String workload, String target, String reference) {
+        List<String> rows = new ArrayList<>();
         for (Measure measure : Measure.values()) {
-            readings.median(workload, target, measure).ifPresent(value -> shown.add(measure.format(value)));
+            OptionalDouble ratio = readings.medianRatio(workload, target, reference, measure);
+            String ratioText = ratio.isEmpty() || target.equals(reference)
+                    ? ""
+                    : String.format(Locale.ROOT, "%.2f", ratio.getAsDouble());
+            readings.median(workload, target, measure)
+                    .ifPresent(value -> rows.add(row(workload, target, measure.format(value), ratioText)));
         }
         String missing = readings.missingReason(workload, target);
         if (!missing.isEmpty()) {
-            shown.add(missing.replace("|", "/"));
+            rows.add(row(workload, target, missing.replace("|", "/"), ""));
         }
-        return String.join(", ", shown);
+        return rows;
+    }
+
+    private static String row(String... cells) {
+        return "| " + String.join(" | ", cells) + " |";
     }
 }

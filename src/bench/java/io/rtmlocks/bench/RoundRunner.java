@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  * disturbs all alike. Windows that warm up are thrown away; beside each other one stands how many cores foreign processes took.
  */
 final class RoundRunner {
+    private static final Workload WARM_UP_WORKLOAD = new Pairs("warm-up", 64, 16);
     private static final int WARM_UP_ATTEMPTS_MAX = 4;
 
     /** A target is warm when it does no more than this of its best window before, {@value #WINDOWS_WITHOUT_GAIN} times in a row. */
@@ -73,7 +74,7 @@ final class RoundRunner {
      */
     private void warmUpTarget(Target target) throws Exception {
         for (int attempt = 1; ; attempt++) {
-            try (Workload.Work work = target.open(stage, target.warmUpWorkload())) {
+            try (Workload.Work work = target.open(stage, WARM_UP_WORKLOAD)) {
                 warmUp(
                         work,
                         runSettings.firstWarmUpSeconds() * target.processes(),
@@ -132,7 +133,7 @@ final class RoundRunner {
         String kind = cause instanceof PeerDriver.NotPresentException ? "not present" : "void";
         String reason = kind + ": "
                 + String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
-        System.out.printf("%-16s %-14s %s%n", workload.name(), target.name(), reason);
+        System.out.printf("%-16s %-14s %s: %s%n", workload.name(), target.name(), kind, cause.getMessage());
         samples.add(Sample.missing(workload.name(), target.name(), reason));
         Workload.Work work = open.remove(target);
         if (work != null) {

@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** All readings, and what follows from them: medians, and medians of the ratios within rounds. */
 final class Samples {
@@ -43,19 +45,18 @@ final class Samples {
         return names;
     }
 
-    Set<String> targets(String workload) {
-        Set<String> names = new java.util.LinkedHashSet<>();
-        samples.stream()
+    /** In the order in which they were measured. */
+    List<String> targets(String workload) {
+        return samples.stream()
                 .filter(reading -> reading.workload().equals(workload))
-                .forEach(reading -> names.add(reading.target()));
-        return names;
+                .map(Sample::target)
+                .distinct()
+                .toList();
     }
 
     /** @return why there are no values, or an empty string */
     String missingReason(String workload, String target) {
-        return samples.stream()
-                .filter(reading ->
-                        reading.workload().equals(workload) && reading.target().equals(target))
+        return of(workload, target)
                 .map(Sample::missing)
                 .filter(reason -> !reason.isEmpty())
                 .findFirst()
@@ -63,22 +64,27 @@ final class Samples {
     }
 
     OptionalDouble median(String workload, String target, Measure measure) {
-        return median(samples.stream()
-                .filter(reading ->
-                        reading.workload().equals(workload) && reading.target().equals(target))
-                .filter(reading -> reading.values().containsKey(measure))
-                .map(reading -> reading.values().get(measure))
+        return median(List.copyOf(byRound(workload, target, measure).values()));
+    }
+
+    /** The median of the ratios within each round. Rounds without a ratio do not count. */
+    OptionalDouble medianRatio(String workload, String target, String reference, Measure measure) {
+        Map<Integer, Double> references = byRound(workload, reference, measure);
+        return median(byRound(workload, target, measure).entrySet().stream()
+                .map(round -> round.getValue() / references.getOrDefault(round.getKey(), Double.NaN))
+                .filter(Double::isFinite)
                 .toList());
     }
 
-    /** The median of what {@code valueOf} makes of each round; rounds that lack a value (NaN) do not count. */
-    OptionalDouble medianOverRounds(ToDoubleFunction<Round> valueOf) {
-        Set<Integer> rounds = new TreeSet<>();
-        samples.forEach(reading -> rounds.add(reading.round()));
-        return median(rounds.stream()
-                .map(round -> valueOf.applyAsDouble(new Round(round)))
-                .filter(value -> !value.isNaN())
-                .toList());
+    private Map<Integer, Double> byRound(String workload, String target, Measure measure) {
+        return of(workload, target)
+                .filter(reading -> reading.values().containsKey(measure))
+                .collect(Collectors.toMap(Sample::round, reading -> reading.values().get(measure)));
+    }
+
+    private Stream<Sample> of(String workload, String target) {
+        return samples.stream()
+                .filter(reading -> reading.workload().equals(workload) && reading.target().equals(target));
     }
 
     static OptionalDouble median(List<Double> values) {
@@ -89,26 +95,5 @@ final class Samples {
         int middle = sorted.size() / 2;
         return OptionalDouble.of(
                 sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2);
-    }
-
-    /** The readings of one round. */
-    final class Round {
-        private final int number;
-
-        private Round(int number) {
-            this.number = number;
-        }
-
-        /** @return NaN when it was not measured */
-        double value(String workload, String target, Measure measure) {
-            return samples.stream()
-                    .filter(reading ->
-                            reading.round() == number && reading.workload().equals(workload))
-                    .filter(reading ->
-                            reading.target().equals(target) && reading.values().containsKey(measure))
-                    .mapToDouble(reading -> reading.values().get(measure))
-                    .findFirst()
-                    .orElse(Double.NaN);
-        }
     }
 }

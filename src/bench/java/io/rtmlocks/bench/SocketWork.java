@@ -71,12 +71,10 @@ final class SocketWork implements Workload.Work {
         this.failure = failure;
     }
 
-    /** @param endpoints where the clients log in, in turn */
-    static SocketWork open(
-            BenchmarkEnvironment stage, Servers servers, List<Endpoint> endpoints, int clients, ClientScript script)
+    static SocketWork open(BenchmarkEnvironment stage, Servers servers, int clients, ClientScript script)
             throws Exception {
         FirstFailure failure = new FirstFailure();
-        List<LoadSession> sessions = stage.runOnEventLoop(() -> stage.login(endpoints, clients, failure));
+        List<LoadSession> sessions = stage.runOnEventLoop(() -> stage.login(servers.endpoints(), clients, failure));
         stage.runOnEventLoop(() -> script.prepare(sessions));
         failure.rethrow();
         return new SocketWork(stage, servers, sessions, script, failure, false);

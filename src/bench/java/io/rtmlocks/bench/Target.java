@@ -10,15 +10,8 @@ interface Target {
 
     Workload.Work open(BenchmarkEnvironment stage, Workload workload) throws Exception;
 
-    /** The work by which it gets warm. */
-    default Workload warmUpWorkload() {
-        return new Pairs("break-in", 64, 16);
-    }
-
-    /** How many share the work, and so take that much longer to get warm. */
-    default int processes() {
-        return 1;
-    }
+    /** The more processes share the work, the longer the warm-up takes. */
+    int processes();
 
     /** Servers that our clients talk to. */
     record ServiceTarget(Program program) implements Target {
@@ -38,31 +31,22 @@ interface Target {
         }
     }
 
-    /** A foreign service, behind its driver. */
-    record PeerTarget(String name, List<String> driver) implements Target {
+    /** Three nodes of another lock service, behind their driver. */
+    record PeerTarget(String service) implements Target {
         @Override
-        public Workload.Work open(BenchmarkEnvironment stage, Workload workload) throws IOException {
-            PeerDriver process = stage.driver(name, driver);
-            return seconds -> process.window(workload.driverCommand(), seconds);
+        public String name() {
+            return service + "-" + processes();
         }
 
         @Override
         public int processes() {
-            return name.endsWith("-3") ? 3 : 1;
-        }
-    }
-
-    /** A foreign server that sends what it gets to all its clients, which are ours. */
-    record BroadcastTarget(String name, List<String> driver, Broadcast.Protocol protocol) implements Target {
-        @Override
-        public Workload.Work open(BenchmarkEnvironment stage, Workload workload) throws Exception {
-            return Broadcast.open(
-                    stage, stage.driver(name, driver).description, protocol, ((FanOut) workload).subscribers());
+            return 3;
         }
 
         @Override
-        public Workload warmUpWorkload() {
-            return new FanOut("break-in", 200);
+        public Workload.Work open(BenchmarkEnvironment stage, Workload workload) throws IOException {
+            PeerDriver process = stage.driver(name(), PeerDriver.command(service, processes()));
+            return seconds -> process.window(workload.driverCommand(), seconds);
         }
     }
 }

@@ -7,12 +7,28 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Acquire and release of locks that nobody else wants: each client has {@code inflight} of its own and goes round on all at once. */
-record PairsWindow(int clients, int inflight, Duration time) implements Window {
+record PairsWindow(int clients, int inflight, Duration time) {
 
-    @Override
-    public Figures run(Peer peer) throws InterruptedException, TimeoutException {
+    private static final int HANG_MILLIS = 30_000;
+    private static final Pattern LINE = Pattern.compile("pairs clients=(\\d+) inflight=(\\d+) seconds=(\\d+)");
+
+    static PairsWindow parse(String line) {
+        Matcher window = LINE.matcher(line);
+        if (!window.matches()) {
+            throw new IllegalArgumentException("expected: pairs clients=N inflight=N seconds=N");
+        }
+        return new PairsWindow(
+                Integer.parseInt(window.group(1)),
+                Integer.parseInt(window.group(2)),
+                Duration.ofSeconds(Integer.parseInt(window.group(3))));
+    }
+
+    /** @throws TimeoutException if a client hangs */
+    Figures run(Peer peer) throws InterruptedException, TimeoutException {
         List<PeerLock> locks = new ArrayList<>();
         for (int user = 0; user < clients; user++) {
             for (int slot = 0; slot < inflight; slot++) {

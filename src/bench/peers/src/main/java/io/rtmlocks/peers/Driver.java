@@ -7,9 +7,6 @@ import java.io.IOException;
 
 /** The peers by the names the harness knows. */
 enum Driver {
-    REDIS("redis", nodes -> new RedisPeer()),
-    REDISSON("redisson", nodes -> new RedissonPeer(false)),
-    REDISSON_FENCED("redisson-fenced", nodes -> new RedissonPeer(true)),
     ETCD("etcd", EtcdPeer::new),
     ZOOKEEPER("zookeeper", ZooKeeperPeer::new);
 

@@ -60,7 +60,7 @@ public final class Main {
 
     private static String answer(Peer peer, String line) {
         try {
-            return Window.parse(line).run(peer).json();
+            return PairsWindow.parse(line).run(peer).json();
         } catch (Exception e) {
             return "{\"error\":" + quoted(e.toString()) + "}";
         }
