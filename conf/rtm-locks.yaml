@@ -212,7 +212,7 @@ insecure:
 session:
   # The heartbeat interval. A shorter interval causes more traffic and keeps phones from sleeping; a longer one delays noticing that a
   # client is gone.
-  # A session that owns a lock gets three or four heartbeats in each interval.
+  # A session that owns a lock gets three to five heartbeats in each interval.
   heartbeatMs: 5000
   # The idle timeout: a client that sends nothing for this long is considered offline, and the ttl of its locks starts. It must be at least
   # twice heartbeatMs. If it is too short, a slow network or a throttled tab puts locks at risk. If it is too long, the locks of a dead

@@ -20,7 +20,6 @@ final class EtcdPeer implements Peer {
     /** Longer than a run: a lease that expires under load would void every later window. */
     private static final int LEASE_SECONDS = 86_400;
 
-
     private final List<ServerProcess> nodes = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
     private final Map<Integer, Long> leases = new ConcurrentHashMap<>();
