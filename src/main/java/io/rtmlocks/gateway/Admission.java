@@ -81,6 +81,15 @@ final class Admission {
         this.tokenCheckCost = Cost.ofTokenCheck(settings.config().auth());
     }
 
+    Account accountOf(String userId) {
+        return accounts.ofUser(userId);
+    }
+
+    /** Counts a connection that has logged in, until {@link Account#onDisconnected}. */
+    Account onConnected(String userId) {
+        return accounts.onConnected(userId);
+    }
+
     // Whether a request is refused
 
     /** @return null if the user's allowance lets a request through */
@@ -193,7 +202,7 @@ final class Admission {
 
     /** A login token or a token of the HTTP API has been accepted. */
     void chargeToken(String userId, int cost, int requestBytes) {
-        charge(accounts.ofUser(userId), cost + tokenCheckCost + Cost.ofBytesIn(requestBytes));
+        charge(accountOf(userId), cost + tokenCheckCost + Cost.ofBytesIn(requestBytes));
     }
 
     /** For work that is done already, such as a reply or an event. */
@@ -201,9 +210,12 @@ final class Admission {
         load.charge(user.allowance(), cost);
     }
 
-    /** An overloaded shard has refused a request of the user. That counts as backlog until the next tick. */
-    void onShed(String userId) {
-        load.begin(accounts.ofUser(userId).allowance(), Cost.SHED, 0);
+    /** A leader has refused a request of the user. If the leader is overloaded, that counts as backlog until the next tick. */
+    void onNotAccepted(String userId, Shortage shortage) {
+        reports.requestRefused(shortage.limit, userId);
+        if (shortage == Shortage.OVERLOADED) {
+            load.begin(accountOf(userId).allowance(), Cost.SHED, 0);
+        }
     }
 
     /** For a request that goes to a shard. The more copies of channels a user has under way, the smaller each further one must be. */

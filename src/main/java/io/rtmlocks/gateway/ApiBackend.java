@@ -5,6 +5,7 @@ import io.rtmlocks.api.Backend;
 import io.rtmlocks.api.CallId;
 import io.rtmlocks.api.Problem;
 import io.rtmlocks.api.SignOutService;
+import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.TicketVerifier;
@@ -14,29 +15,27 @@ import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the HTTP API the checks that the requests of sessions get, and the way to the shards. Confined to the gateway's context. */
-final class ApiBackend implements Backend {
-
-    private final Gateway gateway;
-    private final TicketVerifier tickets;
-    private final SignOutService signOuts;
-    private final Admission admission;
-
-    ApiBackend(Gateway gateway, TicketVerifier tickets, SignOutService signOuts) {
-        this.gateway = gateway;
-        this.tickets = tickets;
-        this.signOuts = signOuts;
-        this.admission = gateway.admission();
-    }
+record ApiBackend(
+        Authenticator authenticator,
+        TicketVerifier tickets,
+        Admission admission,
+        ShardCalls calls,
+        SignOuts signOuts,
+        SignOutService signOutService,
+        TimerWheel timers,
+        int metadataBytesMax)
+        implements Backend {
 
     @Override
     public Future<Access> authenticate(@Nullable String token, int bodyBytes) {
-        return gateway.authenticator().authenticate(null, token).onSuccess(access -> chargeToken(access, bodyBytes));
+        return authenticator.authenticate(null, token).onSuccess(access -> chargeToken(access, bodyBytes));
     }
 
     /** A user who is being refused does not pay, or else retries would keep the allowance spent for ever. They count as junk. */
@@ -47,7 +46,7 @@ final class ApiBackend implements Backend {
     }
 
     private Account accountOf(Access access) {
-        return gateway.accounts().ofUser(Backend.userOf(access));
+        return admission.accountOf(Backend.userOf(access));
     }
 
     /** @throws Problem unless the request is admitted */
@@ -67,7 +66,7 @@ final class ApiBackend implements Backend {
     @Override
     public Request authorize(Access access, Request request, @Nullable String ticket) {
         // The request may have waited since its token was checked.
-        LoginRefusedException signedOut = gateway.signOuts().refusal(access);
+        LoginRefusedException signedOut = signOuts.refusal(access);
         if (signedOut != null) {
             throw new Problem(signedOut.code(), signedOut.reason());
         }
@@ -77,8 +76,8 @@ final class ApiBackend implements Backend {
             admission.charge(accountOf(access), Cost.SIGNATURE);
         }
         Request allowed =
-                access.authorize(request, ticket, tickets, gateway.timers().utcMillis());
-        Reply refusal = Metadata.validate(allowed, gateway.config().lockTable().metadataBytesMax());
+                access.authorize(request, ticket, tickets, timers.utcMillis());
+        Reply refusal = Metadata.validate(allowed, metadataBytesMax);
         if (refusal != null) {
             throw Problem.of(allowed, refusal);
         }
@@ -92,19 +91,19 @@ final class ApiBackend implements Backend {
         int cost = Cost.REQUEST
                 + Math.max(0, request.lockNames().size() - 1)
                 + Cost.ofItems(Metadata.changesOf(request).size());
-        return gateway.calls().call(id, userId, request, admission.begin(user, request, cost));
+        return calls.call(id, userId, request, admission.begin(user, request, cost));
     }
 
     @Override
     public Future<?> signOut(String userId, long banSeconds, Revocation revocation, String remoteAddress) {
         Context context = Vertx.currentContext();
-        return Future.future(result -> signOuts.signOut(userId, banSeconds, revocation, remoteAddress)
+        return Future.future(result -> signOutService.signOut(userId, banSeconds, revocation, remoteAddress)
                 .mapEmpty()
                 .onComplete(done -> context.runOnContext(v -> result.handle(done))));
     }
 
     @Override
     public void abandon(CallId id) {
-        gateway.calls().abandon(id.caller());
+        calls.abandon(id.caller());
     }
 }

@@ -8,8 +8,12 @@ import io.rtmlocks.budget.Account;
 import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.RequestRates;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.socket.ClientRefusalLog;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.lock.model.Demand;
 import io.rtmlocks.lock.model.Described;
@@ -40,10 +44,23 @@ final class ClientConnection implements ClientSocket.Listener {
             "TOO_MANY_BYTES",
             0);
 
-    private final Gateway gateway;
+    /** The parts of a gateway that its connections share. */
+    record Services(
+            Config config,
+            Login.Services login,
+            Admission admission,
+            RequestHandler requests,
+            Presence presence,
+            Heartbeats heartbeats,
+            Subscriptions subscriptions,
+            ConnectionMemory memory,
+            ClientRefusalLog refusalLog,
+            TimerWheel timers,
+            GatewayMeters meters) {}
+
+    private final Services gateway;
     private final ClientSocket socket;
     private final Admission admission;
-    private final RequestHandler requestHandler;
     private final Consumer<ClientConnection> onClosed;
 
     /** Closes the connection: at first for lack of a login, then when the token expires. */
@@ -57,12 +74,10 @@ final class ClientConnection implements ClientSocket.Listener {
     private long renewals;
     private long acceptedRenewal;
 
-    ClientConnection(
-            Gateway gateway, ClientSocket socket, RequestHandler requestHandler, Consumer<ClientConnection> onClosed) {
+    ClientConnection(Services gateway, ClientSocket socket, Consumer<ClientConnection> onClosed) {
         this.gateway = gateway;
         this.socket = socket;
         this.admission = gateway.admission();
-        this.requestHandler = requestHandler;
         this.onClosed = onClosed;
     }
 
@@ -80,7 +95,7 @@ final class ClientConnection implements ClientSocket.Listener {
     void logIn(ClientSession newSession) {
         leaveAccount();
         session = newSession;
-        Account account = gateway.accounts().onConnected(newSession.userId());
+        Account account = admission.onConnected(newSession.userId());
         newSession.onLoggedIn(
                 account, () -> new RequestRates(gateway.config().limits(), gateway.timers()::monotonicMillis));
         socket.onLoggedIn(account);
@@ -101,7 +116,7 @@ final class ClientConnection implements ClientSocket.Listener {
                 onText(text);
             }
         });
-        gateway.rush().defer(deferred::release);
+        gateway.login().rush().defer(deferred::release);
     }
 
     /** These take the place of the connection's earlier rights in the node's {@link ConnectionMemory}. */
@@ -155,7 +170,7 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     private void onLogin(RequestFrame frame, int length) throws BadFrameException {
-        Login login = new Login(gateway, this, frame);
+        Login login = new Login(gateway.login(), this, frame);
         if (admitLogin(frame, login, frame.userId())) {
             login.start(userId -> admitLogin(frame, login, userId))
                     .onSuccess(access -> admission.chargeToken(access.userId(), Cost.LOGIN, length));
@@ -194,7 +209,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private void onRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
         int cost = admission.costOf(frame, length);
         if (frame.operation().concernsChannel()) {
-            if (!requestHandler.onRequest(this, session, frame, length, cost)) {
+            if (!gateway.requests().onRequest(this, session, frame, length, cost)) {
                 socket.onJunk(cost);
             }
             return;
@@ -224,7 +239,8 @@ final class ClientConnection implements ClientSocket.Listener {
     private void renewToken(ClientSession session, RequestFrame frame) throws BadFrameException {
         long renewal = ++renewals;
         long id = frame.id();
-        gateway.authenticator()
+        gateway.login()
+                .authenticator()
                 .renew(session.userId(), frame.token())
                 .onComplete(
                         access -> onRenewed(session, id, renewal, access),

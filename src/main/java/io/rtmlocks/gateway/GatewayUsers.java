@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.SignOut;
 import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
 import io.vertx.core.Context;
@@ -18,21 +19,25 @@ public final class GatewayUsers {
     /** @param count online, or offline and not forgotten */
     public record UserSessions(int count, SignOut.SeenTokens tokens) {}
 
-    private final Gateway gateway;
+    private final SessionRegistry sessions;
+    private final Presence presence;
+    private final SignOuts signOuts;
     private final Context context;
 
-    GatewayUsers(Gateway gateway, Context context) {
-        this.gateway = gateway;
+    GatewayUsers(SessionRegistry sessions, Presence presence, SignOuts signOuts, Context context) {
+        this.sessions = sessions;
+        this.presence = presence;
+        this.signOuts = signOuts;
         this.context = context;
     }
 
     public Future<UserSessions> sessionsOf(String userId) {
         return onContext(() -> {
-            List<ClientSession> sessions = gateway.sessions().ofUser(userId);
-            SignOut.SeenTokens tokens = sessions.stream()
+            List<ClientSession> ofUser = sessions.ofUser(userId);
+            SignOut.SeenTokens tokens = ofUser.stream()
                     .map(ClientSession::seenTokens)
                     .reduce(SignOut.SeenTokens.NONE, SignOut.SeenTokens::plus);
-            return Future.succeededFuture(new UserSessions(sessions.size(), tokens));
+            return Future.succeededFuture(new UserSessions(ofUser.size(), tokens));
         });
     }
 
@@ -44,27 +49,27 @@ public final class GatewayUsers {
      */
     public Future<Integer> disconnect(BiPredicate<String, String> filter) {
         return onContext(() -> {
-            List<ClientSession> matching = gateway.sessions().all().stream()
+            List<ClientSession> matching = sessions.all().stream()
                     .filter(session -> !session.shards().isAwaiting() && filter.test(session.userId(), session.id()))
                     .toList();
-            matching.forEach(session -> gateway.presence().evict(session, new Revocation("", "")));
+            matching.forEach(session -> presence.evict(session, new Revocation("", "")));
             return Future.succeededFuture(matching.size());
         });
     }
 
     /** Signs a user out in the whole cluster, see {@link SignOuts}. Completes within seconds. */
     public Future<BlockResult> signOut(SignOut request) {
-        return onContext(() -> gateway.signOuts().signOut(request));
+        return onContext(() -> signOuts.signOut(request));
     }
 
     /** Lifts the block of a user in the whole cluster. Completes within seconds. */
     public Future<BlockResult> lift(String userId) {
-        return onContext(() -> gateway.signOuts().lift(userId));
+        return onContext(() -> signOuts.lift(userId));
     }
 
     /** The blocks in force, ordered by user. Fails until a shard has told this gateway about them. */
     public Future<List<UserBlock>> blocks() {
-        return onContext(() -> gateway.signOuts().inForce());
+        return onContext(() -> signOuts.inForce());
     }
 
     private <T> Future<T> onContext(Supplier<Future<T>> task) {

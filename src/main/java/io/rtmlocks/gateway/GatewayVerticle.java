@@ -23,7 +23,6 @@ import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.NodeLimits;
 import io.rtmlocks.gateway.socket.SocketMeters;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
-import io.rtmlocks.gateway.upstream.ShardCalls;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.web.DemoNodes;
@@ -118,17 +117,31 @@ public final class GatewayVerticle extends VerticleBase {
     private static final long SWEEP_MILLIS = GatewayLoad.TICK_MILLIS;
 
     private final SharedState shared;
+    private final Config config;
     private final TicketSigner tickets;
     private final NodeBus bus;
     private final GatewayMeters meters;
     private final SocketMeters socketMeters;
     private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
-    private Gateway gateway;
-    private RequestHandler requestHandler;
-    private ShardMessageHandler shardMessageHandler;
+    // Created when the verticle starts
+    private TimerWheel timers;
+    private SessionRegistry sessions;
+    private ShardSender shardSender;
+    private RequestTimeouts timeouts;
+    private Admission admission;
+    private Subscriptions subscriptions;
+    private ShardCalls calls;
+    private Presence presence;
+    private SessionLocator locator;
+    private SignOuts signOuts;
+    private LoginQueue logins;
+    private Heartbeats heartbeats;
+    private PublicUrls publicUrls;
     private RequestForwarder requestForwarder;
+    private EffectHandler effects;
     private ClientServer server;
+
     private SignOutService signOutService = SignOutService.NONE;
     private boolean isDraining;
     private DemoNodes demoNodes = DemoNodes.NONE;
@@ -147,6 +160,7 @@ public final class GatewayVerticle extends VerticleBase {
     @SuppressWarnings("NullAway.Init")
     private GatewayVerticle(SharedState shared, TicketSigner tickets, NodeBus bus) {
         this.shared = shared;
+        this.config = shared.settings.config();
         this.tickets = tickets;
         this.bus = bus;
         socketMeters = new SocketMeters(shared.meters, shared.clocks.nanos());
@@ -164,20 +178,13 @@ public final class GatewayVerticle extends VerticleBase {
 
     @Override
     public Future<?> start() {
-        gateway = createParts(shared.settings.config(), shared.clocks);
-        requestHandler = new RequestHandler(gateway, tickets.verifier());
-        requestForwarder = new RequestForwarder(gateway, () -> server.httpConnections());
-        shardMessageHandler = new ShardMessageHandler(gateway, vertx, tickets, requestForwarder);
-        server = new ClientServer(
+        createParts(shared.settings, shared.clocks);
+        effects = createEffectHandler();
+        server = createServer();
+        bus.registerGateway(
                 context,
-                gateway.timers(),
-                gateway.config(),
-                shared.limits,
-                socketMeters,
-                requestForwarder,
-                new HttpApi(new ApiBackend(gateway, tickets.verifier(), signOutService), shared.clocks.random()),
-                this::onConnection);
-        bus.registerGateway(context, shardMessageHandler);
+                new ShardMessageHandler(
+                        bus, timers, shardSender, effects, signOuts, locator, publicUrls, requestForwarder));
         AlignedTimers sweeps = new AlignedTimers(vertx, shared.clocks.nanos());
         sweeps.scheduleMeasured(SWEEP_MILLIS, this::sweep);
         if (bus.isFirstGateway()) {
@@ -186,91 +193,116 @@ public final class GatewayVerticle extends VerticleBase {
         return bus.open();
     }
 
-    private Gateway createParts(Config config, NodeClocks clocks) {
-        TimerWheel timers =
-                new TimerWheel(vertx, clocks.clock(config.session().offlineAfterMs()), clocks::monotonicMillis);
-        SessionRegistry sessions =
-                new SessionRegistry(shared.settings.resumeSecrets(), shared.sessions, bus.address(), clocks.random());
-        ShardSender shardSender = new ShardSender(
+    private void createParts(GatewaySettings settings, NodeClocks clocks) {
+        timers = new TimerWheel(vertx, clocks.clock(config.session().offlineAfterMs()), clocks::monotonicMillis);
+        sessions = new SessionRegistry(settings.resumeSecrets(), shared.sessions, bus.address(), clocks.random());
+        shardSender = new ShardSender(
                 bus,
                 new ShardMap(config.cluster().shards()),
                 context,
                 clocks,
                 this::onStreamStarted,
-                request -> shardMessageHandler.onRefused(request));
-        GatewayLoad load = new GatewayLoad(shared.settings.backlogMax(), clocks::monotonicMillis);
-        Subscriptions subscriptions = createSubscriptions(shardSender, timers, load);
-        Presence presence = new Presence(sessions, subscriptions, shardSender, timers, shared.settings);
-        SignOuts signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
-        RequestTimeouts timeouts =
-                new RequestTimeouts(shardSender, shared.settings.deliveryTimeoutMs(), shared.settings.replyTimeoutMs());
-        return new Gateway(
-                shared.settings,
-                (userId, token) ->
-                        shared.authenticator.authenticate(userId, token).compose(signOuts::admit),
-                shared.limits.accounts(),
-                new Admission(
-                        shared.settings,
-                        shared.limits.accounts(),
-                        load,
-                        new Excuses(shardSender, timers.millis()),
-                        meters.limits(),
-                        shared.clients::get),
-                bus,
-                timers,
-                meters,
-                socketMeters.refusalLog(),
-                sessions,
-                shardSender,
-                timeouts,
-                new ShardCalls(shardSender, bus.address(), timeouts, timers, meters),
-                subscriptions,
-                presence,
-                signOuts,
-                new SessionLocator(bus, sessions, shardSender, presence, timers),
-                new LoginQueue(context, timers, shared.settings.resumesMax()),
-                new OwnerRush(timers, shared.settings.resumesMax() / 4),
-                shared.limits.memory(),
-                new Heartbeats(shardSender, timers, config.session().heartbeatMs(), shared.clients::get),
-                new PublicUrls(bus, config.node().name(), config.http().publicUrl()));
-    }
-
-    private Subscriptions createSubscriptions(ShardSender shardSender, TimerWheel timers, GatewayLoad load) {
+                command -> effects.onNotSent(
+                        command, shardSender.streamOf(command.request().channel())));
+        timeouts = new RequestTimeouts(shardSender, settings.deliveryTimeoutMs(), settings.replyTimeoutMs());
+        GatewayLoad load = new GatewayLoad(settings.backlogMax(), clocks::monotonicMillis);
+        Excuses excuses = new Excuses(shardSender, timers.millis());
+        admission =
+                new Admission(settings, shared.limits.accounts(), load, excuses, meters.limits(), shared.clients::get);
         ChannelFeeds feeds = new ChannelFeeds(
                 shardSender,
                 meters,
                 timers,
                 context,
-                shared.settings.fanOut(),
+                settings.fanOut(),
                 load,
                 shared.limits.memory(),
                 bus.isFirstGateway());
-        SubscriptionLimits limits =
-                new SubscriptionLimits(shared.settings.config().limits(), meters);
-        return new Subscriptions(feeds, limits, shardSender, meters, timers);
+        subscriptions =
+                new Subscriptions(feeds, new SubscriptionLimits(config.limits(), meters), shardSender, meters, timers);
+        calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, timers, meters);
+        presence = new Presence(sessions, subscriptions, shardSender, timers, settings);
+        locator = new SessionLocator(bus, sessions, shardSender, presence, timers);
+        signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
+        logins = new LoginQueue(context, timers, settings.resumesMax());
+        heartbeats = new Heartbeats(shardSender, timers, config.session().heartbeatMs(), shared.clients::get);
+        publicUrls = new PublicUrls(bus, config.node().name(), config.http().publicUrl());
+        requestForwarder = new RequestForwarder(bus, sessions, timers, () -> server.httpConnections());
+    }
+
+    private EffectHandler createEffectHandler() {
+        SessionReplies replies = new SessionReplies(subscriptions, admission, meters, timers, vertx, tickets);
+        PresenceReports reports =
+                new PresenceReports(bus.address(), sessions, shardSender, presence, subscriptions, heartbeats);
+        return new EffectHandler(sessions, calls, replies, reports, subscriptions, locator, admission);
+    }
+
+    private ClientServer createServer() {
+        Authenticator authenticator = (userId, token) ->
+                shared.authenticator.authenticate(userId, token).compose(signOuts::admit);
+        int metadataBytesMax = config.lockTable().metadataBytesMax();
+        RequestHandler requests = new RequestHandler(
+                admission, tickets.verifier(), timeouts, subscriptions, shardSender, meters, timers, metadataBytesMax);
+        ApiBackend backend = new ApiBackend(
+                authenticator, tickets.verifier(), admission, calls, signOuts, signOutService, timers, metadataBytesMax);
+        Login.Services login = new Login.Services(
+                shared.settings,
+                authenticator,
+                signOuts,
+                logins,
+                new OwnerRush(timers, shared.settings.resumesMax() / 4),
+                sessions,
+                locator,
+                presence,
+                shardSender,
+                heartbeats,
+                publicUrls,
+                timers,
+                meters);
+        ClientConnection.Services services = new ClientConnection.Services(
+                config,
+                login,
+                admission,
+                requests,
+                presence,
+                heartbeats,
+                subscriptions,
+                shared.limits.memory(),
+                socketMeters.refusalLog(),
+                timers,
+                meters);
+        return new ClientServer(
+                context,
+                timers,
+                config,
+                shared.limits,
+                socketMeters,
+                requestForwarder,
+                new HttpApi(backend, shared.clocks.random()),
+                (socket, isOriginAllowed) -> onConnection(services, socket, isOriginAllowed));
     }
 
     private void onStreamStarted(int shard) {
-        gateway.presence().announceAll(shard);
-        gateway.calls().onStreamStarted(shard);
-        gateway.subscriptions().feeds().onStreamStarted(shard);
-        gateway.locator().onStreamStarted(shard);
-        gateway.signOuts().onStreamStarted(shard);
+        presence.announceAll(shard);
+        calls.onStreamStarted(shard);
+        subscriptions.feeds().onStreamStarted(shard);
+        locator.onStreamStarted(shard);
+        signOuts.onStreamStarted(shard);
     }
 
     private void sweep(long lateMillis) {
-        long nowMillis = gateway.timers().millis();
-        gateway.admission().onTick(nowMillis, lateMillis);
-        gateway.shardSender().onTick(nowMillis);
-        gateway.timeouts().sweep(nowMillis);
+        long nowMillis = timers.millis();
+        admission.onTick(nowMillis, lateMillis);
+        shardSender.onTick(nowMillis);
+        timeouts.sweep(nowMillis);
         shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
 
         requestForwarder.sweep();
-        gateway.logins().sweep();
-        gateway.signOuts().sweep(nowMillis);
-        gateway.heartbeats().sweep();
-        if (gateway.publicUrls().refresh()) {
-            gateway.sessions().all().forEach(gateway.publicUrls()::sendTo);
+        logins.sweep();
+        signOuts.sweep(nowMillis);
+        heartbeats.sweep();
+        if (publicUrls.refresh()) {
+            sessions.all().forEach(publicUrls::sendTo);
         }
     }
 
@@ -285,8 +317,8 @@ public final class GatewayVerticle extends VerticleBase {
             if (isDraining) {
                 return Future.succeededFuture();
             }
-            Buffer nodesJson = gateway.config().http().demo()
-                    ? demoNodes.toJson(gateway.config().openHosts())
+            Buffer nodesJson = config.http().demo()
+                    ? demoNodes.toJson(config.openHosts())
                     : null;
             Router files = StaticFiles.router(vertx, nodesJson, tickets::keySet, service);
             return server.listen(port, bus.isFirstGateway(), files);
@@ -301,7 +333,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     public Future<ShardHealth> shardHealth() {
         return onContext(() -> Future.succeededFuture(
-                gateway.shardSender().health(gateway.timers().millis())));
+                shardSender.health(timers.millis())));
     }
 
     /** To be called before the verticle starts. */
@@ -334,8 +366,8 @@ public final class GatewayVerticle extends VerticleBase {
         return server.port();
     }
 
-    private void onConnection(ClientSocket socket, boolean isOriginAllowed) {
-        ClientConnection connection = new ClientConnection(gateway, socket, requestHandler, this::onClosed);
+    private void onConnection(ClientConnection.Services services, ClientSocket socket, boolean isOriginAllowed) {
+        ClientConnection connection = new ClientConnection(services, socket, this::onClosed);
         connections.add(connection);
         int clients = shared.clients.incrementAndGet();
         connection.open();
@@ -356,25 +388,25 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     public Future<Counts> counts() {
-        return onContext(() -> Future.succeededFuture(count(gateway.sessions().all())));
+        return onContext(() -> Future.succeededFuture(count(sessions.all())));
     }
 
-    private Counts count(List<ClientSession> sessions) {
+    private Counts count(List<ClientSession> all) {
         return new Counts(
                 connections.size(),
                 server.httpConnections().size(),
-                sessions.size(),
-                (int) sessions.stream().filter(ClientSession::isOnline).count(),
-                gateway.subscriptions().size(),
-                sessions.stream().mapToInt(session -> session.requests().size()).sum(),
-                gateway.timeouts().size(),
-                gateway.logins().waitingCount(),
-                gateway.admission().isOverloaded() ? 1 : 0);
+                all.size(),
+                (int) all.stream().filter(ClientSession::isOnline).count(),
+                subscriptions.size(),
+                all.stream().mapToInt(session -> session.requests().size()).sum(),
+                timeouts.size(),
+                logins.waitingCount(),
+                admission.isOverloaded() ? 1 : 0);
     }
 
     /** Call it once the verticle has started. */
     public GatewayUsers users() {
-        return new GatewayUsers(gateway, context);
+        return new GatewayUsers(sessions, presence, signOuts, context);
     }
 
     /** Closes all connections with 1001, and new ones as well, so that clients reconnect to another node. */
@@ -385,8 +417,8 @@ public final class GatewayVerticle extends VerticleBase {
     /** Completes when the clients over HTTP have got the close code as well. */
     private Future<Void> closeAll() {
         isDraining = true;
-        gateway.calls().drain();
-        int returnMs = gateway.config().returnMs();
+        calls.drain();
+        int returnMs = config.returnMs();
         List.copyOf(connections).forEach(connection -> connection.closeForDrain(returnMs));
         return server.httpConnections().allInformed();
     }

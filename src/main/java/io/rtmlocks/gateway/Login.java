@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.SessionRegistry.Claims;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Effect;
@@ -18,6 +21,7 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.telemetry.Label.LoginResult;
 import io.rtmlocks.telemetry.Limit;
+import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
@@ -42,7 +46,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class Login implements PendingLogin {
 
-    private final Gateway gateway;
+    /** The parts of a gateway that its logins share. */
+    record Services(
+            GatewaySettings settings,
+            Authenticator authenticator,
+            SignOuts signOuts,
+            LoginQueue logins,
+            OwnerRush rush,
+            SessionRegistry sessions,
+            SessionLocator locator,
+            Presence presence,
+            ShardSender shardSender,
+            Heartbeats heartbeats,
+            PublicUrls publicUrls,
+            TimerWheel timers,
+            GatewayMeters meters) {}
+
+    private final Services gateway;
     private final ClientConnection connection;
     private final long requestId;
     private final @Nullable String token;
@@ -68,7 +88,7 @@ final class Login implements PendingLogin {
     private boolean isSuperseded;
 
     @SuppressWarnings("NullAway.Init")
-    Login(Gateway gateway, ClientConnection connection, RequestFrame frame) throws BadFrameException {
+    Login(Services gateway, ClientConnection connection, RequestFrame frame) throws BadFrameException {
         this.gateway = gateway;
         this.connection = connection;
         requestId = frame.id();
@@ -227,7 +247,7 @@ final class Login implements PendingLogin {
         gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
         gateway.presence().resume(session, connection.socket());
         session.delivery().holdBack();
-        gateway.locator().locate(session, origin, gateway.config().session().rememberedMs());
+        gateway.locator().locate(session, origin, gateway.settings().config().session().rememberedMs());
         session.shards()
                 .awaitReports(
                         shard -> gateway.shardSender()
@@ -375,7 +395,7 @@ final class Login implements PendingLogin {
 
     private void reply(ClientSession session, LoginResult result) {
         gateway.meters().login(result);
-        Config config = gateway.config();
+        Config config = gateway.settings().config();
         connection.succeed(requestId, Operation.LOGIN, out -> {
             out.text("userId", session.userId())
                     .text("sessionId", session.id())

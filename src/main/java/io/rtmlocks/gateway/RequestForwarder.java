@@ -3,8 +3,10 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.bus.ForwardedRequest;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.HttpConnections;
 import io.rtmlocks.gateway.socket.HttpConnections.Response;
+import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -25,8 +27,9 @@ final class RequestForwarder implements HttpConnections.Gateways {
     /** Longer than a response takes. */
     private static final int TIMEOUT_MILLIS = 30_000;
 
-    private final Gateway gateway;
     private final NodeBus bus;
+    private final SessionRegistry sessions;
+    private final TimerWheel timers;
     private final Supplier<HttpConnections> connections;
     private final Map<Long, PendingResponse> pendingResponses = new HashMap<>();
     private long lastNumber;
@@ -45,15 +48,16 @@ final class RequestForwarder implements HttpConnections.Gateways {
     }
 
     /** @param connections those of this gateway */
-    RequestForwarder(Gateway gateway, Supplier<HttpConnections> connections) {
-        this.gateway = gateway;
-        this.bus = gateway.bus();
+    RequestForwarder(NodeBus bus, SessionRegistry sessions, TimerWheel timers, Supplier<HttpConnections> connections) {
+        this.bus = bus;
+        this.sessions = sessions;
+        this.timers = timers;
         this.connections = connections;
     }
 
     @Override
     public String newConnectionId() {
-        return bus.address() + SEPARATOR + gateway.sessions().newRandomId();
+        return bus.address() + SEPARATOR + sessions.newRandomId();
     }
 
     @Override
@@ -64,7 +68,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
                 || !bus.liveNodes().isLive(receiver)) {
             return false;
         }
-        long deadlineMillis = gateway.timers().millis() + TIMEOUT_MILLIS;
+        long deadlineMillis = timers.millis() + TIMEOUT_MILLIS;
         pendingResponses.put(++lastNumber, new PendingResponse(receiver, response, deadlineMillis));
         bus.send(receiver, new ForwardedRequest(bus.address(), lastNumber, body.getBytes()));
         return true;
@@ -102,7 +106,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
     void sweep() {
         for (Iterator<PendingResponse> all = pendingResponses.values().iterator(); all.hasNext(); ) {
             PendingResponse pending = all.next();
-            if (gateway.timers().millis() > pending.deadlineMillis
+            if (timers.millis() > pending.deadlineMillis
                     || !bus.liveNodes().isLive(pending.gateway)) {
                 all.remove();
                 pending.response.write(HttpConnections.GONE, true);

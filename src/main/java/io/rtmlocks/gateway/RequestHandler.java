@@ -10,6 +10,7 @@ import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
+import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Rejection;
@@ -17,6 +18,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.telemetry.Limit;
+import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
@@ -29,28 +31,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Checks in the order of protocol/errors.md, after login, shape and {@link Admission}: names, other parameters, right. The shard checks
  * the rest: whether the lock exists, and who owns it.
- *
  */
-final class RequestHandler {
+record RequestHandler(
+        Admission admission,
+        TicketVerifier tickets,
+        RequestTimeouts timeouts,
+        Subscriptions subscriptions,
+        ShardSender shardSender,
+        GatewayMeters meters,
+        TimerWheel timers,
+        int metadataBytesMax) {
 
     private static final int LARGE_FRAME_BYTES = 1_024;
 
     /** A write of many small keys takes this many times the bytes of its frame. */
     private static final int DECODED_FACTOR = 5;
-
-    private final Gateway gateway;
-
-    private final Subscriptions subscriptions;
-    private final GatewayMeters meters;
-    private final TicketVerifier tickets;
-
-    RequestHandler(Gateway gateway, TicketVerifier tickets) {
-        this.gateway = gateway;
-
-        this.subscriptions = gateway.subscriptions();
-        this.meters = gateway.meters();
-        this.tickets = tickets;
-    }
 
     /**
      * @param cost of the frame
@@ -65,12 +60,14 @@ final class RequestHandler {
             return false;
         }
         PendingRequest pending = session.requests().add(frame.id(), request, meters.nowNanos());
-        pending.onAdmitted(gateway.admission().begin(session.account(), request, cost));
+        pending.onAdmitted(admission.begin(session.account(), request, cost));
         countUntilReply(connection.socket(), pending, frameLength);
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;
-        gateway.timeouts()
-                .track(pending, gateway.timers().millis(), waitMillis, new ClientSender(connection, session, pending));
-        subscriptions.submit(session, pending, frame.isCompact());
+        timeouts
+                .track(pending, timers.millis(), waitMillis, new ClientSender(connection, session, pending));
+        if (!subscriptions.takesRequest(session, pending, frame.isCompact())) {
+            shardSender.send(session, pending);
+        }
         return true;
     }
 
@@ -89,7 +86,7 @@ final class RequestHandler {
         Request request = frame.toRequest();
         try {
             String ticket = request instanceof Request.WriteMetadata ? frame.ticket() : null;
-            return access.authorize(request, ticket, tickets, gateway.timers().utcMillis());
+            return access.authorize(request, ticket, tickets, timers.utcMillis());
         } catch (LoginRefusedException refusal) {
             connection.fail(frame, refusal.code(), refusal.reason());
             return null;
@@ -104,7 +101,7 @@ final class RequestHandler {
             connection.fail(frame, ErrorCode.MALFORMED, "another pending request has this id: use a new one");
             return false;
         }
-        if (earlier == null && !gateway.admission().hasRoomFor(session, request)) {
+        if (earlier == null && !admission.hasRoomFor(session, request)) {
             String reason = "too many requests in flight (limits.inFlightPerSession): wait for some replies first";
             connection.refuseForRate(
                     session,
@@ -118,7 +115,7 @@ final class RequestHandler {
     /** Refuses a write that no storage could take, in the words of the shard. */
     private boolean isStorable(
             ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
-        Reply refusal = Metadata.validate(request, gateway.config().lockTable().metadataBytesMax());
+        Reply refusal = Metadata.validate(request, metadataBytesMax);
         if (refusal == null) {
             return true;
         }
@@ -127,7 +124,7 @@ final class RequestHandler {
             meters.limits().requestRefused(Limit.METADATA_BYTES, session.userId());
         }
         meters.countReply(frame.operation(), ErrorCode.of(rejection.kind()));
-        StampedReply reply = new StampedReply(gateway.timers().utcMillis(), refusal);
+        StampedReply reply = new StampedReply(timers.utcMillis(), refusal);
         connection.socket().send(FrameWriter.reply(frame.id(), reply));
         return false;
     }

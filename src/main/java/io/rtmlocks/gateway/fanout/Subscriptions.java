@@ -106,20 +106,33 @@ public final class Subscriptions {
 
     // Requests
 
-    /** Carries out a request for a channel, or sends it to its shard, as soon as it has its turn. */
-    public void submit(ClientSession session, PendingRequest pending, boolean isCompact) {
+    /**
+     * Takes a request if it changes a subscription, or has to wait for such a change in its channel.
+     *
+     * @return false for any other request, which the caller sends to its shard
+     */
+    public boolean takesRequest(ClientSession session, PendingRequest pending, boolean isCompact) {
+        Request request = pending.request();
+        Subscription subscription = channelsOf(session).get(request.channel());
+        boolean mustWait =
+                subscription != null && subscription.change != null && subscription.change.pending.id() != pending.id();
+        if (!mustWait && !changesSubscription(request)) {
+            return false;
+        }
         Submitted submitted = new Submitted(pending, isCompact);
-        Subscription subscription = channelsOf(session).get(pending.request().channel());
         pending.withhold();
-        if (subscription != null && subscription.change != null && subscription.change.pending.id() != pending.id()) {
+        if (subscription != null && mustWait) {
             subscription.heldBack.put(pending.id(), submitted);
         } else if (submitted.is(Operation.SUBSCRIBE)) {
             subscribe(session, subscription, submitted);
-        } else if (submitted.is(Operation.UNSUBSCRIBE)) {
-            unsubscribe(session, subscription, submitted);
         } else {
-            send(session, pending, pending.request());
+            unsubscribe(session, subscription, submitted);
         }
+        return true;
+    }
+
+    private static boolean changesSubscription(Request request) {
+        return request instanceof Request.Subscribe || request instanceof Request.Unsubscribe;
     }
 
     private void send(ClientSession session, PendingRequest pending, Request forShard) {
@@ -209,10 +222,10 @@ public final class Subscriptions {
 
     /** The reply to an earlier request may have closed the connection. The client repeats its requests on the next one. */
     private void submitOrDrop(ClientSession session, Submitted next) {
-        if (session.isConnected()) {
-            submit(session, next.pending, next.isCompact);
-        } else {
+        if (!session.isConnected()) {
             session.requests().fail(next.pending);
+        } else if (!takesRequest(session, next.pending, next.isCompact)) {
+            send(session, next.pending, next.pending.request());
         }
     }
 
@@ -250,8 +263,7 @@ public final class Subscriptions {
     /** @return whether this reply of a shard is not for the client: it ends the first step of a change, or is to an earlier copy */
     public boolean takesReply(ClientSession session, Effect.Replied reply) {
         PendingRequest pending = session.requests().get(reply.requestId());
-        Operation operation = pending == null ? null : pending.request().operation();
-        if (pending == null || (operation != Operation.SUBSCRIBE && operation != Operation.UNSUBSCRIBE)) {
+        if (pending == null || !changesSubscription(pending.request())) {
             return false;
         }
         if (pending.forShard() == null) {
@@ -377,7 +389,7 @@ public final class Subscriptions {
                 session.requests().fail(subscription.change.pending);
             }
             for (Submitted next : subscription.heldBack.values()) {
-                if (next.is(Operation.SUBSCRIBE) || next.is(Operation.UNSUBSCRIBE)) {
+                if (changesSubscription(next.pending.request())) {
                     session.requests().fail(next.pending);
                 } else if (session.requests().get(next.pending.id()) == next.pending) {
                     onHeldBack.accept(next.pending);

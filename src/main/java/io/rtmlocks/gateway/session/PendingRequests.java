@@ -132,8 +132,6 @@ public final class PendingRequests {
     /** A request of a client that has no reply yet, and whether a shard may have applied it. */
     public static final class PendingRequest {
 
-        private static final long NOT_SENT = -1;
-
         private final long id;
         private final Request request;
         private final long receivedNanos;
@@ -144,8 +142,10 @@ public final class PendingRequests {
         private boolean isQueued;
         private boolean hasEnded;
         private boolean isPossiblyApplied;
-        private long stream = NOT_SENT;
         private long messageNumber;
+
+        /** Those of the stream in which the request was last sent; null if it was never sent. */
+        private @Nullable RefusedMessages refusedMessages;
 
         /**
          * @param isPossiblyApplied whether the client sent the request before, and a shard may have applied it then
@@ -220,18 +220,15 @@ public final class PendingRequests {
             return hasEnded;
         }
 
-        /** The gateway sent the request to its shard, in this message of this stream. */
-        public void onSent(long sentStream, long sentNumber) {
-            isPossiblyApplied |= stream != NOT_SENT;
-            stream = sentStream;
-            messageNumber = sentNumber;
+        /** The gateway has sent the request to its shard, in the message with this number. */
+        public void onSent(long number, RefusedMessages refusedInStream) {
+            isPossiblyApplied |= mayHaveArrived();
+            messageNumber = number;
+            refusedMessages = refusedInStream;
         }
 
-        /** The shard did not take this message of the stream, nor any later one. */
-        public void onRefused(long refusedStream, long firstRefused) {
-            if (stream == refusedStream && messageNumber >= firstRefused) {
-                stream = NOT_SENT;
-            }
+        private boolean mayHaveArrived() {
+            return refusedMessages != null && !refusedMessages.contains(messageNumber);
         }
 
         /** Whether a shard may have applied an earlier copy of the request, or the client may be sending another. */
@@ -240,7 +237,7 @@ public final class PendingRequests {
         }
 
         public boolean isSurelyNotApplied() {
-            return !isPossiblyApplied && !isQueued && stream == NOT_SENT;
+            return !isPossiblyApplied && !isQueued && !mayHaveArrived();
         }
 
         public boolean isWaitingAcquire() {

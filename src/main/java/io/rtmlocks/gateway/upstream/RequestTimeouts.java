@@ -69,7 +69,7 @@ public final class RequestTimeouts {
         return recent.size();
     }
 
-    boolean isOverdue(long ageMillis, long waitMillis) {
+    public boolean isOverdue(long ageMillis, long waitMillis) {
         return waitMillis != UNLIMITED_WAIT && ageMillis >= waitMillis + replyTimeoutMs;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.upstream;
 
-import io.rtmlocks.api.CallId;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
@@ -48,7 +47,7 @@ public final class ShardSender {
 
     /**
      * @param onStreamStarted sends a shard, whose number it gets, all that its leader has to know of this gateway
-     * @param onRefused gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
+     * @param onNotSent gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
      */
     public ShardSender(
             NodeBus bus,
@@ -56,7 +55,7 @@ public final class ShardSender {
             Context context,
             NodeClocks clocks,
             IntConsumer onStreamStarted,
-            Consumer<Command.ClientRequest> onRefused) {
+            Consumer<Command.ClientRequest> onNotSent) {
         this.bus = bus;
         this.shardMap = shardMap;
         this.context = context;
@@ -64,7 +63,7 @@ public final class ShardSender {
         for (int i = 0; i < shardMap.shards(); i++) {
             int shard = i;
             streams.add(new ShardStream(
-                    shard, bus, clocks::monotonicMillis, () -> onStreamStarted.accept(shard), onRefused));
+                    shard, bus, clocks::monotonicMillis, () -> onStreamStarted.accept(shard), onNotSent));
         }
     }
 
@@ -113,9 +112,9 @@ public final class ShardSender {
     }
 
     /** Sends or repeats a call. */
-    void send(CallId id, Call call, PendingRequest pending) {
+    public void sendCall(Caller caller, Call call, PendingRequest pending) {
         int shard = shardOf(pending.request().channel());
-        add(shard, new Command.ClientRequest(id.caller(), pending.request(), call, pending.outputBytesMax()), pending);
+        add(shard, new Command.ClientRequest(caller, pending.request(), call, pending.outputBytesMax()), pending);
     }
 
     /** Sends a command that belongs to no session. It is lost with its stream. */
@@ -133,7 +132,7 @@ public final class ShardSender {
      *
      * @return the stamp of the block, 0 for none
      */
-    long sendBlockOf(String userId, int shard) {
+    public long sendBlockOf(String userId, int shard) {
         UserBlock block = blocks.of(userId);
         if (block != null && stream(shard).blocksDigest() != blocks.digest()) {
             sendBlock(shard, block);

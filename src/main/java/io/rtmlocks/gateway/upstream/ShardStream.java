@@ -7,6 +7,7 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.session.RefusedMessages;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Request;
@@ -56,7 +57,7 @@ public final class ShardStream {
     private final NodeBus bus;
     private final LongSupplier monotonicMillis;
     private final Runnable resync;
-    private final Consumer<Command.ClientRequest> onRefused;
+    private final Consumer<Command.ClientRequest> onNotSent;
 
     /** Commands that say that a session is offline or logged out, by session, until the shard confirms them. */
     private final Map<String, Departure> unconfirmedDepartures = new LinkedHashMap<>();
@@ -80,6 +81,7 @@ public final class ShardStream {
     private long stream;
     private long sentMessages;
     private long receivedMessages;
+    private RefusedMessages refusedMessages = new RefusedMessages();
 
     /** How many messages the leader had sent by its last announcement; unknown until it has listed the stream. */
     private long announcedMessages = UNKNOWN;
@@ -95,19 +97,19 @@ public final class ShardStream {
     /**
      * @param monotonicMillis goes on while the process is paused
      * @param resync adds to the stream what a new leader has to know of this gateway
-     * @param onRefused gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
+     * @param onNotSent gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
      */
     ShardStream(
             int shard,
             NodeBus bus,
             LongSupplier monotonicMillis,
             Runnable resync,
-            Consumer<Command.ClientRequest> onRefused) {
+            Consumer<Command.ClientRequest> onNotSent) {
         this.shard = shard;
         this.bus = bus;
         this.monotonicMillis = monotonicMillis;
         this.resync = resync;
-        this.onRefused = onRefused;
+        this.onNotSent = onNotSent;
     }
 
     public boolean hasLeader() {
@@ -148,7 +150,7 @@ public final class ShardStream {
 
     /** The request depends on a command of the next message, and has the timeouts of one that is sent. */
     public void markSent(PendingRequest request) {
-        request.onSent(stream, sentMessages);
+        request.onSent(sentMessages, refusedMessages);
     }
 
     /** May overtake a read of the channel that is not sent yet. The gateway then repeats this when it gets the answer. */
@@ -193,12 +195,12 @@ public final class ShardStream {
         List<Command.ClientRequest> refused = mayRefuse ? removeRefused() : List.of();
         if (leader != null && !(commands.isEmpty() && rights.isEmpty())) {
             for (PendingRequest request : pendingRequests) {
-                request.onSent(stream, sentMessages);
+                request.onSent(sentMessages, refusedMessages);
             }
             send(leader, rights, commands);
         }
         startBatch();
-        refused.forEach(onRefused);
+        refused.forEach(onNotSent);
     }
 
     /** The former lists belong to the message that was sent. */
@@ -302,6 +304,7 @@ public final class ShardStream {
         stream++;
         sentMessages = 0;
         receivedMessages = 0;
+        refusedMessages = new RefusedMessages();
         announcedMessages = UNKNOWN;
         probeNumber = UNKNOWN;
         acknowledgedSentMillis = UNKNOWN;
@@ -339,13 +342,11 @@ public final class ShardStream {
         }
     }
 
-    /** @return false when the refusal is of an earlier stream */
-    public boolean onRefused(CommandBatch.Refused refused) {
-        if (refused.stream() != stream) {
-            return false;
+    public void onRefused(CommandBatch.Refused refused) {
+        if (refused.stream() == stream) {
+            leader = null;
+            refusedMessages.addFrom(refused.sequenceNumber());
         }
-        leader = null;
-        return true;
     }
 
     /** Whether the shard had a leader, and has had none for so long that none is expected soon. */

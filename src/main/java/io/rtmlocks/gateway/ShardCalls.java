@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.gateway.upstream;
+package io.rtmlocks.gateway;
 
 import io.rtmlocks.api.CallId;
 import io.rtmlocks.api.Problem;
-import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.gateway.session.Admitted;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.upstream.RequestTimeouts;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +51,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the gateway's context.
  */
-public final class ShardCalls {
+final class ShardCalls {
 
     private final ShardSender shardSender;
     private final String address;
     private final RequestTimeouts timeouts;
+    private final Admission admission;
     private final TimerWheel timers;
     private final GatewayMeters meters;
 
@@ -112,21 +116,23 @@ public final class ShardCalls {
         }
     }
 
-    public ShardCalls(
+    ShardCalls(
             ShardSender shardSender,
             String address,
             RequestTimeouts timeouts,
+            Admission admission,
             TimerWheel timers,
             GatewayMeters meters) {
         this.shardSender = shardSender;
         this.address = address;
         this.timeouts = timeouts;
+        this.admission = admission;
         this.timers = timers;
         this.meters = meters;
     }
 
     /** See {@link io.rtmlocks.api.Backend#call}. */
-    public Future<Reply> call(CallId id, String userId, Request request, Admitted admitted) {
+    Future<Reply> call(CallId id, String userId, Request request, Admitted admitted) {
         if (isDraining) {
             return Future.failedFuture(
                     new Problem(ErrorCode.UNAVAILABLE, "this node is stopping: send the request to another one"));
@@ -136,8 +142,7 @@ public final class ShardCalls {
         long retentionMillis = id.hasKey() ? Call.WITH_KEY_MILLIS : Call.WITHOUT_KEY_MILLIS;
         Call call = new Call(userId, address, retentionMillis, shardSender.sendBlockOf(userId, shard));
         Attempt attempt = new Attempt(id, call, admitted.userId(), request);
-        if (promisesLease(request)
-                && (attemptsBySession.containsKey(sessionId) || departuresBySession.containsKey(sessionId))) {
+        if (promisesLease(request) && isInUse(sessionId)) {
             attempt.isBehindBarrier = true;
             shardSender.send(
                     shard, new Command.SessionOffline(sessionId, id.caller().epoch()));
@@ -145,7 +150,7 @@ public final class ShardCalls {
         attempt.pending.onAdmitted(admitted);
         attemptsBySession.computeIfAbsent(sessionId, any -> new ArrayList<>(1)).add(attempt);
         timeouts.track(attempt.pending, timers.millis(), attempt.waitMillis(), attempt);
-        shardSender.send(id, call, attempt.pending);
+        shardSender.sendCall(id.caller(), call, attempt.pending);
         return attempt.reply.future();
     }
 
@@ -167,39 +172,56 @@ public final class ShardCalls {
         return find(sessionId, caller -> Call.isSameRequest(caller.requestId(), requestId));
     }
 
-    /** @return the user who has sent a call; empty if it has ended */
-    public String userOf(String sessionId) {
-        List<Attempt> attempts = attemptsBySession.get(sessionId);
-        return attempts == null ? "" : attempts.get(0).senderId;
+    private String senderOf(String sessionId) {
+        return Objects.requireNonNull(attemptsBySession.get(sessionId)).get(0).senderId;
+    }
+
+    /** Whether a call with this session is pending, or has ended without its shard confirming that. */
+    private boolean isInUse(String sessionId) {
+        return attemptsBySession.containsKey(sessionId) || departuresBySession.containsKey(sessionId);
     }
 
     private List<Attempt> all() {
         return attemptsBySession.values().stream().flatMap(List::stream).toList();
     }
 
-    private List<Attempt> allOf(int shard) {
-        return all().stream().filter(each -> each.shard() == shard).toList();
-    }
-
     // Messages of shards
 
     /** No reply of the former stream is accepted any more, so none needs a barrier. The shard might execute an overdue call again. */
-    public void onStreamStarted(int shard) {
+    void onStreamStarted(int shard) {
         departuresBySession.values().stream()
                 .flatMap(List::stream)
                 .filter(departure -> departure.shard == shard)
                 .forEach(departure -> shardSender.send(shard, departure.command));
-        for (Attempt attempt : allOf(shard)) {
+        for (Attempt attempt : all().stream().filter(each -> each.shard() == shard).toList()) {
             attempt.isBehindBarrier = false;
             if (timeouts.isOverdue(attempt.ageMillis(), attempt.waitMillis())) {
                 attempt.onOverdue();
             } else {
-                shardSender.send(attempt.id, attempt.call, attempt.pending);
+                shardSender.sendCall(attempt.id.caller(), attempt.call, attempt.pending);
             }
         }
     }
 
-    public void onOfflineApplied(Effect.OfflineApplied effect) {
+    /** Handles an effect if it is for one of these calls. The session of a call never has the id of a client's session. */
+    boolean takes(Effect effect) {
+        if (effect instanceof Effect.Replied replied && attemptsBySession.containsKey(replied.sessionId())) {
+            onReplied(replied);
+        } else if (effect instanceof Effect.NotAccepted refused && attemptsBySession.containsKey(refused.sessionId())) {
+            Shortage shortage = Shortage.of(refused);
+            admission.onNotAccepted(senderOf(refused.sessionId()), shortage);
+            onNotApplied(refused.sessionId(), refused.requestId(), shortage.reason, shortage.name());
+        } else if (effect instanceof Effect.SessionTakenOver takenOver && isInUse(takenOver.sessionId())) {
+            onTakenOver(takenOver);
+        } else if (effect instanceof Effect.OfflineApplied applied && isInUse(applied.sessionId())) {
+            onOfflineApplied(applied);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void onOfflineApplied(Effect.OfflineApplied effect) {
         find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())
                 .forEach(attempt -> attempt.isBehindBarrier = false);
         departuresBySession.computeIfPresent(effect.sessionId(), (id, departures) -> {
@@ -208,19 +230,11 @@ public final class ShardCalls {
         });
     }
 
-    public void onRefused(CommandBatch.Refused refused) {
-        allOf(refused.shard())
-                .forEach(attempt -> attempt.pending.onRefused(refused.stream(), refused.sequenceNumber()));
-    }
-
-    public void onReplied(Effect.Replied effect) {
-        if (!attemptsBySession.containsKey(effect.sessionId())) {
-            return;
-        }
+    private void onReplied(Effect.Replied effect) {
         Reply reply = effect.stampedReply().reply();
         Rejection rejection = reply.rejection();
         if (rejection != null) {
-            meters.limits().onRejected(rejection, userOf(effect.sessionId()));
+            meters.limits().onRejected(rejection, senderOf(effect.sessionId()));
         }
         Rejection.Cause cause = rejection == null || rejection.detail() == null
                 ? null
@@ -254,7 +268,7 @@ public final class ShardCalls {
     }
 
     /** The other attempt may be an abandoned one that was delayed, so this caller must not take the call for failed. */
-    public void onTakenOver(Effect.SessionTakenOver effect) {
+    private void onTakenOver(Effect.SessionTakenOver effect) {
         String reason =
                 "another request with the same Idempotency-Key waits in the place of this one: send it again to learn the outcome";
         find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())
@@ -262,26 +276,26 @@ public final class ShardCalls {
     }
 
     /** The latest copy of a request was not applied. */
-    public void onNotApplied(String sessionId, long requestId, String reason, @Nullable String cause) {
+    private void onNotApplied(String sessionId, long requestId, String reason, String cause) {
         List<Attempt> attempts = findRequest(sessionId, requestId);
         attempts.forEach(
                 attempt -> giveUp(attempt, attempts.size() > 1 || attempt.pending.isPossiblyApplied(), reason, cause));
     }
 
     /** The shard cannot take the call yet, and has applied no earlier copy. */
-    public void onNotSent(Caller caller, String reason, @Nullable String cause) {
+    void onNotSent(Caller caller, String reason, @Nullable String cause) {
         find(caller.sessionId(), each -> each.epoch() == caller.epoch())
                 .forEach(attempt -> giveUp(attempt, false, reason, cause));
     }
 
     // Ends without a reply
 
-    public void abandon(Caller abandoned) {
+    void abandon(Caller abandoned) {
         find(abandoned.sessionId(), abandoned::equals).forEach(attempt -> giveUp(attempt, "the connection is closed"));
     }
 
     /** Requests that do not wait still get their replies. */
-    public void drain() {
+    void drain() {
         isDraining = true;
         all().stream()
                 .filter(attempt -> attempt.request().mayWait())

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway;
+
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.auth.TicketSigner;
+import io.rtmlocks.budget.Cost;
+import io.rtmlocks.gateway.fanout.Subscriptions;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.wire.ErrorCode;
+import io.rtmlocks.wire.FrameWriter;
+import io.vertx.core.Vertx;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes the pending requests of sessions: turns a shard's reply or refusal into a frame, and sends it to the client. {@link ShardCalls}
+ * does the same for the HTTP API. Confined to the gateway's context.
+ */
+final class SessionReplies {
+
+    private final Subscriptions subscriptions;
+    private final Admission admission;
+    private final GatewayMeters meters;
+    private final TimerWheel timers;
+    private final Vertx vertx;
+    private final TicketSigner tickets;
+
+    /** Latencies end at this time, so that the clock is read once for a whole batch of replies. */
+    private long batchReceivedNanos;
+
+    SessionReplies(
+            Subscriptions subscriptions,
+            Admission admission,
+            GatewayMeters meters,
+            TimerWheel timers,
+            Vertx vertx,
+            TicketSigner tickets) {
+        this.subscriptions = subscriptions;
+        this.admission = admission;
+        this.meters = meters;
+        this.timers = timers;
+        this.vertx = vertx;
+        this.tickets = tickets;
+    }
+
+    void onBatchReceived() {
+        batchReceivedNanos = meters.nowNanos();
+    }
+
+    /** Drops a reply to a request that is not pending, unless it ends a wait that the session has brought from another gateway. */
+    void onReplied(ClientSession session, int shard, Effect.Replied effect) {
+        if (subscriptions.takesReply(session, effect)) {
+            return;
+        }
+        if (session.shards().isUnreported(shard) && effect.stampedReply().reply().rejection() == null) {
+            // The reply belongs to an earlier stream. The shard repeats it after it has reported the session's lost locks.
+            return;
+        }
+        PendingRequest pending = session.requests().complete(effect.requestId());
+        PendingLogin login = session.pendingLogin();
+        if (pending != null) {
+            onReply(session, shard, pending, effect.stampedReply());
+        } else if (login != null && login.isTakeover() && effect.isDeferred()) {
+            session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
+        }
+    }
+
+    private void onReply(ClientSession session, int shard, PendingRequest pending, StampedReply stampedReply) {
+        Rejection rejection = stampedReply.reply().rejection();
+        if (rejection != null) {
+            meters.limits().onRejected(rejection, session.userId());
+            complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
+        } else if (pending.request().operation() == Operation.GET_TICKET) {
+            sendTicket(session, pending, stampedReply);
+        } else {
+            if (pending.request() instanceof Request.AcquireLock) {
+                session.shards().onGranted(shard);
+            }
+            complete(session, pending, null, FrameWriter.reply(pending.id(), stampedReply));
+        }
+    }
+
+    /**
+     * Signs the ticket on a worker thread, because signing would block the event loop.
+     *
+     * @param stampedReply the lock, which its shard shows to the owner only
+     */
+    private void sendTicket(ClientSession session, PendingRequest pending, StampedReply stampedReply) {
+        ChannelKey channel = pending.request().channel();
+        LockView lock = ((Reply.LockList) stampedReply.reply()).locks().get(0);
+        long utcMillis = stampedReply.utcMillis();
+        String refusal = tickets.refusal(lock);
+        if (refusal != null) {
+            refuseTicket(session, pending, utcMillis, refusal);
+            return;
+        }
+        boolean mayWriteStorage = session.rights().allows(Operation.SET_METADATA, channel.name(), "");
+        vertx.executeBlocking(tickets.prepare(session.userId(), channel, lock, utcMillis, mayWriteStorage), false)
+                .onSuccess(ticket -> {
+                    Described fields = out -> out.channel(channel)
+                            .text("lockName", lock.lockName())
+                            .text("ticket", ticket)
+                            .optionalNumber("endsInMs", lock.endsInMillis());
+                    complete(session, pending, null, FrameWriter.success(pending.id(), utcMillis, fields));
+                })
+                .onFailure(e -> refuseTicket(session, pending, utcMillis, "the node cannot sign tickets: " + e));
+    }
+
+    private void refuseTicket(ClientSession session, PendingRequest pending, long utcMillis, String reason) {
+        String frame =
+                FrameWriter.failure(pending.id(), utcMillis, Operation.GET_TICKET, ErrorCode.FAILED, reason, null);
+        complete(session, pending, ErrorCode.FAILED, frame);
+    }
+
+    void onForbidden(ClientSession session, long requestId) {
+        PendingRequest pending = session.requests().complete(requestId);
+        if (pending != null) {
+            refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
+        }
+    }
+
+    /**
+     * The outcome is unknown if another copy of the request may be applied: one that the shard got earlier, or one that the client sends
+     * on its next connection before it reads this refusal.
+     */
+    void onNotAccepted(ClientSession session, long requestId, Shortage shortage) {
+        PendingRequest pending = session.requests().complete(requestId);
+        if (pending == null) {
+            return;
+        }
+        ErrorCode code = shortage.code;
+        if (pending.isPossiblyApplied() || !session.delivery().isOpen()) {
+            session.requests().markOutcomeUnknown(requestId);
+            code = ErrorCode.OUTCOME_UNKNOWN;
+        }
+        refuse(session, pending, code, shortage.reason, shortage.name());
+    }
+
+    /** The refusal is not kept for a later connection, because the client repeats the request there, and that may succeed. */
+    void onNotSent(ClientSession session, long requestId, String reason, @Nullable String cause) {
+        PendingRequest pending = session.requests().complete(requestId);
+        if (pending != null && session.delivery().isOpen()) {
+            batchReceivedNanos = meters.nowNanos();
+            refuse(session, pending, ErrorCode.UNAVAILABLE, reason, cause);
+        }
+    }
+
+    /** @param cause for {@code detail.cause}, or null */
+    private void refuse(
+            ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable String cause) {
+        Operation operation = pending.request().operation();
+        ErrorCode error = code.forOperation(operation);
+        String frame = FrameWriter.failure(pending.id(), timers.utcMillis(), operation, error, reason, cause);
+        complete(session, pending, error, frame);
+    }
+
+    /** @param error null for success */
+    private void complete(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
+        Operation operation = pending.request().operation();
+        meters.countReply(operation, error);
+        admission.charge(session.account(), Cost.ofBytesOut(frame.length()));
+        subscriptions.beforeReply(session, pending.request().channel());
+        if (pending.isWaitingAcquire()) {
+            session.delivery().sendFirst(frame);
+        } else {
+            meters.recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
+            session.delivery().sendIfConnected(frame);
+        }
+        subscriptions.onReply(session, pending, error != null);
+    }
+}
