@@ -8,14 +8,14 @@ public final class Account {
 
     private final String userId;
     private final Allowance allowance;
-    private final JunkShare junk;
+    private final SharedFloodLimit floodLimit;
     private final AtomicInteger sessions = new AtomicInteger();
     private final AtomicInteger subscriptions = new AtomicInteger();
 
-    Account(String userId, Allowance allowance, JunkShare junk) {
+    Account(String userId, Allowance allowance, SharedFloodLimit floodLimit) {
         this.userId = userId;
         this.allowance = allowance;
-        this.junk = junk;
+        this.floodLimit = floodLimit;
     }
 
     public String userId() {
@@ -26,8 +26,8 @@ public final class Account {
         return allowance;
     }
 
-    public JunkShare junk() {
-        return junk;
+    public SharedFloodLimit floodLimit() {
+        return floodLimit;
     }
 
     /** The number of sessions that have a connection. */
@@ -59,6 +59,6 @@ public final class Account {
 
     /** Whether a new account would do as well as this one. */
     boolean isUnused() {
-        return sessions() == 0 && subscriptions.get() == 0 && allowance.hasRecovered() && junk.hasRecovered();
+        return sessions() == 0 && subscriptions.get() == 0 && allowance.hasRecovered() && floodLimit.hasRecovered();
     }
 }

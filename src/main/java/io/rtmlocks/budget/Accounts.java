@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Account} of each user at this node, and the {@link JunkShare} of each address. Unused ones are forgotten. Thread-safe. */
+/** The {@link Account} of each user at this node, and the {@link SharedFloodLimit} of each address. Unused ones are forgotten. Thread-safe. */
 public final class Accounts {
 
     /** How often {@link #sweep} is to be called. */
@@ -32,7 +32,7 @@ public final class Accounts {
     private final GatewayLimits limits;
     private final LongSupplier monotonicMillis;
     private final ConcurrentMap<String, Account> users = new ConcurrentHashMap<>();
-    private final ConcurrentMap<String, JunkShare> addresses = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, SharedFloodLimit> addresses = new ConcurrentHashMap<>();
 
     public Accounts(GatewayLimits limits, LongSupplier monotonicMillis) {
         this.limits = limits;
@@ -49,7 +49,7 @@ public final class Accounts {
         return new Account(
                 userId,
                 new Allowance(perSecond, limits.requestBurst() * UNITS_PER_BURST_REQUEST, monotonicMillis),
-                new JunkShare(perSecond, monotonicMillis));
+                new SharedFloodLimit(perSecond, monotonicMillis));
     }
 
     /** @return null if the user has used nothing lately. For a user id that nobody has proved yet */
@@ -58,9 +58,9 @@ public final class Accounts {
     }
 
     /** For what an address sends without a login. Ask again each time. */
-    public JunkShare junkOf(String address) {
+    public SharedFloodLimit floodLimitOf(String address) {
         return addresses.computeIfAbsent(
-                networkOf(address), key -> new JunkShare(limits.handshakesPerSecondPerAddress(), monotonicMillis));
+                networkOf(address), key -> new SharedFloodLimit(limits.handshakesPerSecondPerAddress(), monotonicMillis));
     }
 
     /** A session of the user has got a connection. The account stays the user's until {@link Account#onDisconnected}. */
@@ -90,7 +90,7 @@ public final class Accounts {
         for (String userId : users.keySet()) {
             users.computeIfPresent(userId, (same, account) -> account.isUnused() ? null : account);
         }
-        addresses.values().removeIf(JunkShare::hasRecovered);
+        addresses.values().removeIf(SharedFloodLimit::hasRecovered);
     }
 
     int size() {

@@ -19,7 +19,7 @@ public interface ConnectionGuard {
      *
      * @param cost in units of {@link Cost}
      */
-    default void onJunk(int cost) {}
+    default void chargeFloodLimit(int cost) {}
 
     /** The {@link BufferBudget} is tight, so the connection is not read. */
     default void onStoppedForBudget() {}

@@ -6,7 +6,7 @@ import io.rtmlocks.config.AuthSettings;
 import io.rtmlocks.lock.model.Operation;
 
 /**
- * What operations cost an {@link Allowance} or a {@link JunkShare}. The unit is the work for a release, some tens of microseconds
+ * What operations cost an {@link Allowance} or a {@link SharedFloodLimit}. The unit is the work for a release, some tens of microseconds
  * (protocol/limits.md).
  */
 public final class Cost {

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * Lets the HTTP requests of a connection through one at a time, and estimates their memory for {@link ConnectionBuffers}. A request waits,
  * and the connection is not read, until the response before it is complete and the client has read most of it.
  *
- * <p>Unauthenticated requests are junk, for which the {@link ConnectionGuard} can make the next request wait.
+ * <p>Unauthenticated requests count towards the flood limit, by which the {@link ConnectionGuard} can delay the next request.
  *
  * <p>Sits between the decoder and Vert.x. Confined to the event loop of the connection.
  */
@@ -263,7 +263,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         bufferedBytes = 0;
         if (!isAuthenticated) {
             int sizeCost = Cost.ofBytesIn(requestBytes) + Cost.ofBytesCopied(responseBytes);
-            guard.onJunk(Cost.HTTP_REQUEST + sizeCost + (hasToken ? Cost.SIGNATURE : 0));
+            guard.chargeFloodLimit(Cost.HTTP_REQUEST + sizeCost + (hasToken ? Cost.SIGNATURE : 0));
         }
         if (!waiting.isEmpty()) {
             later(0, this::resume);

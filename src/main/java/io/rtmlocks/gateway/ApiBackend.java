@@ -38,7 +38,7 @@ record ApiBackend(
         return authenticator.authenticate(null, token).onSuccess(access -> chargeToken(access, bodyBytes));
     }
 
-    /** A user who is being refused does not pay, or else retries would keep the allowance spent for ever. They count as junk. */
+    /** A user who is being refused is not charged, or retries would keep the allowance spent. The flood limit bounds them instead. */
     private void chargeToken(Access access, int bodyBytes) {
         if (admission.refusalOf(accountOf(access)) == null) {
             admission.chargeToken(Backend.userOf(access), Cost.FRAME, bodyBytes);

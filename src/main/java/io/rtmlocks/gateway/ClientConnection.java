@@ -135,13 +135,17 @@ final class ClientConnection implements ClientSocket.Listener {
                 return;
             }
             if (session == null) {
-                onFrameOfStranger(frame, length);
+                onFrameBeforeLogin(frame, length);
             } else if (isAdmitted(session, frame, length)) {
-                onRequest(session, frame, length);
+                if (frame.operation().concernsChannel()) {
+                    onChannelRequest(session, frame, length);
+                } else {
+                    onSessionRequest(session, frame, length);
+                }
             }
         } catch (BadFrameException error) {
             onBadFrame(error);
-            socket.onJunk(Cost.FRAME + Cost.ofBytesIn(length));
+            socket.chargeFloodLimit(Cost.FRAME + Cost.ofBytesIn(length));
         }
     }
 
@@ -156,7 +160,7 @@ final class ClientConnection implements ClientSocket.Listener {
         }
     }
 
-    private void onFrameOfStranger(RequestFrame frame, int length) throws BadFrameException {
+    private void onFrameBeforeLogin(RequestFrame frame, int length) throws BadFrameException {
         if (socket.isOverByteRate() && frame.operation() != Operation.HEARTBEAT) {
             socket.onOverByteRate();
             sendRefusal(frame, TOO_MANY_BYTES);
@@ -166,7 +170,7 @@ final class ClientConnection implements ClientSocket.Listener {
         } else {
             fail(frame, ErrorCode.NOT_LOGGED_IN, "log in first");
         }
-        socket.onJunk(Cost.FRAME + Cost.ofBytesIn(length));
+        socket.chargeFloodLimit(Cost.FRAME + Cost.ofBytesIn(length));
     }
 
     private void onLogin(RequestFrame frame, int length) throws BadFrameException {
@@ -188,7 +192,7 @@ final class ClientConnection implements ClientSocket.Listener {
         return refusal == null;
     }
 
-    /** Refuses the frame otherwise. A repeatable request that is exempt from a limit still counts as junk. */
+    /** Refuses a frame that is not admitted. Renewals that are exempt from a limit still count towards the flood limit. */
     private boolean isAdmitted(ClientSession session, RequestFrame frame, int length) {
         Admission.Refusal refusal = socket.isOverByteRate() ? TOO_MANY_BYTES : admission.refusalOf(session, frame);
         if (refusal == null) {
@@ -200,22 +204,23 @@ final class ClientConnection implements ClientSocket.Listener {
         }
         if (!demand.keepsOrFrees()
                 || (demand == Demand.KEEPS && frame.operation().concernsChannel())) {
-            socket.onJunk(Cost.FRAME + Cost.ofBytesIn(length) + Cost.ofItems(frame.lockCount() + frame.itemCount()));
+            socket.chargeFloodLimit(Cost.FRAME + Cost.ofBytesIn(length) + Cost.ofItems(frame.lockCount() + frame.itemCount()));
         }
         return demand.keepsOrFrees();
     }
 
-    /** What concerns only the session leaves no backlog by which a flood of it would show, so it counts as junk as well. */
-    private void onRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
+    private void onChannelRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
         int cost = admission.costOf(frame, length);
-        if (frame.operation().concernsChannel()) {
-            if (!gateway.requests().onRequest(this, session, frame, length, cost)) {
-                socket.onJunk(cost);
-            }
-            return;
+        if (!gateway.requests().onRequest(this, session, frame, length, cost)) {
+            socket.chargeFloodLimit(cost);
         }
+    }
+
+    /** These frames are handled at once and leave no backlog that would reveal an overload, so the flood limit has to bound them. */
+    private void onSessionRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
+        int cost = admission.costOf(frame, length);
         admission.charge(session.account(), cost);
-        socket.onJunk(cost);
+        socket.chargeFloodLimit(cost);
         switch (frame.operation()) {
             case HEARTBEAT -> {
                 socket.onHeartbeatReply(frame.isVisible());

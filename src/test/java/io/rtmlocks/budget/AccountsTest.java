@@ -49,7 +49,7 @@ class AccountsTest {
     void account_isForgottenOnlyWhenItHasRecoveredAndHasNoSession() {
         Account alice = accounts.onConnected("alice");
         spendAll(accounts.ofUser("bob"));
-        accounts.junkOf("192.0.2.1").charge(1_000);
+        accounts.floodLimitOf("192.0.2.1").charge(1_000);
         accounts.sweep();
         assertThat(accounts.size()).isEqualTo(3);
         nowMillis += 500_000;

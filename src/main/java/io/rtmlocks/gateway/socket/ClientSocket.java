@@ -4,9 +4,9 @@ package io.rtmlocks.gateway.socket;
 import io.rtmlocks.budget.Account;
 import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.Cost;
-import io.rtmlocks.budget.JunkBrake;
-import io.rtmlocks.budget.JunkShare;
+import io.rtmlocks.budget.FloodLimit;
 import io.rtmlocks.budget.RateLimit;
+import io.rtmlocks.budget.SharedFloodLimit;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
@@ -82,7 +82,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private final TimerWheel timers;
     private final SocketMeters meters;
     private final Accounts accounts;
-    private final JunkBrake brake;
+    private final FloodLimit floodLimit;
     private final ViolationLimits violations;
     private final RateLimit inboundByteLimit;
     private final IdleTimeout idleTimeout;
@@ -94,7 +94,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private int framesAfterClose;
     private boolean isClosed;
     private boolean isPaused;
-    private boolean isBraked;
+    private boolean isThrottled;
     private boolean wasJammed;
     private long queuedBytes;
     private Timer heartbeatTimer = Timer.NONE;
@@ -102,7 +102,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     @SuppressWarnings("NullAway.Init")
     ClientSocket(FrameTransport transport, Config config, TimerWheel timers, SocketMeters meters, Accounts accounts) {
         this.accounts = accounts;
-        this.brake = new JunkBrake(timers.monotonicMillis());
+        this.floodLimit = new FloodLimit(timers.monotonicMillis());
         this.transport = transport;
         this.config = config;
         this.timers = timers;
@@ -136,7 +136,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         transport.onLoggedIn();
     }
 
-    /** The connection has a session, whose user pays for its junk from now on. */
+    /** The connection has a session, and shares the flood limit of its user from now on, instead of that of its address. */
     public void onLoggedIn(Account account) {
         user = account;
     }
@@ -162,29 +162,29 @@ public final class ClientSocket implements FrameTransport.Receiver {
     }
 
     /**
-     * The client has sent junk, and is not read for a while if that goes on: see {@link JunkBrake}.
+     * Counts a frame towards the {@link FloodLimit}, and stops reading for a while if the connection has exceeded it.
      *
      * @param cost in units of {@link Cost}
      */
-    public void onJunk(int cost) {
+    public void chargeFloodLimit(int cost) {
         long nowMillis = timers.monotonicMillis();
-        JunkShare share = user == null ? accounts.junkOf(remoteAddress()) : user.junk();
-        brake.charge(cost, share, nowMillis);
-        long delayMillis = isBraked || isClosed ? 0 : brake.delayMillis(share, nowMillis);
+        SharedFloodLimit share = user == null ? accounts.floodLimitOf(remoteAddress()) : user.floodLimit();
+        floodLimit.charge(cost, share, nowMillis);
+        long delayMillis = isThrottled || isClosed ? 0 : floodLimit.delayMillis(share, nowMillis);
         if (delayMillis > 0) {
             meters.limits()
                     .delayed(user == null ? Limit.WORK_PER_ADDRESS : Limit.WORK_PER_USER, userId(), remoteAddress());
-            isBraked = true;
+            isThrottled = true;
             transport.pauseReading();
             timers.after(delayMillis, () -> {
-                isBraked = false;
+                isThrottled = false;
                 readOn();
             });
         }
     }
 
     private void readOn() {
-        if (!isClosed && !isPaused && !isBraked) {
+        if (!isClosed && !isPaused && !isThrottled) {
             transport.resumeReading();
         }
     }
@@ -232,7 +232,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
             onOverByteRate();
             onRateLimited();
         }
-        onJunk(Cost.FRAME);
+        chargeFloodLimit(Cost.FRAME);
     }
 
     /** A frame that belongs to no session, or is no request, has exceeded the rate. */
@@ -269,7 +269,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         } else if (isFinal) {
             onMessage(message.finish(fragment));
         } else {
-            onJunk(Cost.FRAME);
+            chargeFloodLimit(Cost.FRAME);
         }
     }
 

@@ -3,7 +3,7 @@ package io.rtmlocks.gateway.socket;
 
 import io.netty.handler.codec.http.HttpRequest;
 import io.rtmlocks.budget.ConnectionGuard;
-import io.rtmlocks.budget.JunkBrake;
+import io.rtmlocks.budget.FloodLimit;
 import io.rtmlocks.telemetry.Limit;
 import java.util.function.LongSupplier;
 
@@ -14,7 +14,7 @@ final class HttpGuard implements ConnectionGuard {
     private final NodeLimits limits;
     private final LimitReports reports;
     private final LongSupplier monotonicMillis;
-    private final JunkBrake brake;
+    private final FloodLimit floodLimit;
 
     /** That of the latest request: a proxy sends those of many clients on one connection. */
     private String client;
@@ -27,7 +27,7 @@ final class HttpGuard implements ConnectionGuard {
         this.limits = limits;
         this.reports = reports;
         this.monotonicMillis = monotonicMillis;
-        this.brake = new JunkBrake(monotonicMillis.getAsLong());
+        this.floodLimit = new FloodLimit(monotonicMillis.getAsLong());
         this.client = peer;
     }
 
@@ -38,7 +38,7 @@ final class HttpGuard implements ConnectionGuard {
                 && client.equals(peer)
                 && limits.proxies().contains(peer);
         long delayMillis =
-                isProxyCheck ? 0 : brake.delayMillis(limits.accounts().junkOf(client), monotonicMillis.getAsLong());
+                isProxyCheck ? 0 : floodLimit.delayMillis(limits.accounts().floodLimitOf(client), monotonicMillis.getAsLong());
         if (delayMillis > 0) {
             reports.delayed(Limit.WORK_PER_ADDRESS, null, client);
         }
@@ -46,9 +46,9 @@ final class HttpGuard implements ConnectionGuard {
     }
 
     @Override
-    public void onJunk(int cost) {
+    public void chargeFloodLimit(int cost) {
         if (!isProxyCheck) {
-            brake.charge(cost, limits.accounts().junkOf(client), monotonicMillis.getAsLong());
+            floodLimit.charge(cost, limits.accounts().floodLimitOf(client), monotonicMillis.getAsLong());
         }
     }
 

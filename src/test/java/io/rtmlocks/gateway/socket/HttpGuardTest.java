@@ -33,7 +33,7 @@ class HttpGuardTest {
         request.headers().set("X-Forwarded-For", client);
 
         assertThat(guard.delayMillis(request)).isZero();
-        guard.onJunk(1_000_000);
+        guard.chargeFloodLimit(1_000_000);
 
         assertThat(guard.delayMillis(request) > 0).isEqualTo(isDelayed);
     }

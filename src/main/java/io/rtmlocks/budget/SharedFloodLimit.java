@@ -4,15 +4,15 @@ package io.rtmlocks.budget;
 import java.util.function.LongSupplier;
 
 /**
- * How much junk the connections of one user, or those of one address without a login, may send together before each is held to the rate
- * of its {@link JunkBrake}. In units of {@link Cost}. Thread-safe.
+ * The flood limit that the connections of one user share, or those of one address that have not logged in. Once it is used up, each of
+ * them is held to its own {@link FloodLimit}. In units of {@link Cost}. Thread-safe.
  *
- * <p>An address is charged only for what has no login, because an office has thousands of honest users behind one address, and they all
- * return at once when a node is lost.
+ * <p>An address is charged only for traffic without a login, because an office has thousands of honest users behind one address, and they
+ * all reconnect at once when a node is lost.
  */
-public final class JunkShare {
+public final class SharedFloodLimit {
 
-    /** However low the setting from which it follows: an honest client can have thousands of requests refused at once. */
+    /** Applies even if the setting is lower, because an honest client can have thousands of requests refused at once. */
     private static final int PER_SECOND_MIN = 2_000;
 
     private static final int BURST_SECONDS = 5;
@@ -22,7 +22,7 @@ public final class JunkShare {
     private final RateLimit units;
 
     /** @param perSecond 0 for no limit */
-    JunkShare(int perSecond, LongSupplier monotonicMillis) {
+    SharedFloodLimit(int perSecond, LongSupplier monotonicMillis) {
         int rate = perSecond == 0 ? 0 : Math.max(PER_SECOND_MIN, perSecond);
         this.monotonicMillis = monotonicMillis;
         this.units = new RateLimit(rate, rate * BURST_SECONDS, monotonicMillis.getAsLong());
@@ -36,7 +36,7 @@ public final class JunkShare {
         return units.waitMillis(monotonicMillis.getAsLong());
     }
 
-    /** Whether a new share would do as well as this one. */
+    /** Whether the limit is back in its initial state, so that it can be forgotten. */
     synchronized boolean hasRecovered() {
         return units.hasFullBurst(monotonicMillis.getAsLong());
     }

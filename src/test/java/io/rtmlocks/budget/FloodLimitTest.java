@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** Connections that share the junk of one user or address, in virtual time. */
-class JunkBrakeTest {
+class FloodLimitTest {
 
     private long nowMillis;
-    private final JunkShare share = new JunkShare(1, () -> nowMillis);
+    private final SharedFloodLimit share = new SharedFloodLimit(1, () -> nowMillis);
 
     /** @return how many units the connection has got through */
-    private int flood(JunkBrake brake, long millis) {
+    private int flood(FloodLimit brake, long millis) {
         int units = 0;
         for (long endMillis = nowMillis + millis; nowMillis < endMillis; units++) {
             brake.charge(1, share, nowMillis);
@@ -23,14 +23,14 @@ class JunkBrakeTest {
 
     @Test
     void flood_getsTheBurstOfItsShareAtOnce_andThenTheRate() {
-        JunkBrake brake = new JunkBrake(nowMillis);
+        FloodLimit brake = new FloodLimit(nowMillis);
         assertThat(flood(brake, 1)).isEqualTo(10_000);
         assertThat(flood(brake, 10_000)).isEqualTo(20_000);
     }
 
     @Test
     void connectionWithLittleJunk_neverWaits_whileItsShareIsDeepInDebt() {
-        JunkBrake tab = new JunkBrake(nowMillis);
+        FloodLimit tab = new FloodLimit(nowMillis);
         for (int second = 0; second < 100; second++, nowMillis += 1_000) {
             share.charge(1_000_000);
             tab.charge(second == 0 ? 30 : Cost.HTTP_REQUEST, share, nowMillis);
@@ -41,6 +41,6 @@ class JunkBrakeTest {
     @Test
     void connectionWithMuchJunk_keepsItsOwnRate_whileItsShareIsDeepInDebt() {
         share.charge(1_000_000);
-        assertThat(flood(new JunkBrake(nowMillis), 5_000)).isBetween(60, 65);
+        assertThat(flood(new FloodLimit(nowMillis), 5_000)).isBetween(60, 65);
     }
 }

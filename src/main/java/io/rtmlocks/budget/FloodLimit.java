@@ -2,13 +2,13 @@
 package io.rtmlocks.budget;
 
 /**
- * Slows down one connection that keeps sending junk: what costs the node time and cannot be stopped by a refusal, such as requests that it
- * has refused already, WebSocket pings, and requests without a login.
+ * Slows down a connection that floods the node with traffic that a refusal cannot stop: requests that were refused already, requests
+ * without a login, and frames that are never refused, such as heartbeats and WebSocket pings.
  *
- * <p>A connection waits only while its own small rate and its {@link JunkShare} are both used up. So a connection that sends little junk is
- * always read, whatever the others of its user or address do. Confined to the thread of the connection.
+ * <p>A connection waits only while both its own small rate and its {@link SharedFloodLimit} are used up. A connection with little such
+ * traffic is therefore always read, whatever the other connections of its user or address do. Confined to the thread of the connection.
  */
-public final class JunkBrake {
+public final class FloodLimit {
 
     /** Enough for heartbeats and pings, and to load the SDK. */
     private static final int PER_SECOND = 5;
@@ -21,18 +21,18 @@ public final class JunkBrake {
 
     private final RateLimit own;
 
-    public JunkBrake(long nowMillis) {
+    public FloodLimit(long nowMillis) {
         this.own = new RateLimit(PER_SECOND, BURST, nowMillis);
     }
 
     /** @param cost in units of {@link Cost} */
-    public void charge(int cost, JunkShare share, long nowMillis) {
+    public void charge(int cost, SharedFloodLimit share, long nowMillis) {
         own.take(cost, DEBT_SECONDS_MAX, nowMillis);
         share.charge(cost);
     }
 
     /** @return for how long the connection is not to be read, 0 to go on */
-    public long delayMillis(JunkShare share, long nowMillis) {
+    public long delayMillis(SharedFloodLimit share, long nowMillis) {
         long waitMillis = Math.min(own.waitMillis(nowMillis), share.waitMillis());
         return waitMillis == 0 ? 0 : Math.max(DELAY_MILLIS_MIN, waitMillis);
     }
