@@ -41,6 +41,7 @@ public final class DurableLog implements AutoCloseable {
         this.space = new SpaceKeeper(log, opening.found.nextNumber, opening.next());
         this.writer = new LogWriter(log, space, opening);
         this.snapshots = new SnapshotSaver(log, space, writer, opening.lastSnapshot());
+        writer.setNewSegmentListener(new SegmentCleaner(log, writer)::onNewSegment);
     }
 
     /**

@@ -34,7 +34,6 @@ final class LogWriter {
 
     private final LogContext log;
     private final SpaceKeeper space;
-    private final SegmentCleaner cleaner;
 
     private final Object lock = new Object();
     private List<ShardStep> added = new ArrayList<>();
@@ -52,6 +51,7 @@ final class LogWriter {
     private final ArrayDeque<Segment> segments;
     private final List<Runnable> afterSync = new ArrayList<>();
     private final int groupBytes;
+    private Runnable onNewSegment = () -> {};
     private ByteBuffer group;
     private int groupRecords;
     private int groupQueuedBytes;
@@ -68,7 +68,6 @@ final class LogWriter {
     LogWriter(LogContext log, SpaceKeeper space, LogOpening opening) throws IOException {
         this.log = log;
         this.space = space;
-        this.cleaner = new SegmentCleaner(log, this);
         this.current = opening.current();
         this.damagedShards = opening.damagedShards();
         this.hidden = opening.found.hidden != null;
@@ -77,6 +76,11 @@ final class LogWriter {
         this.groupBytes = Math.min(GROUP_BYTES_MAX, log.settings.segmentBytes());
         this.group = ByteBuffer.allocateDirect(groupBytes);
         countSegments();
+    }
+
+    /** Call this before the first step is added. The listener runs on the log's thread. */
+    void setNewSegmentListener(Runnable listener) {
+        onNewSegment = listener;
     }
 
     /** Adds a step of a shard, or of the log itself with {@link LogRecord#ALL_SHARDS}. From any thread. */
@@ -260,7 +264,7 @@ final class LogWriter {
         segments.add(next.segment);
         current = next;
         countSegments();
-        cleaner.onNewSegment();
+        onNewSegment.run();
         return true;
     }
 
