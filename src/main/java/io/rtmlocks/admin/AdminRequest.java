@@ -6,7 +6,6 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.shard.LeaderWebhooks;
-import io.rtmlocks.wire.Field;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.UnicodeText;
 import io.vertx.core.Future;
@@ -177,9 +176,9 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     /** Refuses a text that is too long to be a sentence for a person. */
     private void checkMessage(String field) {
         Object value = body.getValue(field);
-        if (value != null && !(value instanceof String text && UnicodeText.length(text) <= Field.MESSAGE_LENGTH_MAX)) {
+        if (value != null && !(value instanceof String text && UnicodeText.length(text) <= UnicodeText.MESSAGE_LENGTH_MAX)) {
             throw AdminException.badRequest(
-                    field + " must be a string of at most " + Field.MESSAGE_LENGTH_MAX + " characters");
+                    field + " must be a string of at most " + UnicodeText.MESSAGE_LENGTH_MAX + " characters");
         }
     }
 

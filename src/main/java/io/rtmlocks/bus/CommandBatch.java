@@ -10,6 +10,7 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.version.Since;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ public record CommandBatch(
     public static final String NOT_KNOWN_REASON =
             "some nodes run an older release that does not support this request, so nothing changed: send it again after the upgrade";
 
-    private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
+    private static final BinaryCodec<Command> COMMAND = BinaryCodecs.of(Command.class);
 
     /** Whether nodes of this {@link FormatVersion} know the command with all that it says. */
     public static boolean isKnown(Command command, int version) {

@@ -6,9 +6,9 @@ import static java.util.Map.entry;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.MessageHeader;
-import io.rtmlocks.wire.TaggedCodec;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ final class NodeMessageCodec {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMessageCodec.class);
     private static final int KIND = 3;
     private static final LongAdder DROPPED_COUNT = new LongAdder();
-    private static final BinaryCodec<NodeMessage> MESSAGE = TaggedCodec.ofRecords(NUMBERS);
+    private static final BinaryCodec<NodeMessage> MESSAGE = BinaryCodecs.ofRecords(NUMBERS);
 
     private NodeMessageCodec() {}
 

@@ -12,7 +12,6 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.config.ExecVariable;
 import io.rtmlocks.tls.TrustedAuthorities;
-import io.rtmlocks.wire.Field;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.UnicodeText;
 import java.io.IOException;
@@ -360,8 +359,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         if (noWait && takeOver != null && !takeOver.isZero()) {
             throw usageError("--no-wait cannot wait for a notice period: use --take-over 0s");
         }
-        if (note != null && UnicodeText.length(note) > Field.MESSAGE_LENGTH_MAX) {
-            throw usageError("--note has more than " + Field.MESSAGE_LENGTH_MAX + " characters");
+        if (note != null && UnicodeText.length(note) > UnicodeText.MESSAGE_LENGTH_MAX) {
+            throw usageError("--note has more than " + UnicodeText.MESSAGE_LENGTH_MAX + " characters");
         }
         if (busyStatus < 0 || busyStatus > EXIT_STATUS_MAX) {
             throw usageError("--conflict-exit-code " + busyStatus + ": expected 0 to " + EXIT_STATUS_MAX);

@@ -5,6 +5,7 @@ import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.version.Since;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.MessageHeader;
 import java.util.List;
@@ -31,7 +32,7 @@ record MemberReport(
         @Since(15) @Nullable Changes changes,
         @Since(17) @Nullable Health health) {
 
-    private static final BinaryCodec<MemberReport> CODEC = BinaryCodec.of(MemberReport.class);
+    private static final BinaryCodec<MemberReport> CODEC = BinaryCodecs.of(MemberReport.class);
     private static final int KIND = 6;
 
     MemberReport {

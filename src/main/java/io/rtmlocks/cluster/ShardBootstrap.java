@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
  * @param initialMembers the nodes that were up when the bootstrap was created; after a recovery, only the node with the copy
  */
 public record ShardBootstrap(String id, List<Member> initialMembers) {
-    private static final BinaryCodec<ShardBootstrap> CODEC = BinaryCodec.of(ShardBootstrap.class);
+    private static final BinaryCodec<ShardBootstrap> CODEC = BinaryCodecs.of(ShardBootstrap.class);
     private static final char RECOVERED = '+';
     private static final char TIME = '@';
 

@@ -5,6 +5,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import java.util.stream.Stream;
  */
 public final class ShardLogEntry {
 
-    private static final BinaryCodec<Content> CONTENT = BinaryCodec.of(Content.class);
-    private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
+    private static final BinaryCodec<Content> CONTENT = BinaryCodecs.of(Content.class);
+    private static final BinaryCodec<Command> COMMAND = BinaryCodecs.of(Command.class);
 
     private final Moment moment;
     private final byte[] bytes;

@@ -6,6 +6,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.EncodedSnapshot;
@@ -26,7 +27,7 @@ final class UndoLog {
     static final int COMMAND_BYTES_MIN = 256 * 1024;
     static final int PART_BYTES = 128 * 1024;
 
-    private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
+    private static final BinaryCodec<Command> COMMAND = BinaryCodecs.of(Command.class);
     private static final int CHUNK_BYTES = 16 * 1024;
 
     private final EncodedSnapshot base;

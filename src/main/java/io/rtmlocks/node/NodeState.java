@@ -8,6 +8,7 @@ import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.version.Since;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.security.SecureRandom;
@@ -33,7 +34,7 @@ record NodeState(
 
     private static final int KEY = 0;
     private static final int RESUME_KEY_BYTES = 32;
-    private static final BinaryCodec<NodeState> CODEC = BinaryCodec.of(NodeState.class);
+    private static final BinaryCodec<NodeState> CODEC = BinaryCodecs.of(NodeState.class);
 
     /** The properties of a new folder. */
     static NodeState create(int shardCount, boolean isClusterMember, int usedVersion) {

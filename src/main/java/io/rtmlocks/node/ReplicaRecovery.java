@@ -15,6 +15,7 @@ import io.rtmlocks.storage.StorageListener.StorageStatus;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class ReplicaRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
     private static final int NOTE_KEY = 1;
-    private static final BinaryCodec<Note> NOTE = BinaryCodec.of(Note.class);
+    private static final BinaryCodec<Note> NOTE = BinaryCodecs.of(Note.class);
     private static final byte[] NO_NOTE = {};
 
     private final Path folder;

@@ -13,6 +13,7 @@ import io.microraft.model.log.SnapshotEntry;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.SnapshotPart;
@@ -23,9 +24,9 @@ import java.util.List;
 /** Binary form of the parts of Raft messages: log entries, members and snapshot chunks. */
 final class RaftModelCodec {
 
-    private static final BinaryCodec<ReplicaEndpoint> ENDPOINT = BinaryCodec.of(ReplicaEndpoint.class);
-    private static final BinaryCodec<Members> MEMBERS = BinaryCodec.of(Members.class);
-    private static final BinaryCodec<MembershipChange> MEMBERSHIP_CHANGE = BinaryCodec.of(MembershipChange.class);
+    private static final BinaryCodec<ReplicaEndpoint> ENDPOINT = BinaryCodecs.of(ReplicaEndpoint.class);
+    private static final BinaryCodec<Members> MEMBERS = BinaryCodecs.of(Members.class);
+    private static final BinaryCodec<MembershipChange> MEMBERSHIP_CHANGE = BinaryCodecs.of(MembershipChange.class);
 
     private static final TaggedCodec<Object> OPERATIONS = new TaggedCodec<Object>()
             .with(1, ShardLogEntry.class, ShardLogEntry::write, ShardLogEntry::read)

@@ -17,6 +17,7 @@ import io.rtmlocks.storage.ShardContents.StoredSnapshot;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.SnapshotPart;
@@ -41,8 +42,8 @@ final class RaftStateStore implements RaftStore {
     private static final int ENDPOINT_KEY = 0;
     private static final int MEMBERS_KEY = 1;
     private static final int TERM_KEY = 2;
-    private static final BinaryCodec<Endpoint> ENDPOINT = BinaryCodec.of(Endpoint.class);
-    private static final BinaryCodec<Term> TERM = BinaryCodec.of(Term.class);
+    private static final BinaryCodec<Endpoint> ENDPOINT = BinaryCodecs.of(Endpoint.class);
+    private static final BinaryCodec<Term> TERM = BinaryCodecs.of(Term.class);
 
     private record Endpoint(ReplicaEndpoint endpoint, boolean isVoter) {}
 

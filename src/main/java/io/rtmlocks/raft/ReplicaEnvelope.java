@@ -4,6 +4,7 @@ package io.rtmlocks.raft;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.MessageHeader;
 import java.nio.ByteBuffer;
@@ -20,7 +21,7 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
     /** The content of a message that only announces its sender. */
     static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
 
-    private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodec.of(ReplicaEnvelope.class);
+    private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodecs.of(ReplicaEnvelope.class);
     private static final int KIND = 5;
     private static final int CHECKSUM_BYTES = 4;
 

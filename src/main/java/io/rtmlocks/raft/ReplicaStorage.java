@@ -14,6 +14,7 @@ import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import java.io.UncheckedIOException;
@@ -44,7 +45,7 @@ public final class ReplicaStorage {
     private static final int IDENTITIES = 2_048;
 
     private static final int IDENTITY_KEY = 0;
-    private static final BinaryCodec<Identity> IDENTITY = BinaryCodec.of(Identity.class);
+    private static final BinaryCodec<Identity> IDENTITY = BinaryCodecs.of(Identity.class);
 
     /** Why the state of a replica is not needed any more. */
     public enum DiscardReason {

@@ -9,6 +9,7 @@ import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.log.TableFetch;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.SnapshotCodec;
@@ -37,8 +38,8 @@ final class TableTransfer {
     /** The receiver gives up on a source after this many unanswered requests in a row. */
     private static final int UNANSWERED_REQUESTS_MAX = 8;
 
-    private static final BinaryCodec<PartRequest> REQUEST = BinaryCodec.of(PartRequest.class);
-    private static final BinaryCodec<Part> PART = BinaryCodec.of(Part.class);
+    private static final BinaryCodec<PartRequest> REQUEST = BinaryCodecs.of(PartRequest.class);
+    private static final BinaryCodec<Part> PART = BinaryCodecs.of(Part.class);
     private static final TaggedCodec<Object> MESSAGES =
             new TaggedCodec<>().with(1, PartRequest.class, REQUEST, REQUEST).with(2, Part.class, PART, PART);
 

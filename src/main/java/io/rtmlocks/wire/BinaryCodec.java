@@ -8,15 +8,6 @@ package io.rtmlocks.wire;
  */
 public interface BinaryCodec<T> extends BinaryWriter.Encoder<T>, BinaryReader.Decoder<T> {
 
-    /**
-     * The codec of a record, by its components (see {@link ComponentCodec}), or of a sealed interface that {@link TypeNumbers} lists.
-     *
-     * @throws IllegalArgumentException for a type that cannot be written
-     */
-    static <T> BinaryCodec<T> of(Class<T> type) {
-        return ValueCodecs.of(type);
-    }
-
     /** Whether a node that knows only this version can read the value without losing anything of it. */
     default boolean isComplete(T value, int version) {
         BinaryWriter out = new BinaryWriter(version);
@@ -24,5 +15,19 @@ public interface BinaryCodec<T> extends BinaryWriter.Encoder<T>, BinaryReader.De
         boolean isLossy = out.isLossy();
         byte[] unused = out.toBytes();
         return !isLossy;
+    }
+
+    /** A codec that consists of two functions. */
+    record Pair<T>(BinaryWriter.Encoder<T> encoder, BinaryReader.Decoder<? extends T> decoder)
+            implements BinaryCodec<T> {
+        @Override
+        public void encode(BinaryWriter out, T value) {
+            encoder.encode(out, value);
+        }
+
+        @Override
+        public T decode(BinaryReader in) throws BadMessageException {
+            return decoder.decode(in);
+        }
     }
 }

@@ -1,22 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 /** One step in the validation of a request. Checks are plain data, so the JavaScript test service can be generated from them. */
-sealed interface Check permits Field, Check.Refusal, Check.Conditional {
+sealed interface Check permits Field, Conditional, Check.Refusal {
 
     /** Refuses the request. It is only useful inside a {@link Conditional}. */
     record Refusal(String reason) implements Check {}
-
-    /** Applies a check only if all conditions hold. */
-    record Conditional(List<Condition> conditions, Check check) implements Check {}
-
-    /**
-     * Whether a field is set, which means that the request has it with a value other than its default.
-     *
-     * @param object the field that contains it, or null if the request itself does
-     */
-    record Condition(@Nullable Field object, Field field, boolean isSet) {}
 }

@@ -11,6 +11,7 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,10 +47,11 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
     /** Indexed by the number of components that were written. Readers for older, shorter records are built on demand. */
     private final @Nullable MethodHandle[] readers;
 
-    ComponentCodec(RecordLayout layout) {
+    /** @param codecs finds the codec of a component that needs one */
+    ComponentCodec(RecordLayout layout, Function<RecordLayout.Component, BinaryCodec<?>> codecs) {
         this.constructor = layout.constructor();
         this.type = constructor.type().returnType();
-        this.components = layout.components().stream().map(this::componentOf).toList();
+        this.components = layout.components().stream().map(each -> componentOf(each, codecs)).toList();
         this.version =
                 components.stream().mapToInt(each -> each.layout.since()).max().orElse(0);
         this.writer = createWriter();
@@ -57,12 +59,12 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
         this.readers[components.size()] = createReader(components.size());
     }
 
-    private Component componentOf(RecordLayout.Component component) {
+    private Component componentOf(RecordLayout.Component component, Function<RecordLayout.Component, BinaryCodec<?>> codecs) {
         if (component.since() > 0 && !component.hasDefault()) {
             throw new IllegalArgumentException(
                     type.getSimpleName() + " can be read without " + component.name() + ": make it @Nullable");
         }
-        return Component.of(component);
+        return Component.of(component, codecs);
     }
 
     /** Writes one component after the other, as one method that a compiler can inline. */
@@ -160,14 +162,13 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
      */
     private record Component(RecordLayout.Component layout, MethodHandle writer, MethodHandle reader) {
 
-        static Component of(RecordLayout.Component layout) {
+        static Component of(RecordLayout.Component layout, Function<RecordLayout.Component, BinaryCodec<?>> codecs) {
             Class<?> type = layout.plainType();
             String method = layout.isNullable() ? null : METHODS.get(type);
             MethodHandle writer;
             MethodHandle reader;
             if (method == null) {
-                BinaryCodec<Object> plain = ValueCodecs.of(layout.type());
-                BinaryCodec<?> codec = layout.isNullable() ? ValueCodecs.nullable(plain) : plain;
+                BinaryCodec<?> codec = codecs.apply(layout);
                 writer = find(BinaryCodec.class, "encode", methodType(void.class, BinaryWriter.class, Object.class))
                         .bindTo(codec);
                 reader = find(BinaryCodec.class, "decode", methodType(Object.class, BinaryReader.class))

@@ -8,21 +8,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * A field of a request, as {@link RequestFields} defines it.
  *
+ * @param members the fields of an object, or of each item of a list; empty for other types
  * @param defaultValue what an absent field stands for: a {@code Boolean}, {@code Long} or {@code String}, or null if no value does
  * @param description in Markdown, with links relative to {@code src/docs/reference}. It repeats neither the range nor the default.
  */
 public record Field(
         String name,
         FieldType type,
+        List<Field> members,
         boolean isRequired,
         @Nullable Object defaultValue,
         String description) implements Check {
 
-    /** The largest integer that every client can hold exactly. */
-    public static final long SAFE_INTEGER_MAX = (1L << 53) - 1;
+    static final Field ITEM_KEY = of("key", new FieldType.Text(FieldType.Text.UNLIMITED, true));
+    static final Field ITEM_VALUE = of("value", new FieldType.Text(FieldType.Text.UNLIMITED, false));
 
-    /** The maximum length, in characters, of a message, a note or a reason. */
-    public static final int MESSAGE_LENGTH_MAX = 200;
+    /** An optional field without a default. */
+    static Field of(String name, FieldType type, Field... members) {
+        return new Field(name, type, List.of(members), false, null, "");
+    }
 
     /** @return null if none of the fields has this name */
     public static @Nullable Field named(String name, List<Field> fields) {
@@ -35,19 +39,19 @@ public record Field(
     }
 
     Field required() {
-        return new Field(name, type, true, defaultValue, description);
+        return new Field(name, type, members, true, defaultValue, description);
     }
 
     Field optional() {
-        return new Field(name, type, false, defaultValue, description);
+        return new Field(name, type, members, false, defaultValue, description);
     }
 
     Field byDefault(Object value) {
-        return new Field(name, type, isRequired, value, description);
+        return new Field(name, type, members, isRequired, value, description);
     }
 
     Field means(String text) {
-        return new Field(name, type, isRequired, defaultValue, text);
+        return new Field(name, type, members, isRequired, defaultValue, text);
     }
 
     /** Whether the query of a URL may have this field several times. */

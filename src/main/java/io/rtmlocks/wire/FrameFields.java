@@ -15,13 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param operation null when there is none that can be read
  */
 record FrameFields(
-        Map<String, Object> values, long id, @Nullable Operation operation) {
-
-    /** A value that fits no request. The description is for an error, such as "a list". */
-    record Unusable(String description) {}
+        Map<String, Object> values, long id, @Nullable Operation operation) implements FrameErrors {
 
     static final int NAME_LENGTH_MAX = 128;
-    private static final int SHOWN_LENGTH_MAX = 40;
 
     // Checking. The loops use an index, so that a valid request allocates no iterators.
 
@@ -38,10 +34,11 @@ record FrameFields(
             Object value = get(field);
             if (value != null) {
                 field.type().check(this, field.name(), value);
+                checkMembers(field, value);
             } else if (field.isRequired()) {
                 throw field.type().missing(this, field.name());
             }
-        } else if (check instanceof Check.Conditional conditional && holdAll(conditional.conditions())) {
+        } else if (check instanceof Conditional conditional && holdAll(conditional.conditions())) {
             check(conditional.check());
         } else if (check instanceof Check.Refusal refusal) {
             throw refused(refusal.reason());
@@ -49,9 +46,34 @@ record FrameFields(
         return this;
     }
 
-    private boolean holdAll(List<Check.Condition> conditions) {
+    private void checkMembers(Field field, Object value) throws BadFrameException {
+        if (field.type() instanceof FieldType.Group) {
+            object(value).check(field.members());
+        } else if (field.type() instanceof FieldType.Items) {
+            for (Object item : (List<?>) value) {
+                checkItem(field, item);
+            }
+        }
+    }
+
+    /** Only the key and the value can be required. If either has the wrong type, that is reported before a missing one. */
+    private void checkItem(Field list, Object value) throws BadFrameException {
+        if (!FieldType.isObject(value)) {
+            throw wrongType("an item of '" + list.name() + "' must be an object", value);
+        }
+        FrameFields item = object(value).check(Field.ITEM_KEY).check(Field.ITEM_VALUE);
+        for (Field member : list.members()) {
+            if (!member.isRequired()) {
+                item.check(member);
+            } else if (!item.has(member)) {
+                throw malformed("an item of '" + list.name() + "' has no '" + member.name() + "'");
+            }
+        }
+    }
+
+    private boolean holdAll(List<Conditional.Condition> conditions) {
         for (int i = 0; i < conditions.size(); i++) {
-            Check.Condition condition = conditions.get(i);
+            Conditional.Condition condition = conditions.get(i);
             Object parent = condition.object() == null ? values : get(condition.object());
             Object value = parent instanceof Map<?, ?> object
                     ? object.get(condition.field().name())
@@ -62,11 +84,6 @@ record FrameFields(
             }
         }
         return true;
-    }
-
-    /** PHP writes an empty object as an empty list. */
-    static boolean isObject(Object value) {
-        return value instanceof Map || List.of().equals(value);
     }
 
     // Reading
@@ -150,41 +167,8 @@ record FrameFields(
         return new FrameFields(value instanceof Map ? (Map<String, Object>) value : Map.of(), id, operation);
     }
 
-    // Errors
-
-    /** @param expected such as "'ttl' must be an integer" */
-    BadFrameException wrongType(String expected, @Nullable Object value) {
-        return malformed(mismatch(expected, value));
-    }
-
-    static String mismatch(String expected, @Nullable Object value) {
-        return expected + ", but is " + describe(value);
-    }
-
-    private static String describe(@Nullable Object value) {
-        if (value instanceof String text) {
-            return text.length() > SHOWN_LENGTH_MAX ? "a long string" : "the string \"" + text + '"';
-        }
-        if (value instanceof List<?> list) {
-            return list.isEmpty() ? "an empty list" : "a list";
-        }
-        if (value instanceof Unusable unusable) {
-            return unusable.description();
-        }
-        return value instanceof Map ? "an object" : Objects.toString(value, "missing");
-    }
-
-    /** The client does not speak the protocol. */
-    BadFrameException malformed(String reason) {
-        return error(ErrorCode.MALFORMED, reason, true);
-    }
-
-    /** The client names something illegal, or leaves something out. */
-    BadFrameException refused(String reason) {
-        return error(ErrorCode.MALFORMED, reason, false);
-    }
-
-    BadFrameException error(ErrorCode code, String reason, boolean isProtocolViolation) {
+    @Override
+    public BadFrameException error(ErrorCode code, String reason, boolean isProtocolViolation) {
         return new BadFrameException(code, reason, isProtocolViolation, id, operation);
     }
 }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.rtmlocks.lock.model.Operation;
-import io.rtmlocks.wire.FrameFields.Unusable;
+import io.rtmlocks.wire.FrameErrors.Unusable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -147,7 +147,7 @@ final class FrameReader {
     /** Such a number comes from a double, which has lost digits if it is beyond the safe integers. */
     private static Object wholeNumber(JsonParser parser) throws IOException {
         double number = parser.getDoubleValue();
-        boolean isWhole = number == Math.rint(number) && Math.abs(number) <= Field.SAFE_INTEGER_MAX;
+        boolean isWhole = number == Math.rint(number) && Math.abs(number) <= FieldType.SAFE_INTEGER_MAX;
         return isWhole ? (Object) (long) number : new Unusable(parser.getText());
     }
 }

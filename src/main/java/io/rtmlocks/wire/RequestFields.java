@@ -5,17 +5,16 @@ import static io.rtmlocks.wire.ErrorCode.CHANNEL_NOT_LEGAL;
 import static io.rtmlocks.wire.ErrorCode.LOCK_NAME_NOT_LEGAL;
 import static io.rtmlocks.wire.ErrorCode.MALFORMED;
 import static io.rtmlocks.wire.ErrorCode.USER_ID_NOT_LEGAL;
-import static io.rtmlocks.wire.Field.MESSAGE_LENGTH_MAX;
-import static io.rtmlocks.wire.Field.SAFE_INTEGER_MAX;
+import static io.rtmlocks.wire.FieldType.SAFE_INTEGER_MAX;
+import static io.rtmlocks.wire.UnicodeText.MESSAGE_LENGTH_MAX;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Operation;
-import io.rtmlocks.wire.Check.Condition;
-import io.rtmlocks.wire.Check.Conditional;
 import io.rtmlocks.wire.Check.Refusal;
+import io.rtmlocks.wire.Conditional.Condition;
 import io.rtmlocks.wire.FieldType.ChannelKind;
 import io.rtmlocks.wire.FieldType.FencingToken;
 import io.rtmlocks.wire.FieldType.Flag;
@@ -88,7 +87,7 @@ public final class RequestFields {
     // Channels and subscriptions
 
     static final Field CHANNEL = name("channel", CHANNEL_NOT_LEGAL).required().means("The channel.");
-    static final Field CHANNEL_TYPE = field("channelType", new ChannelKind())
+    static final Field CHANNEL_TYPE = Field.of("channelType", new ChannelKind())
             .byDefault("MESSAGE")
             .means("Two channels with the same name and different types are different channels.");
     static final Field WITH_LOCK =
@@ -120,7 +119,7 @@ public final class RequestFields {
     static final Field MAX_HOLDERS = integer("maxHolders", 0, 1_000_000)
             .means("How many sessions may [share](protocol/lock-options.md#shared-locks) the lock. 0 means no limit,"
                     + " which is the default for a new lock.");
-    static final Field RENEWABLE = field("renewable", new Flag())
+    static final Field RENEWABLE = Field.of("renewable", new Flag())
             .means("If false, the maximum hold time is a [deadline](protocol/lock-options.md#deadlines) that no owner"
                     + " can restart. A new lock is renewable by default.");
     static final Field TEMPORARY = flag("temporary", false)
@@ -187,7 +186,7 @@ public final class RequestFields {
 
     // Releasing, revoking, reading and removing
 
-    static final Field FENCING_TOKEN = field("fencingToken", new FencingToken())
+    static final Field FENCING_TOKEN = Field.of("fencingToken", new FencingToken())
             .means("The request succeeds only if this is the fencing token of the current grant. It requires"
                     + " `lockName`.");
     static final Field ACQUIRE_ID = integer("acquireId", 1, SAFE_INTEGER_MAX)
@@ -210,18 +209,18 @@ public final class RequestFields {
 
     // Storage
 
-    static final Field KEY = Items.KEY.means("The key, which consists of 1 to 32 printable ASCII characters.");
-    static final Field VALUE = Items.VALUE.means("Any string.");
+    static final Field KEY = Field.ITEM_KEY.means("The key, which consists of 1 to 32 printable ASCII characters.");
+    static final Field VALUE = Field.ITEM_VALUE.means("Any string.");
     static final Field REVISION = revision("revision")
             .means("The revision that the key must have. With 0, the key must not exist yet. With -1, nothing is"
                     + " checked.");
     static final Field MAJOR_REVISION = revision("majorRevision")
             .means("The revision that the storage must have. With 0, the storage must be empty. With -1, nothing is"
                     + " checked.");
-    static final Field DATA = field("data", new Items(false, List.of(KEY.required(), VALUE.required(), REVISION)))
+    static final Field DATA = Field.of("data", new Items(false), KEY.required(), VALUE.required(), REVISION)
             .required()
             .means("The items to write.");
-    static final Field REMOVED_DATA = field("data", new Items(false, List.of(KEY.required(), REVISION)))
+    static final Field REMOVED_DATA = Field.of("data", new Items(false), KEY.required(), REVISION)
             .means("The keys to remove. Without it, all keys are removed.");
     static final Field GUARD_LOCK =
             LOCK_NAME.optional().means("The session must currently own this lock in the same channel.");
@@ -232,7 +231,7 @@ public final class RequestFields {
             .means("A [ticket](protocol/tickets.md) for a lock in the same channel, whose user must still own the"
                     + " lock with the same fencing token. The write is attributed to that user. It cannot be combined"
                     + " with `lockName`.");
-    static final Field STORAGE = field("storage", new Items(true, List.of(KEY.required(), VALUE.required(), REVISION)))
+    static final Field STORAGE = Field.of("storage", new Items(true), KEY.required(), VALUE.required(), REVISION)
             .means("The items to write to the storage of the channel.");
     static final Field THEN =
             word("then", "release", "remove").means("Whether to release the locks or to remove them.");
@@ -286,8 +285,8 @@ public final class RequestFields {
             names("name").means("The locks to read. Each is read by itself, and one that does not exist is left out.");
     static final Field CALLER_GUARD_LOCK =
             GUARD_LOCK.means("The caller's user must own this lock with `fencingToken`.");
-    static final Field REMOVED_KEYS = field(
-                    "data", new Items(false, List.of(KEY.required(), VALUE.means("Ignored."), REVISION)))
+    static final Field REMOVED_KEYS = Field.of(
+                    "data", new Items(false), KEY.required(), VALUE.means("Ignored."), REVISION)
             .means(REMOVED_DATA.description());
     public static final Field JOURNAL_LOCK = name("lock", LOCK_NAME_NOT_LEGAL).means("Only this lock.");
     public static final Field FROM_TIME =
@@ -295,7 +294,7 @@ public final class RequestFields {
     public static final Field TO_TIME = message("to").means("The last moment.");
     public static final Field AFTER = message("after").means("The cursor of the previous page.");
     public static final Field LIMIT =
-            field("limit", new PageSize(new Range(1, 1_000))).byDefault(100L).means("The most entries on the page.");
+            Field.of("limit", new PageSize(new Range(1, 1_000))).byDefault(100L).means("The most entries on the page.");
     public static final Field BAN_SECONDS = integer("banSeconds", 0, Integer.MAX_VALUE)
             .means("For so long, the user's new tokens are refused as well.");
 
@@ -488,24 +487,20 @@ public final class RequestFields {
 
     // Shorthands for the table
 
-    private static Field field(String name, FieldType type) {
-        return new Field(name, type, false, null, "");
-    }
-
     private static Field flag(String name, boolean defaultValue) {
-        return field(name, new Flag()).byDefault(defaultValue);
+        return Field.of(name, new Flag()).byDefault(defaultValue);
     }
 
     private static Field integer(String name, long min, long max) {
-        return field(name, new Range(min, max));
+        return Field.of(name, new Range(min, max));
     }
 
     private static Field revision(String name) {
-        return field(name, new Revision()).byDefault(Metadata.ANY_REVISION);
+        return Field.of(name, new Revision()).byDefault(Metadata.ANY_REVISION);
     }
 
     private static Field text(String name, int lengthMax) {
-        return field(name, new Text(lengthMax, false));
+        return Field.of(name, new Text(lengthMax, false));
     }
 
     private static Field message(String name) {
@@ -513,24 +508,24 @@ public final class RequestFields {
     }
 
     private static Field identifier(String name, int lengthMax) {
-        return field(name, new Text(lengthMax, true));
+        return Field.of(name, new Text(lengthMax, true));
     }
 
     /** @param words the first is the default */
     private static Field word(String name, String... words) {
-        return field(name, new Word(List.of(words))).byDefault(words[0]);
+        return Field.of(name, new Word(List.of(words))).byDefault(words[0]);
     }
 
     private static Field name(String name, ErrorCode code) {
-        return field(name, new Name(code));
+        return Field.of(name, new Name(code));
     }
 
     private static Field names(String name) {
-        return field(name, new Names(LOCK_NAMES_MAX));
+        return Field.of(name, new Names(LOCK_NAMES_MAX));
     }
 
     private static Field takeOver(Field... members) {
-        return field("takeOver", new Group("{noticeSeconds?, reason?}", List.of(members)));
+        return Field.of("takeOver", new Group("{noticeSeconds?, reason?}"), members);
     }
 
     private static List<Check> inChannel(Check... checks) {

@@ -97,7 +97,7 @@ public final class RequestFrame {
         Map<String, Object> values = new HashMap<>();
         String reason = FrameReader.read(text, values);
         long id =
-                values.get("id") instanceof Long number && number >= 1 && number <= Field.SAFE_INTEGER_MAX ? number : 0;
+                values.get("id") instanceof Long number && number >= 1 && number <= FieldType.SAFE_INTEGER_MAX ? number : 0;
         Operation operation = values.get("op") instanceof String op ? Operation.ofOp(op) : null;
         FrameFields fields = new FrameFields(values, id, operation);
         if (reason != null) {

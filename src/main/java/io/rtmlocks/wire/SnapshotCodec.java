@@ -16,12 +16,12 @@ import java.util.List;
  */
 public final class SnapshotCodec {
 
-    static final BinaryCodec<Snapshot.Header> HEADER = BinaryCodec.of(Snapshot.Header.class);
-    static final BinaryCodec<JournalEntry> JOURNAL_ENTRY = BinaryCodec.of(JournalEntry.class);
-    static final BinaryCodec<CallRecord> CALL_RECORD = BinaryCodec.of(CallRecord.class);
-    static final BinaryCodec<Snapshot.ChannelState> CHANNEL = BinaryCodec.of(Snapshot.ChannelState.class);
-    static final BinaryCodec<Snapshot.SessionState> SESSION = BinaryCodec.of(Snapshot.SessionState.class);
-    static final BinaryCodec<Snapshot.CachedReply> CACHED_REPLY = BinaryCodec.of(Snapshot.CachedReply.class);
+    static final BinaryCodec<Snapshot.Header> HEADER = BinaryCodecs.of(Snapshot.Header.class);
+    static final BinaryCodec<JournalEntry> JOURNAL_ENTRY = BinaryCodecs.of(JournalEntry.class);
+    static final BinaryCodec<CallRecord> CALL_RECORD = BinaryCodecs.of(CallRecord.class);
+    static final BinaryCodec<Snapshot.ChannelState> CHANNEL = BinaryCodecs.of(Snapshot.ChannelState.class);
+    static final BinaryCodec<Snapshot.SessionState> SESSION = BinaryCodecs.of(Snapshot.SessionState.class);
+    static final BinaryCodec<Snapshot.CachedReply> CACHED_REPLY = BinaryCodecs.of(Snapshot.CachedReply.class);
 
     private SnapshotCodec() {}
 

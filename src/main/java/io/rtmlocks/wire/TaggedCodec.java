@@ -2,7 +2,6 @@
 package io.rtmlocks.wire;
 
 import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,23 +23,14 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
     /** @param since the version that added it */
     private record Variant<T>(int tag, Class<?> type, int since, BinaryCodec<T> codec) {}
 
-    /** @param records record classes by their numbers */
-    public static <T> TaggedCodec<T> ofRecords(Map<Integer, ? extends Class<?>> records) {
-        TaggedCodec<T> codec = new TaggedCodec<>();
-        records.forEach((tag, type) -> {
-            BinaryCodec<T> record = Request.class.isAssignableFrom(type)
-                    ? new ComponentCodec<>(RecordLayout.ofRequest(type))
-                    : ValueCodecs.of(type);
-            codec.byTag.put(tag, new Variant<>(tag, type, FormatVersion.of(type), record));
-        });
-        return codec;
+    void add(int tag, Class<?> type, BinaryCodec<T> codec) {
+        byTag.put(tag, new Variant<>(tag, type, FormatVersion.of(type), codec));
     }
 
     @SuppressWarnings("unchecked") // a variant encodes only values of its type
     public <K extends T> TaggedCodec<T> with(
             int tag, Class<K> type, BinaryWriter.Encoder<K> encoder, BinaryReader.Decoder<? extends K> decoder) {
-        BinaryCodec<T> codec = (BinaryCodec<T>) new ValueCodecs.Pair<>(encoder, decoder);
-        byTag.put(tag, new Variant<>(tag, type, FormatVersion.of(type), codec));
+        add(tag, type, (BinaryCodec<T>) new Pair<>(encoder, decoder));
         return this;
     }
 

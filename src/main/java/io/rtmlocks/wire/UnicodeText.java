@@ -7,6 +7,9 @@ package io.rtmlocks.wire;
  */
 public final class UnicodeText {
 
+    /** The maximum length, in characters, of a message, a note or a reason. */
+    public static final int MESSAGE_LENGTH_MAX = 200;
+
     private static final int REPLACEMENT = 0xFFFD;
 
     private UnicodeText() {}

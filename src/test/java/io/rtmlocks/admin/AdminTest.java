@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
-import io.rtmlocks.wire.Field;
+import io.rtmlocks.wire.UnicodeText;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -258,7 +258,7 @@ class AdminTest {
         AdminClient.Reply refused = operator.send(
                 "POST",
                 "locks/MESSAGE/c/l/revoke",
-                body.formatted("x".repeat(Field.MESSAGE_LENGTH_MAX + 1)),
+                body.formatted("x".repeat(UnicodeText.MESSAGE_LENGTH_MAX + 1)),
                 "Content-Type",
                 "application/json");
 

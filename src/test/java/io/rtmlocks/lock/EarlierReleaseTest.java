@@ -16,6 +16,7 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.FrozenFormats;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EarlierReleaseTest {
 
     private static final FrozenFormats FROZEN = FrozenFormats.OF_PROJECT;
-    private static final BinaryCodec<Snapshot> SNAPSHOT = BinaryCodec.of(Snapshot.class);
+    private static final BinaryCodec<Snapshot> SNAPSHOT = BinaryCodecs.of(Snapshot.class);
 
     /** With incompatible types the recorded commands cannot even be decoded, and that error would not say what to do. */
     @BeforeAll

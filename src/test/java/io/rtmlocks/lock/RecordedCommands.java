@@ -11,6 +11,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.SnapshotPart;
 import io.rtmlocks.wire.SnapshotWriter;
@@ -25,8 +26,8 @@ public final class RecordedCommands {
 
     static final int RUNS = 12;
     static final int COMMANDS_PER_RUN = 300;
-    static final BinaryCodec<Moment> MOMENT = BinaryCodec.of(Moment.class);
-    static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
+    static final BinaryCodec<Moment> MOMENT = BinaryCodecs.of(Moment.class);
+    static final BinaryCodec<Command> COMMAND = BinaryCodecs.of(Command.class);
 
     private RecordedCommands() {}
 

@@ -14,6 +14,7 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.BinaryCodec;
+import io.rtmlocks.wire.BinaryCodecs;
 import io.rtmlocks.wire.BinaryReader;
 import io.rtmlocks.wire.BinaryWriter;
 import io.rtmlocks.wire.FrameWriter;
@@ -34,7 +35,7 @@ import java.util.Set;
 final class CommittedHistory {
 
     private static final int RECOUNT_EVERY_COMMANDS = 200;
-    private static final BinaryCodec<Effect> EFFECT = BinaryCodec.of(Effect.class);
+    private static final BinaryCodec<Effect> EFFECT = BinaryCodecs.of(Effect.class);
 
     private final List<io.rtmlocks.lock.invariant.Invariant> tableInvariants =
             io.rtmlocks.lock.invariant.Invariant.all(TableLimits.STANDARD.sessionRetentionMillis());

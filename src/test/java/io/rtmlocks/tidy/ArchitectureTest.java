@@ -13,9 +13,12 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.rtmlocks.Main;
 import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.raft.ReplicaStorage;
@@ -30,6 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 
 /** Each package uses only the packages that {@link #ALLOWED_DEPENDENCIES} lists for it, and no two packages use each other. */
@@ -161,6 +165,27 @@ class ArchitectureTest {
     @Test
     void packages_haveNoCycle() {
         slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(MAIN);
+    }
+
+    /** A nested class counts as part of its outermost class. */
+    @ParameterizedTest
+    @ValueSource(strings = {"storage", "wire"})
+    void classes_haveNoCycle(String name) {
+        SliceAssignment outermostClasses = new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return type.getPackageName().equals(qualified(name))
+                        ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "the classes of " + name;
+            }
+        };
+
+        slices().assignedFrom(outermostClasses).should().beFreeOfCycles().check(MAIN);
     }
 
     @Test

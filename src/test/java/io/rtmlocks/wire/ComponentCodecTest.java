@@ -98,7 +98,7 @@ class ComponentCodecTest {
     void valuesTheConstructorRejects_areRefused() {
         byte[] bytes = new BinaryWriter().number(1).number(0).toBytes();
 
-        assertThatThrownBy(() -> BinaryCodec.of(Positive.class).decode(new BinaryReader(bytes)))
+        assertThatThrownBy(() -> BinaryCodecs.of(Positive.class).decode(new BinaryReader(bytes)))
                 .isInstanceOf(BadMessageException.class)
                 .hasMessageContaining("below 1");
     }
@@ -106,10 +106,10 @@ class ComponentCodecTest {
     private static <T> T transfer(Record sent, Class<T> receivedAs) throws BadMessageException {
         BinaryWriter out = new BinaryWriter();
         encode(out, sent.getClass(), sent);
-        return BinaryCodec.of(receivedAs).decode(new BinaryReader(out.toBytes()));
+        return BinaryCodecs.of(receivedAs).decode(new BinaryReader(out.toBytes()));
     }
 
     private static <T> void encode(BinaryWriter out, Class<T> type, Record value) {
-        BinaryCodec.of(type).encode(out, type.cast(value));
+        BinaryCodecs.of(type).encode(out, type.cast(value));
     }
 }

@@ -29,7 +29,7 @@ record FieldSelection(Operation operation, boolean isQuery, List<Field> fields) 
         Operation operation = Operation.ofOp(path[0]);
         List<Field> fields = new ArrayList<>(operation == null ? fieldsOf(path[0], words) : fieldsOf(operation, words));
         if (path.length > 1) {
-            fields = new ArrayList<>(membersOf(Field.named(path[1], fields)));
+            fields = new ArrayList<>(Field.named(path[1], fields).members());
         }
         for (String name : parts.length > 1 ? parts[1].split(" ") : new String[0]) {
             if (!fields.remove(Field.named(name, fields))) {
@@ -60,18 +60,12 @@ record FieldSelection(Operation operation, boolean isQuery, List<Field> fields) 
     }
 
     private static boolean isRefusedWithList(Field field, Operation operation) {
-        Set<Check.Condition> both = Set.copyOf(Arrays.asList(
-                new Check.Condition(null, field, true), new Check.Condition(null, RequestFields.LOCK_NAMES, true)));
+        Set<Conditional.Condition> both = Set.copyOf(Arrays.asList(
+                new Conditional.Condition(null, field, true), new Conditional.Condition(null, RequestFields.LOCK_NAMES, true)));
         return RequestFields.of(operation).stream()
-                .anyMatch(check -> check instanceof Check.Conditional rule
+                .anyMatch(check -> check instanceof Conditional rule
                         && rule.check() instanceof Check.Refusal
                         && both.equals(Set.copyOf(rule.conditions())));
-    }
-
-    static List<Field> membersOf(Field field) {
-        return field.type() instanceof FieldType.Group group
-                ? group.members()
-                : ((FieldType.Items) field.type()).members();
     }
 
     /** Without the fields that say which channel and lock a request is about. */

@@ -24,7 +24,7 @@ final class FieldText {
     /** Such as "1 to 3,600,000" or "at most 200 characters". Empty if the type has no such limit. */
     static String limits(FieldType type) {
         if (type instanceof FieldType.Range range && !range.isUnlimited()) {
-            return range.max() == Field.SAFE_INTEGER_MAX
+            return range.max() == FieldType.SAFE_INTEGER_MAX
                     ? "at least " + range.min()
                     : number(range.min()) + " to " + number(range.max());
         }

@@ -16,7 +16,7 @@ class MessageHeaderTest {
 
     private static final Seeds SEEDS = new Seeds(500, 3_000, 3_000);
     private static final int KIND = 1;
-    private static final BinaryCodec<Command> COMMAND = BinaryCodec.of(Command.class);
+    private static final BinaryCodec<Command> COMMAND = BinaryCodecs.of(Command.class);
 
     private static byte[] encode(List<Command> commands) {
         return MessageHeader.writerFor(KIND, FormatVersion.CURRENT)

@@ -44,8 +44,8 @@ class MixedVersionsTest {
 
     private record TooNew(@Since(FormatVersion.CURRENT + 1) int count) {}
 
-    private static final BinaryCodec<Lock> LOCK = BinaryCodec.of(Lock.class);
-    private static final BinaryCodec<Step> STEP = TaggedCodec.ofRecords(Map.of(1, Acquire.class, 2, Hand.class));
+    private static final BinaryCodec<Lock> LOCK = BinaryCodecs.of(Lock.class);
+    private static final BinaryCodec<Step> STEP = BinaryCodecs.ofRecords(Map.of(1, Acquire.class, 2, Hand.class));
 
     private static <T> BinaryReader written(int version, T value, BinaryCodec<T> codec) {
         return new BinaryReader(new BinaryWriter(version).value(value, codec).toBytes());
@@ -55,16 +55,16 @@ class MixedVersionsTest {
     void earlierNode_readsLockWithoutNewComponents() throws BadMessageException {
         BinaryReader in = written(EARLIER, new Lock("a", Mode.EXCLUSIVE, 3, null), LOCK);
 
-        assertThat(BinaryCodec.of(EarlierLock.class).decode(in)).isEqualTo(new EarlierLock("a", Mode.EXCLUSIVE));
+        assertThat(BinaryCodecs.of(EarlierLock.class).decode(in)).isEqualTo(new EarlierLock("a", Mode.EXCLUSIVE));
         in.end();
     }
 
     @Test
     void newComponent_isWrittenLast_whereverItStands() throws BadMessageException {
-        BinaryCodec<NewFirst> codec = BinaryCodec.of(NewFirst.class);
+        BinaryCodec<NewFirst> codec = BinaryCodecs.of(NewFirst.class);
         NewFirst value = new NewFirst(3, "a", Mode.EXCLUSIVE);
 
-        assertThat(BinaryCodec.of(EarlierLock.class).decode(written(EARLIER, value, codec)))
+        assertThat(BinaryCodecs.of(EarlierLock.class).decode(written(EARLIER, value, codec)))
                 .isEqualTo(new EarlierLock("a", Mode.EXCLUSIVE));
         assertThat(codec.decode(written(FormatVersion.CURRENT, value, codec))).isEqualTo(value);
     }
@@ -107,8 +107,8 @@ class MixedVersionsTest {
 
     @Test
     void wrongAnnotation_isRefusedWithWhatToDo() {
-        assertThatThrownBy(() -> BinaryCodec.of(WithoutDefault.class))
+        assertThatThrownBy(() -> BinaryCodecs.of(WithoutDefault.class))
                 .hasMessage("WithoutDefault can be read without mode: make it @Nullable");
-        assertThatThrownBy(() -> BinaryCodec.of(TooNew.class)).hasMessageContaining("raise FormatVersion.CURRENT");
+        assertThatThrownBy(() -> BinaryCodecs.of(TooNew.class)).hasMessageContaining("raise FormatVersion.CURRENT");
     }
 }

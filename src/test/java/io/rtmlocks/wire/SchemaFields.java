@@ -48,13 +48,13 @@ enum SchemaFields {
     }
 
     private void addProperty(Field field, String indent, List<String> lines) {
-        if (this == ASYNC_API && field.type() instanceof FieldType.Group group) {
+        if (this == ASYNC_API && field.type() instanceof FieldType.Group) {
             lines.add(indent + field.name() + ":");
             lines.add(indent + "  type: object");
             FieldText.wrap(description(field), WIDTH - indent.length() - 2, "  ")
                     .forEach(line -> lines.add(indent + "  " + line));
             lines.add(indent + "  properties:");
-            group.members().forEach(member -> addProperty(member, indent + "    ", lines));
+            field.members().forEach(member -> addProperty(member, indent + "    ", lines));
         } else {
             addFlow(indent, field.name() + ": {" + schema(field) + nullable(field), field, lines);
         }
@@ -116,7 +116,7 @@ enum SchemaFields {
             return "type: array, minItems: 1, maxItems: %s, uniqueItems: true, items: {%s}"
                     .formatted(names.sizeMax(), reference("Name"));
         } else if (type instanceof FieldType.Items items) {
-            boolean isWrite = items.members().contains(RequestFields.VALUE.required());
+            boolean isWrite = field.members().contains(RequestFields.VALUE.required());
             return "type: array, %sitems: {%s}"
                     .formatted(items.mayBeEmpty() ? "" : "minItems: 1, ", reference(isWrite ? "Change" : "RemovedKey"));
         } else if (type instanceof FieldType.Group) {

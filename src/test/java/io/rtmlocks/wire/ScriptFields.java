@@ -80,7 +80,7 @@ final class ScriptFields {
     }
 
     private static String call(Check check) {
-        if (check instanceof Check.Conditional conditional) {
+        if (check instanceof Conditional conditional) {
             String conditions = conditional.conditions().stream()
                     .map(ScriptFields::condition)
                     .collect(joining(", "));
@@ -90,7 +90,7 @@ final class ScriptFields {
             return call("refuse", refusal.reason());
         }
         Field field = (Field) check;
-        String arguments = FieldText.literal(field.name()) + ", " + call(field.type());
+        String arguments = FieldText.literal(field.name()) + ", " + checkOfType(field);
         if (field.isRequired()) {
             return "required(" + arguments + ")";
         }
@@ -98,13 +98,14 @@ final class ScriptFields {
                 + (field.defaultValue() == null ? "" : ", " + FieldText.literal(field.defaultValue())) + ")";
     }
 
-    private static String condition(Check.Condition condition) {
+    private static String condition(Conditional.Condition condition) {
         String path = (condition.object() == null ? "" : condition.object().name() + '.')
                 + condition.field().name();
         return call(condition.isSet() ? "set" : "unset", path, condition.field().defaultValue());
     }
 
-    private static String call(FieldType type) {
+    private static String checkOfType(Field field) {
+        FieldType type = field.type();
         if (type instanceof FieldType.Flag) {
             return "flag";
         } else if (type instanceof FieldType.Range range) {
@@ -126,9 +127,9 @@ final class ScriptFields {
         } else if (type instanceof FieldType.Names names) {
             return call("names", names.sizeMax());
         } else if (type instanceof FieldType.Group group) {
-            return "group(" + FieldText.literal(group.outline()) + ", " + calls(group.members()) + ")";
+            return "group(" + FieldText.literal(group.outline()) + ", " + calls(field.members()) + ")";
         } else if (type instanceof FieldType.Items items) {
-            return "items(" + items.mayBeEmpty() + ", " + calls(items.members()) + ")";
+            return "items(" + items.mayBeEmpty() + ", " + calls(field.members()) + ")";
         }
         throw new IllegalArgumentException("the SDK has no check for " + type);
     }

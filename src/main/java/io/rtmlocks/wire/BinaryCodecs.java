@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.wire.BinaryCodec.Pair;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collections;
@@ -13,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the codec of a type; each is built once. */
-final class ValueCodecs {
+public final class BinaryCodecs {
 
     private static final Map<Type, BinaryCodec<?>> CODECS = new ConcurrentHashMap<>(Map.of(
             String.class, new Pair<>(BinaryWriter::text, BinaryReader::text),
@@ -21,10 +23,32 @@ final class ValueCodecs {
             Long.class, new Pair<>(BinaryWriter::number, BinaryReader::number),
             byte[].class, new Pair<>(BinaryWriter::bytes, BinaryReader::bytes)));
 
-    private ValueCodecs() {}
+    private BinaryCodecs() {}
+
+    /**
+     * The codec of a record, by its components (see {@link ComponentCodec}), or of a sealed interface that {@link TypeNumbers} lists.
+     *
+     * @throws IllegalArgumentException for a type that cannot be written
+     */
+    public static <T> BinaryCodec<T> of(Class<T> type) {
+        return ofType(type);
+    }
+
+    /** @param records record classes by their numbers */
+    public static <T> TaggedCodec<T> ofRecords(Map<Integer, ? extends Class<?>> records) {
+        TaggedCodec<T> codec = new TaggedCodec<>();
+        records.forEach((tag, type) -> codec.add(
+                tag, type, Request.class.isAssignableFrom(type) ? ofLayout(RecordLayout.ofRequest(type)) : ofType(type)));
+        return codec;
+    }
+
+    private static <T> BinaryCodec<T> ofLayout(RecordLayout layout) {
+        return new ComponentCodec<>(
+                layout, each -> each.isNullable() ? nullable(ofType(each.type())) : ofType(each.type()));
+    }
 
     @SuppressWarnings("unchecked") // a codec is stored under the type it is for
-    static <T> BinaryCodec<T> of(Type type) {
+    private static <T> BinaryCodec<T> ofType(Type type) {
         BinaryCodec<?> codec = CODECS.get(type);
         if (codec == null) {
             codec = create(type);
@@ -36,25 +60,25 @@ final class ValueCodecs {
     private static BinaryCodec<?> create(Type type) {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
-            return generic.getRawType() == List.class ? list(of(arguments[0])) : map(of(arguments[1]));
+            return generic.getRawType() == List.class ? list(ofType(arguments[0])) : map(ofType(arguments[1]));
         }
         Class<?> plain = (Class<?>) type;
         Map<Integer, Class<?>> numbers = TypeNumbers.BY_INTERFACE.get(plain);
         if (numbers != null) {
-            return TaggedCodec.ofRecords(numbers);
+            return ofRecords(numbers);
         }
         if (plain.isEnum()) {
             return enumConstants((Enum<?>[]) plain.getEnumConstants());
         }
         if (plain.isRecord()) {
-            return new ComponentCodec<>(RecordLayout.of(plain));
+            return ofLayout(RecordLayout.of(plain));
         }
         throw new IllegalArgumentException("no binary form for " + type);
     }
 
     /** A value that may be null. */
     @SuppressWarnings("NullAway") // does not know generic types that are nullable
-    static <T> BinaryCodec<@Nullable T> nullable(BinaryCodec<T> codec) {
+    private static <T> BinaryCodec<@Nullable T> nullable(BinaryCodec<T> codec) {
         return new Pair<>((out, value) -> out.optional(value, codec), in -> in.optional(codec));
     }
 
@@ -76,7 +100,7 @@ final class ValueCodecs {
 
     @SuppressWarnings("EnumOrdinal")
     private static BinaryCodec<Enum<?>> enumConstants(Enum<?>[] constants) {
-        int[] versions = Stream.of(constants).mapToInt(ValueCodecs::sinceOf).toArray();
+        int[] versions = Stream.of(constants).mapToInt(BinaryCodecs::sinceOf).toArray();
         return new Pair<>(
                 (out, value) -> out.enumConstant(value).requireVersion(versions[value.ordinal()]),
                 in -> in.enumConstant(constants));
@@ -87,19 +111,6 @@ final class ValueCodecs {
             return FormatVersion.of(constant.getDeclaringClass().getField(constant.name()));
         } catch (NoSuchFieldException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    record Pair<T>(BinaryWriter.Encoder<T> encoder, BinaryReader.Decoder<? extends T> decoder)
-            implements BinaryCodec<T> {
-        @Override
-        public void encode(BinaryWriter out, T value) {
-            encoder.encode(out, value);
-        }
-
-        @Override
-        public T decode(BinaryReader in) throws BadMessageException {
-            return decoder.decode(in);
         }
     }
 }

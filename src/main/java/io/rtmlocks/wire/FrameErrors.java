@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.wire;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the errors for one request, which carry its id and its operation. */
+interface FrameErrors {
+
+    /** A value that fits no request. The description is for an error, such as "a list". */
+    record Unusable(String description) {}
+
+    int SHOWN_LENGTH_MAX = 40;
+
+    BadFrameException error(ErrorCode code, String reason, boolean isProtocolViolation);
+
+    /** @param expected such as "'ttl' must be an integer" */
+    default BadFrameException wrongType(String expected, @Nullable Object value) {
+        return malformed(mismatch(expected, value));
+    }
+
+    static String mismatch(String expected, @Nullable Object value) {
+        return expected + ", but is " + describe(value);
+    }
+
+    private static String describe(@Nullable Object value) {
+        if (value instanceof String text) {
+            return text.length() > SHOWN_LENGTH_MAX ? "a long string" : "the string \"" + text + '"';
+        }
+        if (value instanceof List<?> list) {
+            return list.isEmpty() ? "an empty list" : "a list";
+        }
+        if (value instanceof Unusable unusable) {
+            return unusable.description();
+        }
+        return value instanceof Map ? "an object" : Objects.toString(value, "missing");
+    }
+
+    /** The client does not speak the protocol. */
+    default BadFrameException malformed(String reason) {
+        return error(ErrorCode.MALFORMED, reason, true);
+    }
+
+    /** The client names something illegal, or leaves something out. */
+    default BadFrameException refused(String reason) {
+        return error(ErrorCode.MALFORMED, reason, false);
+    }
+}
