@@ -12,64 +12,102 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.EffectVisitor;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.NameRules;
 
 /**
- * Passes each effect of a shard to the part of the gateway that it concerns. Those for calls of the HTTP API go to {@link ShardCalls}, and
- * never reach the methods of the visitor. Confined to the gateway's context.
+ * Passes each effect of a shard to the part of the gateway that it concerns. To a shard, a call of the HTTP API is a session too, but its
+ * id is never that of a client's session. So an effect for a session that is not in the registry goes to {@link ShardCalls}.
  */
-final class EffectHandler implements EffectVisitor {
+record EffectHandler(
+        SessionRegistry sessions,
+        ShardCalls calls,
+        SessionReplies replies,
+        PresenceReports reports,
+        Subscriptions subscriptions,
+        SessionLocator locator,
+        Admission admission) {
 
     private static final String GRANTS_PAUSED_REASON =
             "the service lost most of its disks and grants no locks until all earlier grants have expired: try again later";
 
-    private final SessionRegistry sessions;
-    private final ShardCalls calls;
-    private final SessionReplies replies;
-    private final PresenceReports reports;
-    private final Subscriptions subscriptions;
-    private final SessionLocator locator;
-    private final Admission admission;
-
-    // Of the batch that is being handled
-    private int shard;
-    private long committedNanos;
-    private boolean hasLockLost;
-
-    EffectHandler(
-            SessionRegistry sessions,
-            ShardCalls calls,
-            SessionReplies replies,
-            PresenceReports reports,
-            Subscriptions subscriptions,
-            SessionLocator locator,
-            Admission admission) {
-        this.sessions = sessions;
-        this.calls = calls;
-        this.replies = replies;
-        this.reports = reports;
-        this.subscriptions = subscriptions;
-        this.locator = locator;
-        this.admission = admission;
-    }
-
     /** @param stream the one that has accepted the batch */
     void handle(EffectBatch batch, ShardStream stream) {
-        shard = batch.shard();
-        committedNanos = batch.committedNanos();
-        hasLockLost = false;
         replies.onBatchReceived();
+        boolean hasLockLost = false;
         for (Effect effect : batch.effects()) {
-            if (!calls.takes(effect)) {
-                effect.accept(this);
+            hasLockLost |= effect instanceof Effect.LockLost;
+            if (effect instanceof Effect.OfflineApplied applied) {
+                stream.onDepartureConfirmed(applied.sessionId(), applied.epoch());
             }
+            handle(effect, batch);
         }
         if (hasLockLost) {
             stream.acknowledge(batch);
         }
         subscriptions.feeds().onEffectsHandled();
+    }
+
+    private void handle(Effect effect, EffectBatch batch) {
+        ClientSession session = sessions.byId(
+                effect instanceof Effect.SessionNotOnline refusal ? refusal.caller().sessionId() : effect.sessionId());
+        if (effect instanceof Effect.SubscriptionStarted snapshot) {
+            subscriptions.onSnapshot(session, snapshot);
+        } else if (session != null) {
+            handle(effect, session, batch.shard());
+        } else if (effect instanceof Effect.ChannelEvent published) {
+            publish(published.event(), batch.committedNanos());
+        } else if (effect instanceof Effect.ChannelRead answer) {
+            subscriptions.feeds().onRead(answer);
+        } else if (effect instanceof Effect.SessionsFound found) {
+            locator.onFound(found);
+        } else {
+            calls.onEffect(effect);
+        }
+    }
+
+    private void handle(Effect effect, ClientSession session, int shard) {
+        if (effect instanceof Effect.Replied replied) {
+            replies.onReplied(session, shard, replied);
+        } else if (effect instanceof Effect.GrantChanged change) {
+            reports.onGrantChanged(session, shard, change);
+        } else if (effect instanceof Effect.RequestForbidden forbidden) {
+            replies.onForbidden(session, forbidden.requestId());
+        } else if (effect instanceof Effect.NotAccepted refusal) {
+            replies.onNotAccepted(session, refusal.requestId(), Shortage.of(refusal));
+        } else if (effect instanceof Effect.LockLost lost) {
+            subscriptions.beforeReply(session, lost.loss().channel());
+            session.delivery().sendLockLost(lost.loss());
+        } else if (effect instanceof Effect.SessionEvent event) {
+            sendEvent(session, event.channel(), event);
+        } else if (effect instanceof Effect.PositionReported reported) {
+            sendEvent(session, reported.position().channel(), reported.position());
+        } else if (effect instanceof Effect.Resumed resumed) {
+            reports.onResumed(session, shard, resumed);
+        } else if (effect instanceof Effect.SessionLoggedOut loggedOut) {
+            reports.onLoggedOut(session, shard, loggedOut);
+        } else if (effect instanceof Effect.OfflineApplied applied) {
+            reports.onOfflineApplied(session, shard, applied);
+        } else if (effect instanceof Effect.SessionTakenOver moved) {
+            reports.onNotOnline(session, shard, new Caller(session.id(), moved.epoch(), 0), moved.newEpoch(), "");
+        } else if (effect instanceof Effect.SessionNotOnline refusal) {
+            reports.onNotOnline(session, shard, refusal.caller(), refusal.knownEpoch(), refusal.knownGateway());
+        } else {
+            throw new IllegalArgumentException("no handler for " + effect.getClass());
+        }
+    }
+
+    private void sendEvent(ClientSession session, ChannelKey channel, Described event) {
+        subscriptions.beforeReply(session, channel);
+        session.delivery().sendIfConnected(FrameWriter.event(event));
+    }
+
+    private void publish(Effect.Published event, long committedNanos) {
+        int cost = subscriptions.feeds().onEvent(event, committedNanos);
+        String publisher = event.publisher();
+        if (cost > 0 && !publisher.isEmpty() && !publisher.equals(NameRules.OPERATOR)) {
+            admission.charge(admission.accountOf(publisher), cost);
+        }
     }
 
     /** The stream has not sent this request, because its shard cannot take it yet. */
@@ -83,118 +121,5 @@ final class EffectHandler implements EffectVisitor {
         } else {
             replies.onNotSent(session, command.caller().requestId(), reason, cause);
         }
-    }
-
-    @Override
-    public void replied(Effect.Replied effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
-        if (session != null) {
-            replies.onReplied(session, shard, effect);
-        }
-    }
-
-    @Override
-    public void requestForbidden(Effect.RequestForbidden effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
-        if (session != null) {
-            replies.onForbidden(session, effect.requestId());
-        }
-    }
-
-    @Override
-    public void notAccepted(Effect.NotAccepted effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
-        Shortage shortage = Shortage.of(effect);
-        admission.onNotAccepted(session == null ? "" : session.userId(), shortage);
-        if (session != null) {
-            replies.onNotAccepted(session, effect.requestId(), shortage);
-        }
-    }
-
-    @Override
-    public void lockLost(Effect.LockLost effect) {
-        hasLockLost = true;
-        ClientSession session = sessions.byId(effect.sessionId());
-        if (session != null) {
-            subscriptions.beforeReply(session, effect.loss().channel());
-            session.delivery().sendLockLost(effect.loss());
-        }
-    }
-
-    @Override
-    public void grantChanged(Effect.GrantChanged effect) {
-        reports.onGrantChanged(shard, effect);
-    }
-
-    @Override
-    public void sessionEvent(Effect.SessionEvent effect) {
-        sendEvent(effect.sessionId(), effect.channel(), effect);
-    }
-
-    @Override
-    public void positionReported(Effect.PositionReported effect) {
-        sendEvent(effect.sessionId(), effect.position().channel(), effect.position());
-    }
-
-    private void sendEvent(String sessionId, ChannelKey channel, Described event) {
-        ClientSession session = sessions.byId(sessionId);
-        if (session != null) {
-            subscriptions.beforeReply(session, channel);
-            session.delivery().sendIfConnected(FrameWriter.event(event));
-        }
-    }
-
-    @Override
-    public void subscriptionStarted(Effect.SubscriptionStarted effect) {
-        subscriptions.onSnapshot(sessions.byId(effect.sessionId()), effect);
-    }
-
-    @Override
-    public void channelRead(Effect.ChannelRead effect) {
-        subscriptions.feeds().onRead(effect);
-    }
-
-    @Override
-    public void eventPublished(Effect.ChannelEvent effect) {
-        int cost = subscriptions.feeds().onEvent(effect.event(), committedNanos);
-        String publisher = effect.event().publisher();
-        if (cost > 0 && !publisher.isEmpty() && !publisher.equals(NameRules.OPERATOR)) {
-            admission.charge(admission.accountOf(publisher), cost);
-        }
-    }
-
-    /** Shards do not send this effect to gateways. */
-    @Override
-    public void queueChanged(Effect.QueueChanged effect) {}
-
-    @Override
-    public void sessionsFound(Effect.SessionsFound effect) {
-        locator.onFound(effect);
-    }
-
-    @Override
-    public void resumed(Effect.Resumed effect) {
-        reports.onResumed(shard, effect);
-    }
-
-    @Override
-    public void sessionLoggedOut(Effect.SessionLoggedOut effect) {
-        reports.onLoggedOut(shard, effect);
-    }
-
-    @Override
-    public void offlineApplied(Effect.OfflineApplied effect) {
-        reports.onOfflineApplied(shard, effect);
-    }
-
-    @Override
-    public void sessionTakenOver(Effect.SessionTakenOver effect) {
-        reports.onNotOnline(
-                shard, new Caller(effect.sessionId(), effect.epoch(), 0), effect.newEpoch(), "");
-    }
-
-    @Override
-    public void sessionNotOnline(Effect.SessionNotOnline effect) {
-        reports.onNotOnline(shard, effect.caller(), effect.knownEpoch(), effect.knownGateway());
     }
 }

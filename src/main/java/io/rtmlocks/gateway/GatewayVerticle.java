@@ -233,7 +233,7 @@ public final class GatewayVerticle extends VerticleBase {
     private EffectHandler createEffectHandler() {
         SessionReplies replies = new SessionReplies(subscriptions, admission, meters, timers, vertx, tickets);
         PresenceReports reports =
-                new PresenceReports(bus.address(), sessions, shardSender, presence, subscriptions, heartbeats);
+                new PresenceReports(bus.address(), shardSender, presence, subscriptions, heartbeats);
         return new EffectHandler(sessions, calls, replies, reports, subscriptions, locator, admission);
     }
 

@@ -5,7 +5,6 @@ import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingLogin;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
-import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Caller;
@@ -19,17 +18,12 @@ import io.rtmlocks.wire.CloseCode;
  */
 record PresenceReports(
         String address,
-        SessionRegistry sessions,
         ShardSender shardSender,
         Presence presence,
         Subscriptions subscriptions,
         Heartbeats heartbeats) {
 
-    void onResumed(int shard, Effect.Resumed effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
-        if (session == null) {
-            return;
-        }
+    void onResumed(ClientSession session, int shard, Effect.Resumed effect) {
         boolean isNewsToClient = session.shards().onResumed(shard, effect, session.epoch());
         String bootstrapId = shardSender.stream(shard).bootstrapId();
         if (session.grants().areLostIn(shard, bootstrapId, effect)) {
@@ -49,29 +43,23 @@ record PresenceReports(
         subscriptions.proceed(session);
     }
 
-    void onGrantChanged(int shard, Effect.GrantChanged effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
-        if (session != null) {
-            session.grants().onChanged(shard, effect);
-            heartbeats.onGrantsChanged(session);
-        }
+    void onGrantChanged(ClientSession session, int shard, Effect.GrantChanged effect) {
+        session.grants().onChanged(shard, effect);
+        heartbeats.onGrantsChanged(session);
     }
 
-    void onLoggedOut(int shard, Effect.SessionLoggedOut effect) {
-        ClientSession session = sessions.byId(effect.sessionId());
-        if (session != null && session.epoch() == effect.epoch()) {
+    void onLoggedOut(ClientSession session, int shard, Effect.SessionLoggedOut effect) {
+        if (session.epoch() == effect.epoch()) {
             session.shards().onReply(shard);
         }
     }
 
     /** The session may be online here: the end of a connection to another gateway was applied. */
-    void onOfflineApplied(int shard, Effect.OfflineApplied effect) {
-        shardSender.stream(shard).onDepartureConfirmed(effect.sessionId(), effect.epoch());
-        ClientSession session = sessions.byId(effect.sessionId());
-        if (session != null && session.epoch() == effect.epoch()) {
+    void onOfflineApplied(ClientSession session, int shard, Effect.OfflineApplied effect) {
+        if (session.epoch() == effect.epoch()) {
             presence.onOfflineApplied(session, shard);
-        } else if (session != null && session.epoch() < effect.epoch()) {
-            onNotOnline(shard, session.caller(0), effect.epoch(), effect.gateway());
+        } else if (session.epoch() < effect.epoch()) {
+            onNotOnline(session, shard, session.caller(0), effect.epoch(), effect.gateway());
         }
     }
 
@@ -81,11 +69,7 @@ record PresenceReports(
      * @param knownEpoch the epoch that it knows, 0 for none
      * @param knownGateway where it knows the session; empty for nowhere, or for another gateway that it does not name
      */
-    void onNotOnline(int shard, Caller caller, long knownEpoch, String knownGateway) {
-        ClientSession session = sessions.byId(caller.sessionId());
-        if (session == null) {
-            return;
-        }
+    void onNotOnline(ClientSession session, int shard, Caller caller, long knownEpoch, String knownGateway) {
         PendingLogin login = session.pendingLogin();
         boolean isAtOtherGateway = !knownGateway.equals(address);
         String otherGateway = isAtOtherGateway ? knownGateway : "";

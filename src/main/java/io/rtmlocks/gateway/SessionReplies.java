@@ -136,6 +136,7 @@ final class SessionReplies {
      * on its next connection before it reads this refusal.
      */
     void onNotAccepted(ClientSession session, long requestId, Shortage shortage) {
+        admission.onNotAccepted(session.userId(), shortage);
         PendingRequest pending = session.requests().complete(requestId);
         if (pending == null) {
             return;

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +141,8 @@ final class ShardCalls {
         long retentionMillis = id.hasKey() ? Call.WITH_KEY_MILLIS : Call.WITHOUT_KEY_MILLIS;
         Call call = new Call(userId, address, retentionMillis, shardSender.sendBlockOf(userId, shard));
         Attempt attempt = new Attempt(id, call, admitted.userId(), request);
-        if (promisesLease(request) && isInUse(sessionId)) {
+        if (promisesLease(request)
+                && (attemptsBySession.containsKey(sessionId) || departuresBySession.containsKey(sessionId))) {
             attempt.isBehindBarrier = true;
             shardSender.send(
                     shard, new Command.SessionOffline(sessionId, id.caller().epoch()));
@@ -172,13 +172,10 @@ final class ShardCalls {
         return find(sessionId, caller -> Call.isSameRequest(caller.requestId(), requestId));
     }
 
+    /** @return the user who has sent a call; empty if it has ended */
     private String senderOf(String sessionId) {
-        return Objects.requireNonNull(attemptsBySession.get(sessionId)).get(0).senderId;
-    }
-
-    /** Whether a call with this session is pending, or has ended without its shard confirming that. */
-    private boolean isInUse(String sessionId) {
-        return attemptsBySession.containsKey(sessionId) || departuresBySession.containsKey(sessionId);
+        List<Attempt> attempts = attemptsBySession.get(sessionId);
+        return attempts == null ? "" : attempts.get(0).senderId;
     }
 
     private List<Attempt> all() {
@@ -203,22 +200,19 @@ final class ShardCalls {
         }
     }
 
-    /** Handles an effect if it is for one of these calls. The session of a call never has the id of a client's session. */
-    boolean takes(Effect effect) {
+    /** Ignores effects that are for no pending call. */
+    void onEffect(Effect effect) {
         if (effect instanceof Effect.Replied replied && attemptsBySession.containsKey(replied.sessionId())) {
             onReplied(replied);
-        } else if (effect instanceof Effect.NotAccepted refused && attemptsBySession.containsKey(refused.sessionId())) {
-            Shortage shortage = Shortage.of(refused);
-            admission.onNotAccepted(senderOf(refused.sessionId()), shortage);
-            onNotApplied(refused.sessionId(), refused.requestId(), shortage.reason, shortage.name());
-        } else if (effect instanceof Effect.SessionTakenOver takenOver && isInUse(takenOver.sessionId())) {
+        } else if (effect instanceof Effect.NotAccepted refusal) {
+            Shortage shortage = Shortage.of(refusal);
+            admission.onNotAccepted(senderOf(refusal.sessionId()), shortage);
+            onNotApplied(refusal.sessionId(), refusal.requestId(), shortage.reason, shortage.name());
+        } else if (effect instanceof Effect.SessionTakenOver takenOver) {
             onTakenOver(takenOver);
-        } else if (effect instanceof Effect.OfflineApplied applied && isInUse(applied.sessionId())) {
+        } else if (effect instanceof Effect.OfflineApplied applied) {
             onOfflineApplied(applied);
-        } else {
-            return false;
         }
-        return true;
     }
 
     private void onOfflineApplied(Effect.OfflineApplied effect) {

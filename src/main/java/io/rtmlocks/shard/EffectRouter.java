@@ -4,12 +4,12 @@ package io.rtmlocks.shard;
 import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.EffectVisitor;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the shard's context.
  */
-final class EffectRouter implements EffectVisitor {
+final class EffectRouter {
 
     private final SubscribedGateways subscribedGateways = new SubscribedGateways();
     private final QueueNotifier queueNotifier;
@@ -65,7 +65,41 @@ final class EffectRouter implements EffectVisitor {
     void route(String gateway, List<Effect> effects) {
         originGateway = gateway;
         for (Effect effect : effects) {
-            effect.accept(this);
+            route(effect);
+        }
+    }
+
+    private void route(Effect effect) {
+        String gateway = Objects.requireNonNullElse(effect.gateway(), originGateway);
+        if (effect instanceof Effect.Replied) {
+            collect(gateway, effect);
+            if (!gateway.equals(originGateway)) {
+                priorityGateways.add(gateway);
+            }
+        } else if (effect instanceof Effect.ChannelEvent published) {
+            Effect.Published event = published.event();
+            for (String subscribed : subscribedGateways.gatewaysOf(event.channel(), event.kind())) {
+                collect(subscribed, effect);
+            }
+        } else if (effect instanceof Effect.LockLost) {
+            collect(gateway, effect);
+            lockLostBarrier.onLockLost(gateway);
+        } else if (effect instanceof Effect.SubscriptionStarted snapshot) {
+            subscribedGateways.add(snapshot, gateway);
+            collect(gateway, effect);
+        } else if (effect instanceof Effect.ChannelRead answer) {
+            subscribedGateways.add(answer.snapshot(), gateway);
+            collect(gateway, subscribedGateways.reduce(answer));
+        } else if (effect instanceof Effect.OfflineApplied && !gateway.equals(originGateway)) {
+            // If two gateways took the session over at once, the one that still has it must announce it again.
+            collect(originGateway, effect);
+            collect(gateway, effect);
+        } else if (effect instanceof Effect.PositionReported reported) {
+            queueNotifier.onPositionReported(reported.position());
+        } else if (effect instanceof Effect.QueueChanged changed) {
+            queueNotifier.onQueueChanged(changed);
+        } else if (!(effect instanceof Effect.HoldEnded)) {
+            collect(gateway, effect);
         }
     }
 
@@ -120,103 +154,5 @@ final class EffectRouter implements EffectVisitor {
             committedNanos = nanos.getAsLong();
         }
         pendingEffects.computeIfAbsent(gateway, key -> new ArrayList<>()).add(effect);
-    }
-
-    @Override
-    public void eventPublished(Effect.ChannelEvent effect) {
-        Effect.Published event = effect.event();
-        for (String gateway : subscribedGateways.gatewaysOf(event.channel(), event.kind())) {
-            collect(gateway, effect);
-        }
-    }
-
-    @Override
-    public void replied(Effect.Replied effect) {
-        collect(effect.gateway(), effect);
-        if (!effect.gateway().equals(originGateway)) {
-            priorityGateways.add(effect.gateway());
-        }
-    }
-
-    @Override
-    public void requestForbidden(Effect.RequestForbidden effect) {
-        collect(originGateway, effect);
-    }
-
-    @Override
-    public void notAccepted(Effect.NotAccepted effect) {
-        collect(originGateway, effect);
-    }
-
-    @Override
-    public void lockLost(Effect.LockLost effect) {
-        collect(effect.gateway(), effect);
-        lockLostBarrier.onLockLost(effect.gateway());
-    }
-
-    @Override
-    public void grantChanged(Effect.GrantChanged effect) {
-        collect(effect.gateway(), effect);
-    }
-
-    @Override
-    public void sessionEvent(Effect.SessionEvent effect) {
-        collect(effect.gateway(), effect);
-    }
-
-    @Override
-    public void subscriptionStarted(Effect.SubscriptionStarted effect) {
-        subscribedGateways.add(effect, effect.gateway());
-        collect(effect.gateway(), effect);
-    }
-
-    @Override
-    public void channelRead(Effect.ChannelRead effect) {
-        subscribedGateways.add(effect.snapshot(), originGateway);
-        collect(originGateway, subscribedGateways.reduce(effect));
-    }
-
-    @Override
-    public void sessionsFound(Effect.SessionsFound effect) {
-        collect(originGateway, effect);
-    }
-
-    @Override
-    public void resumed(Effect.Resumed effect) {
-        collect(effect.gateway(), effect);
-    }
-
-    @Override
-    public void sessionLoggedOut(Effect.SessionLoggedOut effect) {
-        collect(effect.gateway(), effect);
-    }
-
-    /** Another gateway that has the session, because two gateways took it over at once, must announce it again. */
-    @Override
-    public void offlineApplied(Effect.OfflineApplied effect) {
-        collect(originGateway, effect);
-        if (!effect.gateway().equals(originGateway)) {
-            collect(effect.gateway(), effect);
-        }
-    }
-
-    @Override
-    public void sessionNotOnline(Effect.SessionNotOnline effect) {
-        collect(originGateway, effect);
-    }
-
-    @Override
-    public void sessionTakenOver(Effect.SessionTakenOver effect) {
-        collect(effect.gateway(), effect);
-    }
-
-    @Override
-    public void positionReported(Effect.PositionReported effect) {
-        queueNotifier.onPositionReported(effect.position());
-    }
-
-    @Override
-    public void queueChanged(Effect.QueueChanged effect) {
-        queueNotifier.onQueueChanged(effect);
     }
 }

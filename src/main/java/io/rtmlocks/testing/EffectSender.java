@@ -4,7 +4,6 @@ package io.rtmlocks.testing;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.EffectVisitor;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.QueueView;
@@ -17,23 +16,46 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Writes the effects of the {@link LockTable} as frames for the sessions that they concern. */
-record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession> sessions) implements EffectVisitor {
+record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession> sessions) {
     private static final long QUEUE_NOTICE_MILLIS = 250;
     private static final long TICKET_MILLIS = 58_000;
 
-    private void deliver(String sessionId, String frame) {
-        MemorySession session = sessions.get(sessionId);
+    void send(Effect effect) {
+        MemorySession session = sessions.get(effect.sessionId());
         if (session != null) {
-            session.deliver(frame);
+            sendTo(session, effect);
+        } else if (effect instanceof Effect.ChannelEvent published) {
+            publish(published.event());
+        } else if (effect instanceof Effect.QueueChanged changed) {
+            clock.schedule(QUEUE_NOTICE_MILLIS, () -> publishQueue(changed));
         }
     }
 
-    @Override
-    public void replied(Effect.Replied effect) {
-        MemorySession session = sessions.get(effect.sessionId());
-        if (session == null) {
-            return;
+    /** The other effects do not matter here, because the service in memory has one gateway, no rights and no disk. */
+    private void sendTo(MemorySession session, Effect effect) {
+        if (effect instanceof Effect.Replied replied) {
+            reply(session, replied);
+        } else if (effect instanceof Effect.LockLost lost) {
+            session.deliver(FrameWriter.event(lost.loss()));
+        } else if (effect instanceof Effect.SessionEvent event) {
+            session.deliver(FrameWriter.event(event));
+        } else if (effect instanceof Effect.PositionReported reported) {
+            session.deliver(FrameWriter.event(reported.position()));
+        } else if (effect instanceof Effect.SubscriptionStarted snapshot) {
+            FrameWriter.snapshots(snapshot).forEach(session::deliver);
+        } else if (effect instanceof Effect.GrantChanged change) {
+            if (change.isHeld()) {
+                session.grants.add(change.grant());
+            } else {
+                session.grants.remove(change.grant());
+            }
+        } else if (effect instanceof Effect.Resumed resumed) {
+            session.grants.clear();
+            resumed.heldLocks().forEach(held -> session.grants.add(held.grant()));
         }
+    }
+
+    private void reply(MemorySession session, Effect.Replied effect) {
         Request request = session.pending.remove(effect.requestId());
         boolean isRefused = effect.stampedReply().reply().rejection() != null;
         if (request instanceof Request.Subscribe subscribe && !isRefused) {
@@ -72,48 +94,7 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    @Override
-    public void lockLost(Effect.LockLost effect) {
-        deliver(effect.sessionId(), FrameWriter.event(effect.loss()));
-    }
-
-    @Override
-    public void grantChanged(Effect.GrantChanged effect) {
-        MemorySession session = sessions.get(effect.sessionId());
-        if (session != null && effect.isHeld()) {
-            session.grants.add(effect.grant());
-        } else if (session != null) {
-            session.grants.remove(effect.grant());
-        }
-    }
-
-    @Override
-    public void resumed(Effect.Resumed effect) {
-        MemorySession session = sessions.get(effect.sessionId());
-        if (session != null) {
-            session.grants.clear();
-            effect.heldLocks().forEach(held -> session.grants.add(held.grant()));
-        }
-    }
-
-    @Override
-    public void sessionEvent(Effect.SessionEvent effect) {
-        deliver(effect.sessionId(), FrameWriter.event(effect));
-    }
-
-    @Override
-    public void positionReported(Effect.PositionReported effect) {
-        deliver(effect.sessionId(), FrameWriter.event(effect.position()));
-    }
-
-    @Override
-    public void subscriptionStarted(Effect.SubscriptionStarted effect) {
-        FrameWriter.snapshots(effect).forEach(frame -> deliver(effect.sessionId(), frame));
-    }
-
-    @Override
-    public void eventPublished(Effect.ChannelEvent effect) {
-        Effect.Published event = effect.event();
+    private void publish(Effect.Published event) {
         String frame = FrameWriter.event(event);
         for (MemorySession session : sessions.values()) {
             if (session.isSubscribedTo(event.channel(), event.kind())) {
@@ -122,45 +103,15 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         }
     }
 
-    @Override
-    public void queueChanged(Effect.QueueChanged effect) {
-        clock.schedule(QUEUE_NOTICE_MILLIS, () -> {
-            QueueView queue =
-                    table.queue(effect.channel(), effect.lockName(), QueueView.WAITERS_MAX, clock.nowMillis());
-            if (queue != null) {
-                eventPublished(new Effect.QueuePublished(queue));
-            }
-            if (effect.isOwnerNotified()) {
-                table.lockWanted(effect.channel(), effect.lockName()).forEach(this::sessionEvent);
-            }
-            table.waiterPositions(effect.channel(), effect.lockName())
-                    .forEach(position -> positionReported(new Effect.PositionReported(position)));
-        });
+    private void publishQueue(Effect.QueueChanged effect) {
+        QueueView queue = table.queue(effect.channel(), effect.lockName(), QueueView.WAITERS_MAX, clock.nowMillis());
+        if (queue != null) {
+            publish(queue);
+        }
+        if (effect.isOwnerNotified()) {
+            table.lockWanted(effect.channel(), effect.lockName()).forEach(this::send);
+        }
+        table.waiterPositions(effect.channel(), effect.lockName())
+                .forEach(position -> send(new Effect.PositionReported(position)));
     }
-
-    // The service in memory has one gateway, no rights and no disk.
-
-    @Override
-    public void requestForbidden(Effect.RequestForbidden effect) {}
-
-    @Override
-    public void notAccepted(Effect.NotAccepted effect) {}
-
-    @Override
-    public void channelRead(Effect.ChannelRead effect) {}
-
-    @Override
-    public void sessionsFound(Effect.SessionsFound effect) {}
-
-    @Override
-    public void sessionLoggedOut(Effect.SessionLoggedOut effect) {}
-
-    @Override
-    public void offlineApplied(Effect.OfflineApplied effect) {}
-
-    @Override
-    public void sessionNotOnline(Effect.SessionNotOnline effect) {}
-
-    @Override
-    public void sessionTakenOver(Effect.SessionTakenOver effect) {}
 }

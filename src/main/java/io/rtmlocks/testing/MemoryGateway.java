@@ -274,7 +274,7 @@ final class MemoryGateway implements Transport {
     }
 
     private void send(List<Effect> effects) {
-        effects.forEach(effect -> effect.accept(sender));
+        effects.forEach(sender::send);
     }
 
     private List<Effect> applyWithoutSending(Command command) {

@@ -4,7 +4,6 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.EffectVisitor;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Rejection;
@@ -34,7 +33,7 @@ final class EffectLines implements EffectVisitor {
 
     static List<String> of(List<Effect> effects, ScriptNames names) {
         EffectLines lines = new EffectLines(names);
-        effects.forEach(effect -> effect.accept(lines));
+        effects.forEach(lines::visit);
         return lines.lines;
     }
 

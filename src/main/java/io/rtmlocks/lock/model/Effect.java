@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Effect {
 
-    void accept(EffectVisitor visitor);
+    /** The gateway that the effect names. Without one, an answer goes back to the gateway that has sent the command. */
+    default @Nullable String gateway() {
+        return null;
+    }
 
     /** The one session that the effect is for, or an empty string. */
     default String sessionId() {
@@ -41,24 +44,15 @@ public sealed interface Effect {
     sealed interface ChannelEvent extends Effect {
 
         Published event();
-
-        @Override
-        default void accept(EffectVisitor visitor) {
-            visitor.eventPublished(this);
-        }
     }
 
     /** An event that the client of one session sees. */
     sealed interface SessionEvent extends Effect, Described {
 
+        @Override
         String gateway();
 
         ChannelKey channel();
-
-        @Override
-        default void accept(EffectVisitor visitor) {
-            visitor.sessionEvent(this);
-        }
     }
 
     private static Described.FieldWriter writeGrant(
@@ -72,33 +66,17 @@ public sealed interface Effect {
      * @param isDeferred whether another command than the request caused it, for example the release of the lock
      */
     record Replied(String gateway, String sessionId, long requestId, boolean isDeferred, StampedReply stampedReply)
-            implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.replied(this);
-        }
-    }
+            implements Effect {}
 
     /** A session no longer owns a lock; comes before the lock's next {@code ACQUIRED}. */
-    record LockLost(String gateway, String sessionId, Loss loss) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.lockLost(this);
-        }
-    }
+    record LockLost(String gateway, String sessionId, Loss loss) implements Effect {}
 
     /**
      * An online session has got a grant, or has it no longer, whatever the reason. With {@link Resumed} its gateway thus knows all its
      * grants. Replies cannot tell that, because they are repeated.
      */
     @Since(14)
-    record GrantChanged(String gateway, String sessionId, GrantRef grant, boolean isHeld) implements Effect {
-
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.grantChanged(this);
-        }
-    }
+    record GrantChanged(String gateway, String sessionId, GrantRef grant, boolean isHeld) implements Effect {}
 
     /**
      * A snapshot of a channel for a new subscription, or for one that missed events. The session sees every event after it.
@@ -119,12 +97,7 @@ public sealed interface Effect {
             @Nullable StorageEvent storage,
             @Nullable List<QueueView> queues,
             long utcMillis)
-            implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.subscriptionStarted(this);
-        }
-    }
+            implements Effect {}
 
     /** The answer to a read. If it is partial, its snapshot lacks the locks that the gateway's copy has, see {@code LockListSync}. */
     @Since(15)
@@ -134,12 +107,7 @@ public sealed interface Effect {
             long monotonicMillis,
             long revision,
             boolean isPartial)
-            implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.channelRead(this);
-        }
-    }
+            implements Effect {}
 
     /**
      * The session is online in this epoch, with these locks and waits.
@@ -154,41 +122,21 @@ public sealed interface Effect {
             long highestCachedRequestId,
             List<LockView.HeldLock> heldLocks,
             List<LockView.QueuedRequest> queuedRequests)
-            implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.resumed(this);
-        }
-    }
+            implements Effect {}
 
     /** The answer to {@link Command.FindSessions}: those of its sessions that the shard knows. */
     @Since(15)
-    record SessionsFound(long search, List<String> sessionIds) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.sessionsFound(this);
-        }
-    }
+    record SessionsFound(long search, List<String> sessionIds) implements Effect {}
 
     /** The session has logged out, and has neither locks nor waits in this shard. */
-    record SessionLoggedOut(String gateway, String sessionId, long epoch) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.sessionLoggedOut(this);
-        }
-    }
+    record SessionLoggedOut(String gateway, String sessionId, long epoch) implements Effect {}
 
     /**
      * The end of a connection was applied: the session is offline in this epoch, or known in a later one.
      *
      * @param gateway the last gateway of the session, which may not be the one that reported the end; empty if the session is unknown
      */
-    record OfflineApplied(String gateway, String sessionId, long epoch) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.offlineApplied(this);
-        }
-    }
+    record OfflineApplied(String gateway, String sessionId, long epoch) implements Effect {}
 
     /**
      * The session is not online here in the caller's epoch: nothing happened. The gateway may announce the session again and retry.
@@ -197,20 +145,10 @@ public sealed interface Effect {
      * @param knownEpoch the epoch of the session in the table, 0 for an unknown session
      * @param knownGateway its gateway, empty for an unknown session
      */
-    record SessionNotOnline(Caller caller, long knownEpoch, String knownGateway) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.sessionNotOnline(this);
-        }
-    }
+    record SessionNotOnline(Caller caller, long knownEpoch, String knownGateway) implements Effect {}
 
     /** The session has no right to send this request. The shard's leader rejects it without a look at the table. */
-    record RequestForbidden(String sessionId, long requestId) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.requestForbidden(this);
-        }
-    }
+    record RequestForbidden(String sessionId, long requestId) implements Effect {}
 
     /**
      * The shard's leader refuses a request without applying it.
@@ -222,20 +160,10 @@ public sealed interface Effect {
             String sessionId,
             long requestId,
             @Since(15) boolean isOverloaded,
-            @Since(15) boolean isStateFull) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.notAccepted(this);
-        }
-    }
+            @Since(15) boolean isStateFull) implements Effect {}
 
     /** Tells the former gateway of a session that the session goes on at another gateway, in a new epoch. */
-    record SessionTakenOver(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.sessionTakenOver(this);
-        }
-    }
+    record SessionTakenOver(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {}
 
     /** A lock of the channel changed. */
     record LockEventPublished(LockEvent event) implements ChannelEvent {}
@@ -251,11 +179,6 @@ public sealed interface Effect {
         @Override
         public String sessionId() {
             return position.sessionId();
-        }
-
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.positionReported(this);
         }
     }
 
@@ -350,21 +273,11 @@ public sealed interface Effect {
      *
      * @param isOwnerNotified whether an owner asked for {@link LockWanted}
      */
-    record QueueChanged(ChannelKey channel, String lockName, boolean isOwnerNotified) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.queueChanged(this);
-        }
-    }
+    record QueueChanged(ChannelKey channel, String lockName, boolean isOwnerNotified) implements Effect {}
 
     /** A user does not have a lock any more. Stays in the shard, for its history and its metrics. Comes after all other effects. */
     @Since(15)
-    record HoldEnded(Hold hold) implements Effect {
-        @Override
-        public void accept(EffectVisitor visitor) {
-            visitor.holdEnded(this);
-        }
-    }
+    record HoldEnded(Hold hold) implements Effect {}
 
     /**
      * A lock that its owner lost other than by its own release.

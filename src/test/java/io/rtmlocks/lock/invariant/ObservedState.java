@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.invariant;
 
+import io.rtmlocks.lock.EffectVisitor;
 import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.EffectVisitor;
 import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.LockView;
@@ -266,7 +266,7 @@ public final class ObservedState {
     }
 
     private void recordEffect(Effect effect, AppliedCommand applied) {
-        effect.accept(new EffectRecorder(applied));
+        new EffectRecorder(applied).visit(effect);
     }
 
     /** Who takes a lock over comes first in its queue, also when it has the lock in the same step. */
