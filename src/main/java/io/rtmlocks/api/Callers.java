@@ -38,15 +38,11 @@ final class Callers {
 
     /** @param scopedKey the key, with its user and the resource */
     CallId withKey(String scopedKey, CallFields fields) {
-        long format15Id = (ByteBuffer.wrap(hash(fields.format15Content())).getLong() >>> 1) | 1;
+        long format15Id = (ByteBuffer.wrap(Sha256.of(fields.format15Content())).getLong() >>> 1) | 1;
         long requestId = Call.requestIdOf(
-                format15Id, ByteBuffer.wrap(hash(fields.content())).getInt());
-        String sessionId = encode(Arrays.copyOf(hash(scopedKey), SESSION_ID_BYTES));
+                format15Id, ByteBuffer.wrap(Sha256.of(fields.content())).getInt());
+        String sessionId = encode(Arrays.copyOf(Sha256.of(scopedKey), SESSION_ID_BYTES));
         return new CallId(new Caller(sessionId, ++lastAttempt, requestId), true);
-    }
-
-    private byte[] hash(String text) {
-        return Sha256.of(text);
     }
 
     private static String encode(byte[] id) {

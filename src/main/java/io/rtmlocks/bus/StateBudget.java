@@ -171,19 +171,11 @@ public final class StateBudget {
     }
 
     /** Whether users who have much in a shard may add nothing there. */
-    public boolean isNearlyFull() {
-        return bytesMax > 0 && isNearlyFull(usedBytes, bytesMax);
-    }
-
-    /** Whether nobody may add anything. */
-    public boolean isFull() {
-        return bytesMax > 0 && isFull(usedBytes, bytesMax);
-    }
-
     public static boolean isNearlyFull(long usedBytes, long bytesMax) {
         return bytesMax - usedBytes <= bytesMax / RESERVE_DIVISOR;
     }
 
+    /** Whether nobody may add anything. */
     public static boolean isFull(long usedBytes, long bytesMax) {
         return bytesMax - usedBytes <= bytesMax / ROOM_MIN_DIVISOR;
     }

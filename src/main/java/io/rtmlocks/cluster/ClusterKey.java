@@ -2,20 +2,17 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.config.Config.ClusterSettings;
+import io.rtmlocks.text.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A key derived from the name and secret of a cluster. Each purpose has its own key, so that a leaked key reveals neither the secret nor
  * another key.
  */
 final class ClusterKey {
-
-    private static final String MAC = "HmacSHA256";
 
     private final byte[] bytes;
 
@@ -26,7 +23,7 @@ final class ClusterKey {
     /** @param purpose a name that is unique to the use of the key */
     static ClusterKey of(String cluster, String secret, String purpose) {
         byte[] key = ("rtm-locks secret " + secret).getBytes(StandardCharsets.UTF_8);
-        return new ClusterKey(mac(key, (purpose + ' ' + cluster).getBytes(StandardCharsets.UTF_8)));
+        return new ClusterKey(Sha256.hmac(key).doFinal((purpose + ' ' + cluster).getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The keys for a purpose: this node's own, then the second one that it accepts while the secret is being rotated. */
@@ -41,23 +38,14 @@ final class ClusterKey {
 
     /** The MAC of the concatenated parts. */
     byte[] computeMac(byte[]... parts) {
-        return mac(bytes, parts);
+        Mac mac = Sha256.hmac(bytes);
+        for (byte[] part : parts) {
+            mac.update(part);
+        }
+        return mac.doFinal();
     }
 
     byte[] bytes() {
         return bytes.clone();
-    }
-
-    private static byte[] mac(byte[] key, byte[]... parts) {
-        try {
-            Mac mac = Mac.getInstance(MAC);
-            mac.init(new SecretKeySpec(key, MAC));
-            for (byte[] part : parts) {
-                mac.update(part);
-            }
-            return mac.doFinal();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

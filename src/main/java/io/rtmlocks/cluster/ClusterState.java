@@ -210,10 +210,6 @@ public final class ClusterState {
         }
     }
 
-    public ClusterMap map() {
-        return map;
-    }
-
     public ClusterHealth health() {
         return health;
     }

@@ -8,7 +8,6 @@ import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -73,8 +72,6 @@ public final class GatewayUsers {
     }
 
     private <T> Future<T> onContext(Supplier<Future<T>> task) {
-        Promise<T> done = Promise.promise();
-        context.runOnContext(v -> task.get().onComplete(done));
-        return done.future();
+        return Future.future(done -> context.runOnContext(v -> task.get().onComplete(done)));
     }
 }

@@ -35,7 +35,6 @@ import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
@@ -326,9 +325,7 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private <T> Future<T> onContext(Supplier<Future<T>> task) {
-        Promise<T> done = Promise.promise();
-        context.runOnContext(v -> task.get().onComplete(done));
-        return done.future();
+        return Future.future(done -> context.runOnContext(v -> task.get().onComplete(done)));
     }
 
     public Future<ShardHealth> shardHealth() {

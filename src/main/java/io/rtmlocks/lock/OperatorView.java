@@ -164,11 +164,6 @@ public final class OperatorView {
         }
     }
 
-    /** The estimated heap of the table. */
-    public long stateBytes() {
-        return table.ledger.bytes();
-    }
-
     /** The users who hold the most in this table, of those who have {@link StateLedger#LARGE_USER_BYTES}. */
     public List<UserBytes> largestUsers(int countMax) {
         return UserBytes.largest(table.ledger.largeUsers(), countMax);

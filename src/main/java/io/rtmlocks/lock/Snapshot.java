@@ -39,11 +39,6 @@ public record Snapshot(
         @Since(15) List<JournalEntry> journal,
         @Since(16) List<CallRecord> callRecords) {
 
-    /** A snapshot without journal entries and records of calls. */
-    public Snapshot(Header header, List<ChannelState> channels, List<SessionState> sessions) {
-        this(header, channels, sessions, List.of(), List.of());
-    }
-
     /**
      * The numbers and limits of the whole table.
      *

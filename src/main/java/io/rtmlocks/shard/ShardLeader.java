@@ -96,9 +96,7 @@ final class ShardLeader {
                 table,
                 Slices.on(context.owner()),
                 gateway -> bus.liveNodes().isLive(gateway),
-                command -> !isClosed
-                        && log.room() > 0
-                        && log.append(NO_GATEWAY, command) == ShardLog.AppendResult.ACCEPTED);
+                command -> !isClosed && log.room() > 0 && tryAppendOwn(command));
         this.settings = new SettingsKeeper(table, bus, gatewayStreams, this::appendOwn);
         this.timer = new EarliestTimer(context.owner(), this::onTimer);
     }
@@ -118,6 +116,10 @@ final class ShardLeader {
         if (!isClosed) {
             log.append(NO_GATEWAY, command);
         }
+    }
+
+    private boolean tryAppendOwn(Command command) {
+        return log.append(NO_GATEWAY, command) == ShardLog.AppendResult.ACCEPTED;
     }
 
     /** The replica does not lead any more. */
@@ -203,7 +205,7 @@ final class ShardLeader {
                 if (next == null) {
                     break;
                 } else if (!queue.isAbandoned(next, nowMillis)) {
-                    renewQuota();
+                    quota.renew(table, this::tryAppendOwn);
                     append(next.batch(), next.command());
                 }
             }
@@ -245,17 +247,13 @@ final class ShardLeader {
         }
     }
 
-    private void renewQuota() {
-        quota.renew(table, command -> log.append(NO_GATEWAY, command) == ShardLog.AppendResult.ACCEPTED);
-    }
-
     /** Executes a request of an operator, see {@link OperatorCommands}. */
     Future<Reply> execute(String sessionId, Request request) {
         if (!CommandBatch.isKnown(new Command.ClientRequest(new Caller(sessionId, 1, 1), request), table.version())) {
             return Future.failedFuture(CommandBatch.NOT_KNOWN_REASON);
         }
         return operatorCommands.execute(
-                sessionId, request, command -> log.append(NO_GATEWAY, command) == ShardLog.AppendResult.ACCEPTED);
+                sessionId, request, this::tryAppendOwn);
     }
 
     /** The log has committed a command. Its effects are sent only if the replica still leads. */
@@ -343,7 +341,7 @@ final class ShardLeader {
     /** The log may apply the command before {@code append} returns. */
     private void tick() {
         isTickPending = true;
-        if (log.append(NO_GATEWAY, new Command.Tick()) != ShardLog.AppendResult.ACCEPTED) {
+        if (!tryAppendOwn(new Command.Tick())) {
             isTickPending = false;
         }
     }
@@ -357,7 +355,7 @@ final class ShardLeader {
         webhooks.sweep();
         quota.retainGateways(liveNodes::isLive);
         if (table.ledger().quota() != null) {
-            renewQuota();
+            quota.renew(table, this::tryAppendOwn);
         }
         announce();
         lostGateways.sweep(clock.millis());

@@ -114,7 +114,7 @@ public final class RightsMatrix {
             case GET_TICKET -> new Request.GetLock(ROOM, false, DOOR, 0);
             case SET_LOCK -> new Request.SetLock(ROOM, DOOR, 30, true, false, 0, 0, 0, false);
             case ACQUIRE_LOCK -> Requests.acquireExisting(ROOM, DOOR, null);
-            case CANCEL_ACQUIRE -> new Request.CancelAcquire(ROOM, DOOR);
+            case CANCEL_ACQUIRE -> new Request.CancelAcquire(ROOM, DOOR, 0);
             case RELEASE_LOCK -> Requests.release(ROOM, DOOR);
             case COMMIT_LOCK -> new Request.CommitLock(ROOM, DOOR, 0, List.of(), new Commit(List.of(), -1, false));
             case REVOKE_LOCK -> Requests.revoke(ROOM, DOOR);

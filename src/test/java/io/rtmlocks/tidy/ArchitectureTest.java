@@ -66,12 +66,12 @@ class ArchitectureTest {
             bus:               auth lock lock.journal lock.model telemetry version wire
             config:            auth lock.model outbound telemetry text tls webhook
             budget:            auth config lock.model
-            cluster:           bus config log telemetry time tls version wire
+            cluster:           bus config log telemetry text time tls version wire
             raft:              bus lock lock.model log storage telemetry time version wire
             shard:             auth bus lock lock.journal lock.model log telemetry time version webhook
             api:               auth budget lock.model telemetry text wire
             gateway.socket:    api budget config lock.model telemetry time tls wire
-            gateway.session:   auth budget bus gateway.socket lock.model telemetry time version wire
+            gateway.session:   auth budget bus gateway.socket lock.model telemetry text time version wire
             gateway.upstream:  auth bus gateway.session gateway.socket lock.model time version wire
             gateway.fanout:    auth budget bus config gateway.session gateway.socket gateway.upstream lock.model telemetry time wire
             gateway:           api auth budget bus config gateway.fanout gateway.session gateway.socket gateway.upstream gateway.web

@@ -72,8 +72,8 @@ class SnapshotCodecTest {
         Snapshot.SessionState session = random.of(Snapshot.SessionState.class)
                 .withCachedReplies(Collections.nCopies(
                         10, new Snapshot.CachedReply(1, Operation.RELEASE_LOCK, "lock", 5, stampedReply)));
-        int smallSnapshotBytes = bytesOf(new Snapshot(HEADER, List.of(channel), List.of(session)));
-        Snapshot large = new Snapshot(HEADER, Collections.nCopies(1_000, channel), Collections.nCopies(1_000, session));
+        int smallSnapshotBytes = bytesOf(new Snapshot(HEADER, List.of(channel), List.of(session), List.of(), List.of()));
+        Snapshot large = new Snapshot(HEADER, Collections.nCopies(1_000, channel), Collections.nCopies(1_000, session), List.of(), List.of());
 
         List<SnapshotPart> parts = SnapshotWriter.encode(large, 10 * smallSnapshotBytes);
 
@@ -86,7 +86,7 @@ class SnapshotCodecTest {
     @Test
     void smallSnapshot_isOnePart() {
         assertThat(SnapshotWriter.encode(randomSnapshot(1), Integer.MAX_VALUE)).hasSize(1);
-        assertThat(SnapshotWriter.encode(new Snapshot(HEADER, List.of(), List.of()), PART_BYTES))
+        assertThat(SnapshotWriter.encode(new Snapshot(HEADER, List.of(), List.of(), List.of(), List.of()), PART_BYTES))
                 .hasSize(1);
     }
 

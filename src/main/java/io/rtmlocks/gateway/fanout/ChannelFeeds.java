@@ -54,14 +54,14 @@ public final class ChannelFeeds {
 
     private void remove(ChannelKey channel) {
         feedsOf(shardSender.shardOf(channel)).remove(channel);
-        shardSender.announceNoSubscribers(channel);
+        shardSender.streamOf(channel).announceNoSubscribers(channel);
     }
 
     /** The shard sends this gateway the events of the channel. It is told to stop if there is no feed. */
     private @Nullable ChannelFeed receiverOf(ChannelKey channel) {
         ChannelFeed feed = feedsOf(shardSender.shardOf(channel)).get(channel);
         if (feed == null) {
-            shardSender.announceNoSubscribers(channel);
+            shardSender.streamOf(channel).announceNoSubscribers(channel);
         }
         return feed;
     }

@@ -2,8 +2,8 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.text.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HashMap;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class SessionRegistry {
 
     private static final int SECRET_BYTES = 24;
-    private static final String ALGORITHM = "HmacSHA256";
     private static final String SEPARATOR = "\n";
     private static final int FIELD_COUNT = 5;
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
@@ -50,7 +48,7 @@ public final class SessionRegistry {
      * @param random cryptographically secure
      */
     public SessionRegistry(List<String> secrets, NodeSessions nodeSessions, String gatewayAddress, Random random) {
-        this.macs = secrets.stream().map(SessionRegistry::mac).toList();
+        this.macs = secrets.stream().map(secret -> Sha256.hmac(secret.getBytes(StandardCharsets.UTF_8))).toList();
         this.nodeSessions = nodeSessions;
         this.gatewayAddress = gatewayAddress;
         this.random = random;
@@ -189,16 +187,6 @@ public final class SessionRegistry {
         byId.remove(session.id(), session);
         removeToken(session.logins().resumeToken());
         removeToken(session.logins().previousResumeToken());
-    }
-
-    private static Mac mac(String secret) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /** The last field is random, so that two tokens of one login differ. */

@@ -3,7 +3,6 @@ package io.rtmlocks.gateway.upstream;
 
 import io.rtmlocks.bus.BlockList;
 import io.rtmlocks.bus.LeaderAnnouncement;
-import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
 import java.util.BitSet;
@@ -75,7 +74,7 @@ public final class BlockSync {
             blocks.toList().stream()
                     .filter(ofShard::lacks)
                     .limit(BLOCKS_PER_REPAIR_MAX)
-                    .forEach(block -> shardSender.send(list.shard(), new Command.UserBlocked(block)));
+                    .forEach(block -> shardSender.sendBlock(list.shard(), block));
         }
     }
 

@@ -205,11 +205,6 @@ public final class ShardSender {
         stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), rights));
     }
 
-    /** Tells the channel's shard that no session of this gateway is subscribed. A lost message is repeated at the next event. */
-    public void announceNoSubscribers(ChannelKey channel) {
-        streamOf(channel).announceNoSubscribers(channel);
-    }
-
     private void add(int shard, Command command, @Nullable PendingRequest pending) {
         if (stream(shard).add(command, pending)) {
             scheduleFlush();

@@ -153,8 +153,11 @@ public final class ShardStream {
         request.onSent(sentMessages, refusedMessages);
     }
 
-    /** May overtake a read of the channel that is not sent yet. The gateway then repeats this when it gets the answer. */
-    void announceNoSubscribers(ChannelKey channel) {
+    /**
+     * Tells the shard that no session of this gateway is subscribed to the channel. The gateway repeats this at the channel's next event or
+     * snapshot, in case the message is lost or overtakes a read that has not been sent yet.
+     */
+    public void announceNoSubscribers(ChannelKey channel) {
         if (leader != null) {
             bus.send(leader, new CommandBatch.NoSubscribers(shard, bus.address(), channel, stream, sentMessages));
         }

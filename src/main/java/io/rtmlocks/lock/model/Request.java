@@ -229,11 +229,6 @@ public sealed interface Request {
     record CancelAcquire(
             ChannelKey channel, String lockName, @Since(14) long acquireId) implements Request {
 
-        /** Ends whichever wait the session has for the lock. */
-        public CancelAcquire(ChannelKey channel, String lockName) {
-            this(channel, lockName, 0);
-        }
-
         @Override
         public Operation operation() {
             return Operation.CANCEL_ACQUIRE;

@@ -30,16 +30,6 @@ public record StateQuota(
 
     private static final int EMPTY_CHANNELS_DIVISOR = 16;
 
-    /** A quota that a table of an earlier format understands as well. */
-    public StateQuota(
-            long bytesMax,
-            long userBytesMax,
-            List<String> usersAtShare,
-            long spareReplyBytesMax,
-            long shardShareBytes) {
-        this(bytesMax, userBytesMax, usersAtShare, spareReplyBytesMax, shardShareBytes, 0, 0);
-    }
-
     public long roomOfJournal() {
         return journalBytesMax == 0 ? shardShareBytes / JOURNAL_DIVISOR : journalBytesMax;
     }
