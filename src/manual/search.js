@@ -105,17 +105,17 @@ export function createSearch({ passages, pageIndex, sectionIndex }) {
   const [pages, sections] = [lunr.Index.load(pageIndex), lunr.Index.load(sectionIndex)];
   const isKnown = (/** @type {string} */ term) => term in pages.invertedIndex;
 
-  /** The best match comes first. @param {import("lunr").Index} index @param {string} text */
-  function find(index, text) {
+  /** Searches the pages and the sections. The best match comes first. @param {string} text @param {boolean} isName */
+  function find(text, isName) {
     const words = (text.match(WORD) ?? []).slice(0, QUERY_WORDS_MAX);
     // "back up" also finds "backup", and "log in" finds "login".
     const joined = words.slice(1).map((word, i) => stem(stem(words[i]) + word)).filter(isKnown);
     // An exact name is searched as a whole, not as its parts.
-    const name = EXACT_NAME.test(text.trim()) ? words.map((word) => termsOf(word)[0]) : [];
+    const name = isName ? words.map((word) => termsOf(word)[0]) : [];
     const terms = new Set(name.length && name.every(isKnown) ? name : [...termsOf(words.join(" ")), ...joined]);
     const unfinished = words.at(-1)?.toLowerCase() ?? "";
-    if (!terms.size) return [];
-    return index.query((query) => {
+    if (!terms.size) return [[], []];
+    return [pages, sections].map((index) => index.query((query) => {
       for (const term of terms) {
         query.term(term, isKnown(term) || !/^\p{L}{5,20}$/u.test(term) ? {} : { editDistance: 1, boost: INEXACT_BOOST });
       }
@@ -123,12 +123,12 @@ export function createSearch({ passages, pageIndex, sectionIndex }) {
       if (text.toLowerCase().endsWith(unfinished) && !isKnown(stem(unfinished)) && !isStopWord(unfinished)) {
         query.term(`${unfinished}*`, { boost: INEXACT_BOOST });
       }
-    });
+    }));
   }
 
   return (query) => {
-    const [pageHits, sectionHits] = [find(pages, query), find(sections, query)];
     const isName = EXACT_NAME.test(query.trim());
+    const [pageHits, sectionHits] = find(query, isName);
     return pageHits
       .map(({ ref: path, score, matchData }) => {
         const own = sectionHits.filter(({ ref }) => passages[Number(ref)].path === path);
