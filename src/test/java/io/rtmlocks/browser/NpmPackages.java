@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.rtmlocks.Programs;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,13 +71,13 @@ final class NpmPackages {
                         List.of("tar", "xzf", FOLDER.resolve(archives.get(i)).toString()));
                 Files.createFile(folder.resolve("complete"));
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 
     /** Builds the app in {@code forms/bundled} with its dependencies. */
-    static void bundle() throws IOException {
+    static void bundle() throws IOException, InterruptedException {
         Files.createDirectories(BUNDLED);
         for (String file : List.of("package.json", "app.js")) {
             Files.writeString(BUNDLED.resolve(file), FormSite.resource("forms/bundled/" + file));
@@ -92,16 +90,8 @@ final class NpmPackages {
         return FOLDER.resolve(name.replace('/', '-'));
     }
 
-    private static String run(Path folder, List<String> command) throws IOException {
+    private static String run(Path folder, List<String> command) throws IOException, InterruptedException {
         Files.createDirectories(folder);
-        Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException(command + ": " + output);
-        }
-        return output;
+        return Programs.run(new ProcessBuilder(command).directory(folder.toFile()));
     }
 }

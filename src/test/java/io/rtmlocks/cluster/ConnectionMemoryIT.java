@@ -4,7 +4,6 @@ package io.rtmlocks.cluster;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.budget.ConnectionMemory;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import javax.net.SocketFactory;
-import javax.net.ssl.SSLContext;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -88,9 +86,7 @@ class ConnectionMemoryIT {
                 own.certificate().toString(),
                 "RTM_HTTP_TLS_KEY",
                 own.privateKey().toString()));
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
-        sockets = tls.getSocketFactory();
+        sockets = own.trustingContext().getSocketFactory();
 
         // A session and its subscriptions take the other part.
         int socketBytes = HeapShares.CONNECTION_BYTES * 2 / 3;

@@ -2,6 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.Programs;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
@@ -170,17 +171,10 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** The heap of the node after a full garbage collection. */
-    long liveHeapBytes(int node) throws IOException {
+    long liveHeapBytes(int node) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Process histogram = new ProcessBuilder(
-                        jcmd,
-                        "-J-Xmx32m",
-                        "-J-XX:TieredStopAtLevel=1",
-                        String.valueOf(nodeProcess(node).pid()),
-                        "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String pid = String.valueOf(nodeProcess(node).pid());
+        String output = Programs.run(jcmd, "-J-Xmx32m", "-J-XX:TieredStopAtLevel=1", pid, "GC.class_histogram").strip();
         return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1));
     }
 

@@ -5,9 +5,9 @@ import static io.rtmlocks.lock.TableFiller.acquire;
 import static io.rtmlocks.lock.TableFiller.channel;
 import static io.rtmlocks.lock.TableFiller.setLock;
 import static io.rtmlocks.lock.TableFiller.write;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.GrantTerms;
@@ -195,8 +195,8 @@ class StateBytesTest {
     }
 
     @Test
-    void estimate_isAboveTheRealHeapAndCloseToIt() throws IOException {
-        Process process = new ProcessBuilder(
+    void estimate_isAboveTheRealHeapAndCloseToIt() throws IOException, InterruptedException {
+        ProcessBuilder measurement = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx200m",
                         "-XX:+UseSerialGC",
@@ -206,9 +206,8 @@ class StateBytesTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Measurement.class.getName())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        List<String> lines = Programs.run(measurement)
                 .lines()
                 .filter(line -> line.contains("%: "))
                 .toList();
