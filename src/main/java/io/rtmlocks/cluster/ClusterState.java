@@ -210,6 +210,10 @@ public final class ClusterState {
         }
     }
 
+    public ClusterMap map() {
+        return map;
+    }
+
     public ClusterHealth health() {
         return health;
     }

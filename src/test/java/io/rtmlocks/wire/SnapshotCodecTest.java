@@ -47,7 +47,7 @@ class SnapshotCodecTest {
                 snapshot.channels(),
                 snapshot.sessions().stream()
                         .map(session -> session.withCachedReplies(List.of()))
-                        .toList());
+                        .toList(), List.of(), List.of());
     }
 
     @Test
