@@ -176,7 +176,8 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     /** Refuses a text that is too long to be a sentence for a person. */
     private void checkMessage(String field) {
         Object value = body.getValue(field);
-        if (value != null && !(value instanceof String text && UnicodeText.length(text) <= UnicodeText.MESSAGE_LENGTH_MAX)) {
+        if (value != null
+                && !(value instanceof String text && UnicodeText.length(text) <= UnicodeText.MESSAGE_LENGTH_MAX)) {
             throw AdminException.badRequest(
                     field + " must be a string of at most " + UnicodeText.MESSAGE_LENGTH_MAX + " characters");
         }

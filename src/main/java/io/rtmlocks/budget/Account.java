@@ -57,7 +57,7 @@ public final class Account {
         return new Accounts.Usage(userId, sessions(), allowance.workOfMinute(), allowance.refusalsOfMinute());
     }
 
-    /** Whether a new account would do as well as this one. */
+    /** Whether the account has nothing to remember, so that it can be removed. */
     boolean isUnused() {
         return sessions() == 0 && subscriptions.get() == 0 && allowance.hasRecovered() && floodLimit.hasRecovered();
     }

@@ -9,13 +9,15 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Account} of each user at this node, and the {@link SharedFloodLimit} of each address. Unused ones are forgotten. Thread-safe. */
+/**
+ * The {@link Account} of each user at this node, and the {@link SharedFloodLimit} of each address. Unused ones are removed. Thread-safe.
+ */
 public final class Accounts {
 
     /** How often {@link #sweep} is to be called. */
     public static final int SWEEP_MILLIS = 5_000;
 
-    /** A user can save up for the bursts of a few sessions, however large those are set. */
+    /** A user's allowance holds the request bursts of a few sessions, whatever the configured burst size. */
     private static final int UNITS_PER_BURST_REQUEST = 4 * Cost.REQUEST;
 
     private static final int IPV6_GROUPS = 4;
@@ -39,7 +41,7 @@ public final class Accounts {
         this.monotonicMillis = monotonicMillis;
     }
 
-    /** Ask again for each request: without a session, the account may be replaced by an equal one. */
+    /** Do not keep the result: the account of a user without a session can be removed at any time. */
     public Account ofUser(String userId) {
         return users.computeIfAbsent(userId, this::newAccount);
     }
@@ -52,15 +54,16 @@ public final class Accounts {
                 new SharedFloodLimit(perSecond, monotonicMillis));
     }
 
-    /** @return null if the user has used nothing lately. For a user id that nobody has proved yet */
+    /** Creates no account, so it is safe for an unauthenticated user id. Returns null if the user has not been active recently. */
     public @Nullable Account findUser(String userId) {
         return users.get(userId);
     }
 
-    /** For what an address sends without a login. Ask again each time. */
+    /** The limit for traffic without a login. Do not keep the result, because it can be removed at any time. */
     public SharedFloodLimit floodLimitOf(String address) {
         return addresses.computeIfAbsent(
-                networkOf(address), key -> new SharedFloodLimit(limits.handshakesPerSecondPerAddress(), monotonicMillis));
+                networkOf(address),
+                key -> new SharedFloodLimit(limits.handshakesPerSecondPerAddress(), monotonicMillis));
     }
 
     /** A session of the user has got a connection. The account stays the user's until {@link Account#onDisconnected}. */
@@ -77,7 +80,7 @@ public final class Accounts {
         return account == null ? new Usage(userId, 0, 0, 0) : account.usage();
     }
 
-    /** The users that come last in this order, such as {@code comparingLong(Usage::work)}, beginning with the very last. */
+    /** The highest-ranking users by a comparator such as {@code comparingLong(Usage::work)}, in descending order. */
     public List<Usage> top(Comparator<Usage> order, int count) {
         return users.values().stream()
                 .map(Account::usage)

@@ -4,8 +4,8 @@ package io.rtmlocks.budget;
 import java.util.function.LongSupplier;
 
 /**
- * The work that one user can always have done at this node, in units of {@link Cost}, and how much the user has caused lately. It refills
- * at a fixed rate and saves up for a burst. Whether a user who has spent it is refused depends on the {@link GatewayLoad}.
+ * The work that a node guarantees to one user, in units of {@link Cost}, and how much work the user has caused recently. It is a token
+ * bucket. Whether a user who has spent it is refused depends on the {@link GatewayLoad}.
  *
  * <p>Thread-safe.
  *
@@ -34,7 +34,7 @@ public final class Allowance {
 
     /**
      * @param perSecond 0 for no limit
-     * @param burstMin what it can save up at least
+     * @param burstMin the minimum size of the bucket
      */
     Allowance(int perSecond, int burstMin, LongSupplier monotonicMillis) {
         long nowMillis = monotonicMillis.getAsLong();
@@ -63,7 +63,7 @@ public final class Allowance {
         return weight.at(monotonicMillis.getAsLong());
     }
 
-    /** A request has been refused for this allowance. It weighs all the same, so a flood stays the heaviest while it is refused. */
+    /** A refused request still adds to the weight, so that a flooding user stays the heaviest while being refused. */
     synchronized void onRefused() {
         long nowMillis = monotonicMillis.getAsLong();
         weight.add(Cost.REQUEST, nowMillis);
@@ -87,7 +87,7 @@ public final class Allowance {
         return Math.round(refusalsOfMinute.at(monotonicMillis.getAsLong()));
     }
 
-    /** Whether a new allowance would do as well as this one. */
+    /** Whether the allowance is full and hardly used, so that it can be forgotten. */
     synchronized boolean hasRecovered() {
         return workOfMinute() < NOTABLE_WORK && units.hasFullBurst(monotonicMillis.getAsLong());
     }

@@ -37,7 +37,7 @@ public final class BufferBudget {
     private final long bytesMax;
     private final LongSupplier monotonicMillis;
 
-    /** Those that hold more than is free. */
+    /** The allocations that exceed {@link #FREE_BYTES}. */
     private final Set<Allocation> allocations = new HashSet<>();
 
     private long usedBytes;

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ConnectionBuffers extends ChannelDuplexHandler {
 
-    /** What has become of the bytes that were read: HTTP requests, or the frames of a WebSocket. */
+    /** The decoded input of the connection: HTTP requests, or the frames of a WebSocket. */
     public interface Intake {
 
         /** These are about to be decoded. */
@@ -30,7 +30,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         /** An estimate of the memory for what is incomplete or waits. */
         long bufferedBytes();
 
-        /** Whether enough is waiting. Call {@link ConnectionBuffers#update} when that ends. */
+        /** Whether so much input is waiting that reading should stop. Call {@link ConnectionBuffers#update} when that changes. */
         boolean isFull();
     }
 
@@ -50,7 +50,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     private static final int WRITE_OVERHEAD_BYTES = 128;
 
-    /** Nothing reports that the client has read a part of what is queued, or that the budget has room again. */
+    /** Polling is necessary, because no event reports that the client has read part of the queue, or that the budget has room again. */
     private static final int RECHECK_MILLIS = 250;
 
     private final Channel channel;
@@ -107,7 +107,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         intake = frames;
     }
 
-    /** Those with a login are the last that the budget closes. */
+    /** The budget closes connections with a login last. */
     public void setLoggedIn(boolean isLoggedIn) {
         allocation.setLoggedIn(isLoggedIn);
     }
@@ -225,7 +225,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         update();
     }
 
-    /** A buffer that several connections send counts for each with its share, until the last of its bytes is sent. */
+    /** A buffer that several connections are sending is divided among them, and counts until it has been sent completely. */
     static int shareOf(ByteBuf bytes) {
         return bytes.writerIndex()
                 / Math.max(1, Objects.requireNonNullElse(bytes.unwrap(), bytes).refCnt());

@@ -3,13 +3,13 @@ package io.rtmlocks.budget;
 
 import io.netty.handler.codec.http.HttpRequest;
 
-/** Decides when the HTTP requests of one TCP connection wait, and learns what the budget does to it. Called on its event loop. */
+/** Can delay the HTTP requests of one TCP connection, and is told when the buffer budget affects it. Called on its event loop. */
 public interface ConnectionGuard {
 
     /** Slows nothing down, and reports nothing. */
     ConnectionGuard NONE = new ConnectionGuard() {};
 
-    /** @return for how long this request waits before the question is asked again; 0 if it begins now */
+    /** @return how long the request must wait before it is checked again; 0 if it may begin now */
     default long delayMillis(HttpRequest head) {
         return 0;
     }

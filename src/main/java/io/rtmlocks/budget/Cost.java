@@ -28,7 +28,7 @@ public final class Cost {
     /** To make or check a signature with elliptic curves, as for a ticket. */
     public static final int SIGNATURE = 20;
 
-    /** On top of a request that an overloaded shard has refused, so that its gateway soon refuses those of a flood itself. */
+    /** Added when an overloaded shard refuses a request, so that the gateway soon starts to refuse the flood itself. */
     public static final int SHED = 50;
 
     private static final int CHEAP_SIGNATURE = 2;
@@ -86,9 +86,9 @@ public final class Cost {
     }
 
     /**
-     * For the user who has caused an event. A small request can make a node send much, above all a write to storage, whose event has the
-     * whole storage. At most {@value #RECEIVERS_MAX} receivers count: that bounds what one user can have sent to each member of a crowd,
-     * and a backend can still fill a hall while the crowd is watching.
+     * Charged to the user who has caused an event. A small request can make a node send a lot, especially a write to storage, whose event
+     * contains the whole storage. At most {@value #RECEIVERS_MAX} receivers count. That still limits how much one user can send to each
+     * subscriber, and lets a backend sell out a hall while a large audience is watching.
      */
     public static int ofEvent(long bytes, int receivers) {
         return ofBytesOut(bytes * Math.max(1, Math.min(receivers, RECEIVERS_MAX)));

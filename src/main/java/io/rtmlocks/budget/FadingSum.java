@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.budget;
 
-/** A sum that forgets: what was added a time constant ago counts for about a third. Not thread-safe. */
+/** An exponentially decaying sum: after one time constant, an amount counts for about a third. Not thread-safe. */
 final class FadingSum {
 
     private final double timeConstantMillis;

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures whether a gateway is overloaded, and decides which users give way then.
+ * Detects that a gateway is overloaded, and decides which users are then held to their allowance.
  *
  * <pre>
  * resource              | is short while
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * the gateway's thread  | its last two ticks both came more than a tenth of a second late
  * </pre>
  *
- * <p>The room is generous, so that no ordinary burst fills it. A flood would keep it full, and everybody would wait behind that. So for ten
- * seconds after an overload, the gateway is <em>strained</em>: work beyond the allowances may then fill only an eighth of the room.
+ * <p>The room is large enough for any ordinary burst. A flood would keep it full, however, and delay everybody. For ten seconds after an
+ * overload the gateway is therefore <em>strained</em>, and work beyond the allowances may fill only an eighth of the room.
  *
- * <p>How long a reply takes is no measure: a slow disk or a distant node raises that as well, and refusing work cures neither. Nor is the
- * share of time for which the thread is busy, because a thread that is never idle harms nobody while its turns are short.
+ * <p>Latency is not used as a signal, because a slow disk or a distant node also raises it, and refusing work helps with neither. Nor is
+ * the utilization of the thread, because a thread that is never idle does no harm as long as its turns are short.
  *
  * <p>Confined to the gateway's context.
  */
@@ -42,7 +42,7 @@ public final class GatewayLoad {
     private static final int STRAINED_MILLIS = 10_000;
     private static final int STRAINED_DIVISOR = 8;
 
-    /** Something that has been admitted. It counts until it is {@linkplain #finish finished}, or its time is over. */
+    /** Admitted work. It counts as backlog until it is {@linkplain #finish finished} or times out. */
     public final class Work {
         private final int cost;
         private final boolean isExcess;
@@ -80,7 +80,7 @@ public final class GatewayLoad {
     private final Map<String, Integer> repeatsByUser = new HashMap<>();
     private long backlog;
 
-    /** The part that was admitted under strain, though its user had spent the allowance. */
+    /** The part of the backlog that was admitted while the gateway was strained, for users who had spent their allowance. */
     private long excessBacklog;
 
     private int lateTicks;
@@ -117,7 +117,7 @@ public final class GatewayLoad {
         return 2 * user.weight() >= heaviest.at(monotonicMillis.getAsLong());
     }
 
-    /** @return how much of another kind of room this user gets now */
+    /** @return the part of another budget that this user may use: all of it, or less for a heavy user of a strained gateway */
     public long shareOf(long otherRoom, Allowance user) {
         return isStrained && isHeavy(user) ? otherRoom / STRAINED_DIVISOR : otherRoom;
     }
@@ -146,10 +146,10 @@ public final class GatewayLoad {
     }
 
     /**
-     * Notes that this work yields a copy of its channel, whose size only the shard knows. The first such request for a channel in a tick is
-     * no repeat, so those that are none add up to the size of the state at most.
+     * Records that the reply to this work is a copy of a channel, whose size only the shard knows. The first such request for each channel
+     * in a tick needs no limit, because together these replies cannot exceed the size of the state. Later ones count as repeats.
      *
-     * @return how many repeats the user has under way with this one; 0 if it is none
+     * @return the number of the user's pending repeats, including this one; 0 if this is not a repeat
      */
     public int countRepeats(Work work, String userId, ChannelKey channel) {
         if (channelsOfTick.add(channel)) {

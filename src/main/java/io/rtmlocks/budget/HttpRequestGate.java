@@ -39,7 +39,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
     private static final int HEADER_OVERHEAD_BYTES = 96;
 
-    /** What a head has besides its URI and headers, and a header besides its name and value, at most. */
+    /** The maximum size of a request head without its URI and headers. */
     private static final int REQUEST_LINE_BYTES = 32;
 
     private static final int SEPARATOR_BYTES = 4;
@@ -94,7 +94,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         pipeline.addBefore(vertx.name(), "gate", gate);
     }
 
-    /** A session or a token answers for this request. Call it before the response ends. */
+    /** Marks a request as authenticated by a session or a token. Call it before the response ends. */
     public static void onAuthenticated(HttpServerRequest request) {
         Channel channel = ((HttpServerConnection) request.connection())
                 .channelHandlerContext()
@@ -236,7 +236,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         buffers.setLoggedIn(false);
     }
 
-    /** The response has not waited for this part of the body. */
+    /** Counts a part of the body that arrives after the response has ended. */
     private void discard(int length) {
         boolean wasWithinLimit = discardedBytes <= DISCARDED_BYTES_MAX;
         discardedBytes += length;

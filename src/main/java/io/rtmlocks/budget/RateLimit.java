@@ -63,7 +63,7 @@ public final class RateLimit {
     /**
      * Takes tokens whether or not the bucket has them.
      *
-     * @param debtSecondsMax what would take longer to refill is forgiven
+     * @param debtSecondsMax limits the debt to what the bucket refills in this time
      */
     void take(long size, int debtSecondsMax, long nowMillis) {
         if (perSecond > 0) {

@@ -217,7 +217,8 @@ public final class Membership {
             List<String> older = authenticator.olderPeers();
             throw older.isEmpty()
                     ? e
-                    : new IllegalStateException("the nodes " + older + " are too old; " + FormatVersion.UPGRADE_ROUTE, e);
+                    : new IllegalStateException(
+                            "the nodes " + older + " are too old; " + FormatVersion.UPGRADE_ROUTE, e);
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a gateway takes on the work of a user, whichever transport brings it (protocol/limits.md, "Allowance").
+ * Decides whether a gateway admits a user's request, on any transport (protocol/limits.md, "Allowance").
  *
  * <pre>
  * the user's allowance | limits.workPerSecond | the gateway                | a request, or a new login
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * is spent             | set by an operator   | any                        | is refused
  * </pre>
  *
- * <p>Neither this nor a limit of the session refuses what keeps or frees a lock, see {@link Excuses}, and no admitted request is delayed.
- * Confined to the gateway's context.
+ * <p>Requests that keep or free a lock are exempt from the allowance and from the limits of the session, see {@link Excuses}. An admitted
+ * request is never delayed. Confined to the gateway's context.
  *
  * <p>A request carries a limit for the size of its reply, because only the shard knows that size. An estimate at the gateway would have to
  * assume the largest channel, and would refuse a page that lists a hundred small ones.
@@ -48,7 +48,7 @@ final class Admission {
     private static final long SESSIONS_RETRY_MILLIS = 5_000;
     private static final long OVERLOAD_RETRY_MILLIS = 1_000;
 
-    /** Nothing tells the gateway when a shard has put a request into the queue of its lock, where it is no work any more. */
+    /** How long a waiting acquire counts as backlog. The gateway is not told when it enters the queue, where it causes no more work. */
     private static final long WAIT_BACKLOG_MILLIS = 1_000;
 
     /** @param cause for {@code detail.cause}, or null */
@@ -106,7 +106,7 @@ final class Admission {
         return new Refusal(Limit.WORK_PER_USER, reason, "TOO_MUCH_WORK", isStrict ? waitMillis : OVERLOAD_RETRY_MILLIS);
     }
 
-    /** The same for a frame, which also counts towards the rates of its session. It may still have an {@linkplain #demandOf excuse}. */
+    /** Also counts the frame towards the rate limits of its session. A refused frame may still be {@linkplain #demandOf exempt}. */
     @Nullable
     Refusal refusalOf(ClientSession session, RequestFrame frame) {
         long waitMillis = session.rates().draw(frame.operation(), frame.lockCount());
@@ -119,7 +119,7 @@ final class Admission {
     }
 
     /**
-     * For a frame that this limit would refuse.
+     * Finds out whether a frame that exceeds this limit is exempt, because it keeps or frees a lock.
      *
      * @param isTokenDue whether the client has been warned that its login token will expire
      */
@@ -133,7 +133,7 @@ final class Admission {
                 case LOGIN -> Demand.OTHER;
                 default -> {
                     Request request = frame.toRequest();
-                    // A lock whose acquire has only just used up the rate needs no renewal yet.
+                    // If the previous acquire was for the same lock, the lock does not need a renewal yet.
                     boolean isRenewed = limit == Limit.ACQUIRE_PER_SECOND
                             && session.requests().repeatsLatestAcquire(request);
                     yield isRenewed ? Demand.OTHER : excuses.demandOf(session, request);
@@ -144,7 +144,7 @@ final class Admission {
         }
     }
 
-    /** Whether the session may have one more request without a reply. It has room to free all that it owns and waits for on top. */
+    /** Whether the session may have another pending request. There is extra room for requests that keep or free its grants and waits. */
     boolean hasRoomFor(ClientSession session, Request request) {
         int excess = session.requests().size() - limits.inFlightPerSession();
         return excess < 0
@@ -160,7 +160,7 @@ final class Admission {
     }
 
     /**
-     * Comes before the login token is checked, to save that work.
+     * Called before the login token is checked, so that a refused login does not cause that work.
      *
      * @param isResume tells whether the login has a resume token of this service
      * @return null if the login may proceed
@@ -205,7 +205,7 @@ final class Admission {
         charge(accountOf(userId), cost + tokenCheckCost + Cost.ofBytesIn(requestBytes));
     }
 
-    /** For work that is done already, such as a reply or an event. */
+    /** Charges for work that is already done, such as a reply or an event. */
     void charge(Account user, int cost) {
         load.charge(user.allowance(), cost);
     }
@@ -218,7 +218,9 @@ final class Admission {
         }
     }
 
-    /** For a request that goes to a shard. The more copies of channels a user has under way, the smaller each further one must be. */
+    /**
+     * Charges for a request that goes to a shard. The more copies of channels a user is waiting for, the smaller the next reply must be.
+     */
     Admitted begin(Account user, Request request, int cost) {
         GatewayLoad.Work work =
                 load.begin(user.allowance(), cost, request.mayWait() ? WAIT_BACKLOG_MILLIS : settings.replyTimeoutMs());

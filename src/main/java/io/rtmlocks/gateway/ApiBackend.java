@@ -21,7 +21,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the HTTP API the checks that the requests of sessions get, and the way to the shards. Confined to the gateway's context. */
+/** Connects the HTTP API to the shards, with the same checks as for the requests of sessions. Confined to the gateway's context. */
 record ApiBackend(
         Authenticator authenticator,
         TicketVerifier tickets,
@@ -75,8 +75,7 @@ record ApiBackend(
             admit(accountOf(access), request);
             admission.charge(accountOf(access), Cost.SIGNATURE);
         }
-        Request allowed =
-                access.authorize(request, ticket, tickets, timers.utcMillis());
+        Request allowed = access.authorize(request, ticket, tickets, timers.utcMillis());
         Reply refusal = Metadata.validate(allowed, metadataBytesMax);
         if (refusal != null) {
             throw Problem.of(allowed, refusal);
@@ -97,7 +96,8 @@ record ApiBackend(
     @Override
     public Future<?> signOut(String userId, long banSeconds, Revocation revocation, String remoteAddress) {
         Context context = Vertx.currentContext();
-        return Future.future(result -> signOutService.signOut(userId, banSeconds, revocation, remoteAddress)
+        return Future.future(result -> signOutService
+                .signOut(userId, banSeconds, revocation, remoteAddress)
                 .mapEmpty()
                 .onComplete(done -> context.runOnContext(v -> result.handle(done))));
     }

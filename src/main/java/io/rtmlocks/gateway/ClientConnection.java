@@ -63,7 +63,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private final Admission admission;
     private final Consumer<ClientConnection> onClosed;
 
-    /** Closes the connection: at first for lack of a login, then when the token expires. */
+    /** Closes the connection if the client does not log in in time, and after the login when its token expires. */
     private Timer closeTimer = Timer.NONE;
 
     private Timer tokenWarningTimer = Timer.NONE;
@@ -119,7 +119,7 @@ final class ClientConnection implements ClientSocket.Listener {
         gateway.login().rush().defer(deferred::release);
     }
 
-    /** These take the place of the connection's earlier rights in the node's {@link ConnectionMemory}. */
+    /** Counts these rights in the node's {@link ConnectionMemory}, in place of the connection's earlier ones. */
     private void countMemoryOf(Rights rights) {
         long bytes = (long) (rights.rules().size() + rights.locksMax().size()) * ConnectionMemory.RULE_BYTES;
         gateway.memory().add(bytes - rightsBytes);
@@ -204,7 +204,8 @@ final class ClientConnection implements ClientSocket.Listener {
         }
         if (!demand.keepsOrFrees()
                 || (demand == Demand.KEEPS && frame.operation().concernsChannel())) {
-            socket.chargeFloodLimit(Cost.FRAME + Cost.ofBytesIn(length) + Cost.ofItems(frame.lockCount() + frame.itemCount()));
+            socket.chargeFloodLimit(
+                    Cost.FRAME + Cost.ofBytesIn(length) + Cost.ofItems(frame.lockCount() + frame.itemCount()));
         }
         return demand.keepsOrFrees();
     }
@@ -238,8 +239,8 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     /**
-     * A refused token changes nothing: the former one stays in force until it expires. The connection is still read while a token waits for
-     * its key, so a later renewal may be accepted first. That one then stays in force.
+     * If the new token is refused, the current one stays in force until it expires. The connection is still read while a token waits for
+     * its key to be fetched, so a later renewal may be accepted first, and then takes precedence.
      */
     private void renewToken(ClientSession session, RequestFrame frame) throws BadFrameException {
         long renewal = ++renewals;
@@ -267,8 +268,8 @@ final class ClientConnection implements ClientSocket.Listener {
     /**
      * Closes the connection with 4401 when the token expires, and warns the client before.
      *
-     * <p>A login with little time left gets the warning at once. A renewal with little time left gets it halfway: a client that reacts to
-     * each warning with a short token would renew without a pause otherwise.
+     * <p>If the token expires soon, a login gets the warning at once, but a renewal gets it only after half the remaining time. Otherwise a
+     * client that answers each warning with a short-lived token would renew continuously.
      */
     void scheduleTokenExpiry(Access access, boolean isRenewal) {
         closeTimer.cancel();
@@ -349,10 +350,10 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     /**
-     * The node stops. A client that counts as online is told until when its locks wait for it. The others do not get the close code that
-     * promises more than their ttl.
+     * Closes the connection because the node is stopping. A client that is online is told how long its locks are kept for it. An offline
+     * client gets no close code, because that code would promise more than the ttl.
      *
-     * @param returnMs for how long the locks wait at least, 0 for no longer than the ttl
+     * @param returnMs the minimum time for which the locks are kept, or 0 if only the ttl applies
      */
     void closeForDrain(int returnMs) {
         if (session != null && !session.isOnline()) {

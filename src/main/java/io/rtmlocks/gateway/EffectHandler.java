@@ -50,7 +50,9 @@ record EffectHandler(
 
     private void handle(Effect effect, EffectBatch batch) {
         ClientSession session = sessions.byId(
-                effect instanceof Effect.SessionNotOnline refusal ? refusal.caller().sessionId() : effect.sessionId());
+                effect instanceof Effect.SessionNotOnline refusal
+                        ? refusal.caller().sessionId()
+                        : effect.sessionId());
         if (effect instanceof Effect.SubscriptionStarted snapshot) {
             subscriptions.onSnapshot(session, snapshot);
         } else if (session != null) {

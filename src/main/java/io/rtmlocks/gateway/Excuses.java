@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets requests that keep or free a lock pass a limit, and bounds them by what their senders have: each grant, wait or lease
- * excuses {@value #USES_MAX} requests of each operation in a second. Only requests that would be refused otherwise come here.
+ * Exempts requests that keep or free a lock from a limit. The exemption is itself limited: each grant, wait or lease of the sender allows
+ * {@value #USES_MAX} requests per operation and second. Only requests that a limit would refuse are counted here.
  *
  * <p>Confined to the gateway's context.
  */
@@ -25,7 +25,7 @@ final class Excuses {
 
     private static final int PERIOD_MILLIS = 1_000;
 
-    /** @param holding names one thing that the sender has */
+    /** @param holding identifies a grant, a wait or a lease of the sender */
     private record Excuse(String sender, Operation operation, Object holding) {}
 
     private final ShardSender shardSender;
@@ -77,7 +77,7 @@ final class Excuses {
             this.operation = operation;
         }
 
-        /** The gateway does not know the grants in a shard that was down at the login, and believes the client. */
+        /** If a shard was down at the login, the gateway does not know the grants there, and trusts the client. */
         @Override
         public boolean owns(ChannelKey channel, String lockName) {
             GrantRef grant = session.shards().isUnreported(shardSender.shardOf(channel))

@@ -59,7 +59,7 @@ public final class GatewayVerticle extends VerticleBase {
      * @param pendingRequests requests without a reply, waits included
      * @param trackedRequests requests whose timeout runs
      * @param queuedLogins logins that wait for their turn
-     * @param overloaded 1 for each gateway that is
+     * @param overloaded the number of overloaded gateways
      */
     public record Counts(
             int connections,
@@ -72,7 +72,7 @@ public final class GatewayVerticle extends VerticleBase {
             int queuedLogins,
             int overloaded) {
 
-        /** Those of two gateways together. */
+        /** Adds up the counts of two gateways. */
         public Counts plus(Counts other) {
             return new Counts(
                     connections + other.connections,
@@ -231,8 +231,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     private EffectHandler createEffectHandler() {
         SessionReplies replies = new SessionReplies(subscriptions, admission, meters, timers, vertx, tickets);
-        PresenceReports reports =
-                new PresenceReports(bus.address(), shardSender, presence, subscriptions, heartbeats);
+        PresenceReports reports = new PresenceReports(bus.address(), shardSender, presence, subscriptions, heartbeats);
         return new EffectHandler(sessions, calls, replies, reports, subscriptions, locator, admission);
     }
 
@@ -243,7 +242,14 @@ public final class GatewayVerticle extends VerticleBase {
         RequestHandler requests = new RequestHandler(
                 admission, tickets.verifier(), timeouts, subscriptions, shardSender, meters, timers, metadataBytesMax);
         ApiBackend backend = new ApiBackend(
-                authenticator, tickets.verifier(), admission, calls, signOuts, signOutService, timers, metadataBytesMax);
+                authenticator,
+                tickets.verifier(),
+                admission,
+                calls,
+                signOuts,
+                signOutService,
+                timers,
+                metadataBytesMax);
         Login.Services login = new Login.Services(
                 shared.settings,
                 authenticator,
@@ -316,9 +322,7 @@ public final class GatewayVerticle extends VerticleBase {
             if (isDraining) {
                 return Future.succeededFuture();
             }
-            Buffer nodesJson = config.http().demo()
-                    ? demoNodes.toJson(config.openHosts())
-                    : null;
+            Buffer nodesJson = config.http().demo() ? demoNodes.toJson(config.openHosts()) : null;
             Router files = StaticFiles.router(vertx, nodesJson, tickets::keySet, service);
             return server.listen(port, bus.isFirstGateway(), files);
         });
@@ -329,8 +333,7 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     public Future<ShardHealth> shardHealth() {
-        return onContext(() -> Future.succeededFuture(
-                shardSender.health(timers.millis())));
+        return onContext(() -> Future.succeededFuture(shardSender.health(timers.millis())));
     }
 
     /** To be called before the verticle starts. */
@@ -343,12 +346,12 @@ public final class GatewayVerticle extends VerticleBase {
         demoNodes = newDemoNodes;
     }
 
-    /** Those of the whole node. */
+    /** The accounts of the whole node. */
     public Accounts accounts() {
         return shared.limits.accounts();
     }
 
-    /** That of the whole node. */
+    /** The buffer budget of the whole node. */
     public BufferBudget buffers() {
         return shared.limits.buffers();
     }
@@ -420,7 +423,7 @@ public final class GatewayVerticle extends VerticleBase {
         return server.httpConnections().allInformed();
     }
 
-    /** Closes the connections before Vert.x does: it would use 1000, by which clients leave on purpose. */
+    /** Closes the connections before Vert.x does, because it would use code 1000, which means that a client has left on purpose. */
     @Override
     public Future<?> stop() {
         return closeAll();

@@ -18,15 +18,15 @@ import java.util.function.IntSupplier;
 /**
  * Decides when a session gets a heartbeat, and what it says (protocol/heartbeats.md).
  *
- * <p>Every connection gets one each {@code heartbeatMs}. An owner gets two to four more in between, so that heartbeats alone keep a grant
- * with the default ttl valid and no client has to ask its shard. These are sent only while they prove something, because clients of
- * earlier releases change nodes after two heartbeats without a quorum. Confined to the gateway's context.
+ * <p>Every connection gets a heartbeat every {@code heartbeatMs}. An owner gets two to four more in between, so that heartbeats alone keep
+ * a grant with the default ttl valid and the client does not have to ask its shard. The extra ones are sent only while they can confirm a
+ * quorum, because clients of earlier releases change nodes after two heartbeats without one. Confined to the gateway's context.
  */
 final class Heartbeats {
 
     /** With the defaults a grant then has 7.8 s left at each heartbeat, and clients ask their shard below 7.5 s. */
     private static final double OWNER_PERIOD_SHARE = (double) Times.OWNER_HEARTBEAT_MILLIS / Times.HEARTBEAT_MILLIS;
-    /** If a crowded node is lost, its owners need longer to get back in. This leaves them 7.8 s at least, in place of 5.8 s. */
+    /** When a busy node is lost, its owners need longer to reconnect. This gives them at least 7.8 s instead of 5.8 s. */
     private static final double CROWDED_OWNER_PERIOD_SHARE = 0.2;
 
     private static final int CROWDED_FROM_CLIENTS = 1_000;
@@ -75,7 +75,7 @@ final class Heartbeats {
         }
     }
 
-    /** Sends the heartbeats that have waited for a quorum: the locks may have little time left. Called periodically. */
+    /** Sends a heartbeat as soon as the quorum is back, because the session's grants may be about to expire. Called periodically. */
     void sweep() {
         unconfirmed.removeIf(session -> !session.isConnected());
         List.copyOf(unconfirmed).forEach(this::sendIfConfirmed);
@@ -124,7 +124,7 @@ final class Heartbeats {
     }
 
     /**
-     * Over what time idle clients should reconnect if a node with so many is lost, so that owners and waiters get through first.
+     * The window over which idle clients should reconnect if a node with this many clients is lost, so that owners and waiters go first.
      *
      * <p>The {@code LoginQueue} cannot do that alone: it comes after the handshakes, which take most of the time when a node is lost.
      */

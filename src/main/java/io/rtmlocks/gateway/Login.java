@@ -247,7 +247,8 @@ final class Login implements PendingLogin {
         gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
         gateway.presence().resume(session, connection.socket());
         session.delivery().holdBack();
-        gateway.locator().locate(session, origin, gateway.settings().config().session().rememberedMs());
+        gateway.locator()
+                .locate(session, origin, gateway.settings().config().session().rememberedMs());
         session.shards()
                 .awaitReports(
                         shard -> gateway.shardSender()

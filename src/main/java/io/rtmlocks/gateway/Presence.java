@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Presence {
 
-    /** Keeps a timer of the gateway and a deadline of a shard that are equally long in a fixed order. */
+    /** Fixes the order of a gateway's timer and a shard's deadline that have the same duration. */
     private static final long TTL_MARGIN_MILLIS = 1_000;
 
     private static final long TTL_ALONE = 0;
@@ -153,7 +153,7 @@ final class Presence {
         }
     }
 
-    /** The session has had this epoch at its former gateway, whose last report must not count as the latest. */
+    /** Moves the session past the epoch that it had at its former gateway, so that the shards ignore that gateway's last report. */
     void continueAfter(ClientSession session, long formerEpoch) {
         if (session.isOnline() && formerEpoch >= session.epoch()) {
             session.goOnline(formerEpoch);
@@ -184,8 +184,8 @@ final class Presence {
     }
 
     /**
-     * Another gateway has resumed the session, and tells the shards. This one reports its absence as well, in case the other dies first.
-     * It waits with that, or the session would lose its turn in a queue although it was never away.
+     * Another gateway has resumed the session, and announces it to the shards. In case that gateway dies first, this one reports the
+     * session as offline. It delays the report, or the session would lose its turn in a queue although it was never away.
      *
      * @param nextGateway empty if it is not known
      */
@@ -238,7 +238,9 @@ final class Presence {
         }
     }
 
-    /** For how long the shards keep what the session has at least: also when this node does not live to log it out. */
+    /**
+     * The minimum time for which the shards keep the session's locks and waits, even if this node dies before it can log the session out.
+     */
     private long returnMillis(ClientSession session, Closure closure) {
         return switch (closure) {
             case DRAINED -> Times.RETURN_MILLIS;
@@ -248,7 +250,7 @@ final class Presence {
         };
     }
 
-    /** How long a page that left may take to be back. */
+    /** How long a page that is reloading or navigating may take to reconnect. */
     private long graceMillis(ClientSession session) {
         return Math.max(
                 settings.config().session().leaveGraceMs(),
@@ -256,8 +258,8 @@ final class Presence {
     }
 
     /**
-     * Logs out a session whose client closed the last connection on purpose. Called only once the shards know that the connection was the
-     * session's: until then another node may have resumed it.
+     * Logs out a session whose client closed its last connection on purpose. Called only after the shards have confirmed that connection,
+     * because until then another node may have resumed the session.
      */
     void applyLastClosure(ClientSession session) {
         Closure closure = session.lastClosure();
@@ -291,8 +293,9 @@ final class Presence {
     }
 
     /**
-     * The session may still have locks in a shard that has been down meanwhile. They have to expire there: a logout would end them without
-     * a {@code LOCK_LOST}, and a client that resumes the session would trust the repeated reply to its acquire.
+     * Forgets the session after a while, without logging it out. It may still have locks in a shard that was down, and these must expire
+     * there. A logout would end them without a {@code LOCK_LOST}, and a client that resumes the session would trust the cached reply to its
+     * acquire.
      */
     private void scheduleRemoval(ClientSession session) {
         long delayMillis = settings.config().session().rememberedMs() + TTL_MARGIN_MILLIS;

@@ -37,7 +37,7 @@ record PresenceReports(
         } else if (!session.shards().isAwaiting() && session.shards().hasLostState()) {
             presence.disconnect(session, CloseCode.OVERLOADED);
         } else if (!session.shards().isAwaiting() && isNewsToClient && socket != null) {
-            // Only the reply to a login can tell a client of locks and waits that it has given up.
+            // The client has to log in again, because only the login reply can tell it about these locks and waits.
             socket.close(CloseCode.OVERLOADED);
         }
         subscriptions.proceed(session);
@@ -54,7 +54,7 @@ record PresenceReports(
         }
     }
 
-    /** The session may be online here: the end of a connection to another gateway was applied. */
+    /** The session may be online here, if the shard has applied the end of its connection to another gateway. */
     void onOfflineApplied(ClientSession session, int shard, Effect.OfflineApplied effect) {
         if (session.epoch() == effect.epoch()) {
             presence.onOfflineApplied(session, shard);
@@ -67,7 +67,7 @@ record PresenceReports(
      * The shard does not know the session in the epoch of the caller.
      *
      * @param knownEpoch the epoch that it knows, 0 for none
-     * @param knownGateway where it knows the session; empty for nowhere, or for another gateway that it does not name
+     * @param knownGateway the gateway at which the shard knows the session; empty if there is none, or the shard does not name it
      */
     void onNotOnline(ClientSession session, int shard, Caller caller, long knownEpoch, String knownGateway) {
         PendingLogin login = session.pendingLogin();

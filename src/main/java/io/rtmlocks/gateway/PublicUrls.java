@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The URLs of the nodes that are up, for clients that knew only nodes that are gone. A node without {@code http.publicUrl} is not among
- * them; if none has one, clients get no list. Confined to the gateway's context.
+ * The URLs of the running nodes, which let a client reconnect when all nodes that it knew are gone. Nodes without {@code http.publicUrl}
+ * are left out, and if no node has one, clients get no list. Confined to the gateway's context.
  */
 final class PublicUrls {
 
@@ -70,7 +70,7 @@ final class PublicUrls {
         }
     }
 
-    /** The sessions of this node begin with different nodes, so that they spread over all others when it is lost. It comes last. */
+    /** Rotates the list for each session, so that the sessions spread over all other nodes if this one is lost. This node comes last. */
     List<NodeUrl> orderFor(String sessionId) {
         List<NodeUrl> nodes = new ArrayList<>(present);
         boolean hasOwn = nodes.remove(own);

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Takes HTTP requests of clients to the gateway that has their connection, and brings back the responses. When a part is lost, or that
- * gateway is gone, the client learns that its connection has ended. Confined to the gateway's context.
+ * Forwards a client's HTTP request to the gateway that has its connection, and relays the response. If a part of the response is lost, or
+ * that gateway is down, the client is told that its connection has ended. Confined to the gateway's context.
  *
  * <p>The id of a connection begins with the address of its gateway. A client may send any id, but its request goes only to a
  * gateway that is up.
@@ -106,8 +106,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
     void sweep() {
         for (Iterator<PendingResponse> all = pendingResponses.values().iterator(); all.hasNext(); ) {
             PendingResponse pending = all.next();
-            if (timers.millis() > pending.deadlineMillis
-                    || !bus.liveNodes().isLive(pending.gateway)) {
+            if (timers.millis() > pending.deadlineMillis || !bus.liveNodes().isLive(pending.gateway)) {
                 all.remove();
                 pending.response.write(HttpConnections.GONE, true);
             }

@@ -27,10 +27,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the requests for channels, and sends them to their shards.
+ * Checks the channel requests of sessions, and sends them to their shards. {@link SessionReplies} handles the replies.
  *
- * <p>Checks in the order of protocol/errors.md, after login, shape and {@link Admission}: names, other parameters, right. The shard checks
- * the rest: whether the lock exists, and who owns it.
+ * <p>The checks follow the order in protocol/errors.md. After the login, the shape of the frame and {@link Admission}, these are the names,
+ * the other parameters and the rights. The shard checks the rest, such as whether the lock exists and who owns it.
  */
 record RequestHandler(
         Admission admission,
@@ -44,7 +44,7 @@ record RequestHandler(
 
     private static final int LARGE_FRAME_BYTES = 1_024;
 
-    /** A write of many small keys takes this many times the bytes of its frame. */
+    /** Once it is decoded, a write of many small keys takes this many times the size of its frame. */
     private static final int DECODED_FACTOR = 5;
 
     /**
@@ -63,8 +63,7 @@ record RequestHandler(
         pending.onAdmitted(admission.begin(session.account(), request, cost));
         countUntilReply(connection.socket(), pending, frameLength);
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;
-        timeouts
-                .track(pending, timers.millis(), waitMillis, new ClientSender(connection, session, pending));
+        timeouts.track(pending, timers.millis(), waitMillis, new ClientSender(connection, session, pending));
         if (!subscriptions.takesRequest(session, pending, frame.isCompact())) {
             shardSender.send(session, pending);
         }
@@ -80,7 +79,7 @@ record RequestHandler(
         }
     }
 
-    /** @return the request as far as the rights and its ticket allow it; null when the gateway has refused it */
+    /** @return the request, restricted to what the rights and its ticket allow; null if it has been refused */
     private @Nullable Request authorize(ClientConnection connection, Access access, RequestFrame frame)
             throws BadFrameException {
         Request request = frame.toRequest();
@@ -93,7 +92,7 @@ record RequestHandler(
         }
     }
 
-    /** Refuses a request whose id is taken, or that is one too many without a reply. */
+    /** Refuses a request if another pending request has its id, or if the session has too many pending requests. */
     private boolean canBePending(
             ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
         PendingRequest earlier = session.requests().get(frame.id());
@@ -112,7 +111,7 @@ record RequestHandler(
         return true;
     }
 
-    /** Refuses a write that no storage could take, in the words of the shard. */
+    /** Refuses a write that is invalid whatever the storage contains, with the reply that the shard would give. */
     private boolean isStorable(
             ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
         Reply refusal = Metadata.validate(request, metadataBytesMax);
@@ -129,7 +128,7 @@ record RequestHandler(
         return false;
     }
 
-    /** Replies on the connection of the request only: on a later one the client has repeated the request, and that may succeed. */
+    /** Reports a timeout only on the request's own connection. On a later one the client repeats the request, and that may succeed. */
     private final class ClientSender implements RequestTimeouts.Sender {
         private final ClientConnection connection;
         private final ClientSession session;

@@ -64,8 +64,10 @@ final class SessionReplies {
         if (subscriptions.takesReply(session, effect)) {
             return;
         }
-        if (session.shards().isUnreported(shard) && effect.stampedReply().reply().rejection() == null) {
-            // The reply belongs to an earlier stream. The shard repeats it after it has reported the session's lost locks.
+        if (session.shards().isUnreported(shard)
+                && effect.stampedReply().reply().rejection() == null) {
+            // The reply belongs to an earlier stream. The shard repeats it after it has reported the session's lost
+            // locks.
             return;
         }
         PendingRequest pending = session.requests().complete(effect.requestId());

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Call}s of this gateway that have no reply yet. Until it is overdue, each is sent again with every new stream to its shard.
+ * The pending {@link Call}s of the HTTP API at this gateway. Each is sent again in every new stream to its shard, until it times out.
  *
  * <pre>
  * the call ends because                   | the caller learns          | the shard is told, if it is for a lease
@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
  * the caller disconnects                  |                            |   lease that nobody will ever know of
  * </pre>
  *
- * <p>Attempts with one key share their wait. A shard displaces one only if there are too many.
+ * <p>Attempts with the same idempotency key share one place in the queue. A shard displaces an attempt only if there are too many.
  *
- * <p>A reply does not say which attempt it answers, and one for an earlier attempt may promise a lease that has ended since. While such a
- * reply can be under way, a retry is sent behind a barrier: a {@code SessionOffline} in its own epoch, which changes nothing and which the
- * shard confirms. The retry accepts no lease before that confirmation.
+ * <p>A reply does not say which attempt it answers, and the reply to an earlier attempt may report a lease that has ended since. While such
+ * a reply may still arrive, a retry is therefore preceded by a barrier: a {@code SessionOffline} in the retry's own epoch, which changes
+ * nothing. The retry accepts a lease only after the shard has confirmed the barrier.
  *
  * <p>Confined to the gateway's context.
  */
@@ -99,7 +99,7 @@ final class ShardCalls {
                     : 0;
         }
 
-        /** Timeouts leave out the pauses of this process, but the shard goes on forgetting calls during them. */
+        /** Includes pauses of this process, unlike the timeouts, because the shard keeps expiring its records of calls during a pause. */
         long ageMillis() {
             return timers.monotonicMillis() - receivedMonotonicMillis;
         }
@@ -184,13 +184,17 @@ final class ShardCalls {
 
     // Messages of shards
 
-    /** No reply of the former stream is accepted any more, so none needs a barrier. The shard might execute an overdue call again. */
+    /**
+     * Sends the calls again, except overdue ones, which the shard might execute twice. Barriers are lifted, because replies in the previous
+     * stream are ignored from now on.
+     */
     void onStreamStarted(int shard) {
         departuresBySession.values().stream()
                 .flatMap(List::stream)
                 .filter(departure -> departure.shard == shard)
                 .forEach(departure -> shardSender.send(shard, departure.command));
-        for (Attempt attempt : all().stream().filter(each -> each.shard() == shard).toList()) {
+        for (Attempt attempt :
+                all().stream().filter(each -> each.shard() == shard).toList()) {
             attempt.isBehindBarrier = false;
             if (timeouts.isOverdue(attempt.ageMillis(), attempt.waitMillis())) {
                 attempt.onOverdue();
@@ -246,7 +250,7 @@ final class ShardCalls {
         }
     }
 
-    /** A copy that was sent in time can arrive after the shard has forgotten the first one. Its refusal says nothing about that. */
+    /** A resent copy can arrive after the shard has forgotten the first one. Its refusal does not prove that the first one failed. */
     private boolean mayHaveRunTwice(Attempt attempt) {
         return attempt.pending.isPossiblyApplied()
                 && attempt.ageMillis() >= attempt.waitMillis() + Call.WITHOUT_KEY_MILLIS;
@@ -261,7 +265,7 @@ final class ShardCalls {
         attempt.reply.complete(reply);
     }
 
-    /** The other attempt may be an abandoned one that was delayed, so this caller must not take the call for failed. */
+    /** The outcome is unknown rather than a failure, because the displacing attempt may be an abandoned one that was delayed. */
     private void onTakenOver(Effect.SessionTakenOver effect) {
         String reason =
                 "another request with the same Idempotency-Key waits in the place of this one: send it again to learn the outcome";

@@ -9,9 +9,7 @@ import io.rtmlocks.wire.ErrorCode;
 enum Shortage {
     OVERLOADED(Limit.SHARD_BACKLOG, ErrorCode.UNAVAILABLE, "the service is overloaded: try again after a pause"),
     DISK_FULL(
-            Limit.DISK_SPACE,
-            ErrorCode.UNAVAILABLE,
-            "the service's disk is full: try again once space has been freed"),
+            Limit.DISK_SPACE, ErrorCode.UNAVAILABLE, "the service's disk is full: try again once space has been freed"),
     STATE_FULL(
             Limit.STATE_BYTES,
             ErrorCode.FAILED,

@@ -26,19 +26,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Signs users out in all shards, ends their sessions at this gateway, and refuses their logins by the rules of {@link SignOut}.
  *
- * <p>Each shard evicts the user when it applies the block, and from then on accepts a session of that user only from a gateway that knows
- * the block. A gateway ends all sessions of a user when it learns of the block, so those that it announces afterwards have been judged by
- * it. Confined to the gateway's context.
+ * <p>Each shard evicts the user when it applies the block, and from then on accepts the user's sessions only from gateways that know the
+ * block. A gateway ends all sessions of the user when it learns of the block, so any session that it announces later has been checked
+ * against the block. Confined to the gateway's context.
  */
 final class SignOuts {
 
-    /** For the blocks in force, in all shards together. Lifted and ended ones may take as much again. */
+    /** The memory for active blocks, in all shards together. Lifted and expired blocks may take the same amount again. */
     private static final long BYTES_MAX = 16 * 1024 * 1024;
 
     /** For how long a block refuses tokens if no setting limits their life. */
     private static final long ASSUMED_TOKEN_LIFE_MILLIS = TimeUnit.DAYS.toMillis(7);
 
-    /** A block that has no tokens to refuse lasts as long as it may take a shard or a gateway to hear of it. */
+    /** Without login tokens, a block only has to last until every shard and gateway has learned of it. */
     private static final long WITHOUT_TOKENS_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private record Unconfirmed(UserBlock block, BitSet shards, Promise<BlockResult> result) {}
@@ -81,7 +81,7 @@ final class SignOuts {
 
     // Logins
 
-    /** Fails with a {@link LoginRefusedException}. Complete at once, except just after the start of the node. */
+    /** Fails with a {@link LoginRefusedException}. Completes immediately, unless the node has just started and does not know the blocks. */
     Future<Access> admit(Access access) {
         if (sync.isLoaded()) {
             LoginRefusedException refusal = refusal(access);

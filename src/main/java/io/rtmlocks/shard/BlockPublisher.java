@@ -25,7 +25,7 @@ final class BlockPublisher {
         this.publishedDigest = table.blocks().digest();
     }
 
-    /** Every gateway hears of a new block. One that repeats a block, or announces a session without knowing of one, hears again. */
+    /** Sends a new block to every gateway. Sends it again to a gateway that repeats it, or announces a session without knowing it. */
     void onApplied(String gateway, Command command) {
         if (command instanceof Command.UserBlocked blocked) {
             boolean isNew = table.blocks().digest() != publishedDigest;

@@ -15,11 +15,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of gateways that a leader has taken and its log has not, and the rule for which requests it takes.
+ * The commands that a leader has accepted from gateways but not yet appended to its log. Also decides which requests it accepts.
  *
- * <p>Once the backlog fills the {@linkplain ShardLog#room room of the log}, requests that would add to it are refused at once. The others
- * are always taken, and wait here in order: reports about sessions, what keeps or frees a lock, removals, and the requests of owners and
- * waiters. So an overloaded shard stays quick for those who have something to lose. Confined to the shard's context.
+ * <p>Once the backlog fills the {@linkplain ShardLog#room room of the log}, new work is refused immediately. Other commands are always
+ * accepted, and wait here in order: reports about sessions, requests that keep or free a lock, removals, and all requests of owners and
+ * waiters. An overloaded shard therefore stays responsive for the sessions that could lose a lock. Confined to the shard's context.
  */
 final class CommandQueue {
 
@@ -57,8 +57,8 @@ final class CommandQueue {
 
     private boolean mayBeShed(Command.ClientRequest command) {
         Demand demand = table.demandOf(command);
-        // The session may get the lock that it releases from a command in this queue. A lease exists before its id is
-        // known.
+        // A session's release is never shed, because a command in this queue may still grant it that lock. This cannot
+        // happen to a lease, which exists before its id is known.
         boolean isFutileOrRead = command.isReadOnly() || command.request() instanceof Request.OfLease;
         return command.caller().requestId() != 0
                 && (demand == Demand.GROWTH || (demand == Demand.OTHER && isFutileOrRead));

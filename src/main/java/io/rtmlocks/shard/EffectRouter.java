@@ -35,7 +35,7 @@ final class EffectRouter {
     private String originGateway = "";
     private long committedNanos;
 
-    /** Sends the effects for one gateway, with the commit time of the first; gives the batch, null if the gateway has no stream. */
+    /** Sends the effects for one gateway, with the commit time of the first. Returns the batch, or null if the gateway has no stream. */
     interface Sender {
         @Nullable
         EffectBatch send(String gateway, List<Effect> effects, long committedNanos);

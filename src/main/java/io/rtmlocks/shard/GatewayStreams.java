@@ -50,7 +50,7 @@ final class GatewayStreams {
         return true;
     }
 
-    /** Whether a batch has arrived that the gateway sent afterwards, and that may have subscribed again. */
+    /** Whether a later batch of the gateway has already arrived, which may have subscribed to the channel again. */
     boolean isOvertaken(CommandBatch.NoSubscribers message) {
         GatewayStream stream = byGateway.get(message.gateway());
         return stream != null
@@ -134,7 +134,7 @@ final class GatewayStreams {
      * The strictest of the limits with which the nodes are configured.
      *
      * @param nodes the addresses of the nodes that are up, which are those of their first gateways
-     * @return null until all of them have told theirs
+     * @return null until all nodes have reported their limits
      */
     @Nullable
     TableLimits strictestLimits(Set<String> nodes) {

@@ -49,9 +49,9 @@ final class LockLostBarrier {
     }
 
     /**
-     * Removes {@code LOCK_LOST} from the effects for one gateway, to be sent first when several gateways need it: the other effects may
-     * be later than a loss at another gateway. Takes along the other effects for the same sessions, so that each session keeps its
-     * order, but no snapshot and nothing after one: a snapshot must not overtake earlier events of its channel.
+     * Takes the {@code LOCK_LOST} effects out of one gateway's list, so that they can be sent first. This is needed when several gateways
+     * have losses, because the remaining effects may be later than a loss at another gateway. The other effects for the same sessions are
+     * taken too, to keep each session's order, but only up to its next snapshot, which must not overtake earlier events of its channel.
      */
     static List<Effect> takeLockLostEffects(List<Effect> effects) {
         Set<String> sessionIds = new HashSet<>();

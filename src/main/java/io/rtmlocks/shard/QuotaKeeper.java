@@ -14,36 +14,36 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out the {@link StateQuota} of a shard for its leader. The shards of a node share one {@link StateBudget} without talking to
- * each other: each may grow by a part of what is free, and gets a new quota before it has used that up. So one busy shard can have
- * nearly the whole budget, and all of them together slow down as the node fills. The same holds for the share of a user.
+ * Calculates the {@link StateQuota} of a shard for its leader. The shards of a node share one {@link StateBudget} without coordination:
+ * each may grow by a fraction of the free space, and gets a new quota before it has used that up. One busy shard can therefore take nearly
+ * the whole budget, and all shards slow down as the node fills. The share of a user is divided in the same way.
  *
- * <p>A new quota comes after the commands that are in the log already. So that these cannot use up the old one, the leader holds further
- * commands back while those under way may add too much. A burst is then served a part at a time instead of being refused.
+ * <p>A new quota takes effect only after the commands that are already in the log. To keep these from exhausting the old quota, the leader
+ * holds back further commands while the pending ones could add too much. A burst is then served in portions instead of being refused.
  *
- * <p>The node with the least room counts, as far as the gateways of the running nodes have reported it. Confined to the shard's context.
+ * <p>The quota is based on the node with the least free space, as reported by the gateways. Confined to the shard's context.
  */
 final class QuotaKeeper {
 
     /** A shard may take twice its even part of the free room, since few are busy at once, but never more than half of it. */
     private static final int SHARDS_MIN = 4;
 
-    /** Up to so many shards' parts of the rest of their share are open to a user in one shard. */
+    /** In one shard, a user may take this many times the even part of what is left of the user's share. */
     private static final int USER_ROOM_FACTOR = 4;
 
-    /** A quota is renewed when a quarter of its room is used, or when it has half as much again as it should. */
+    /** A quota is renewed when a quarter of its room is used, or when its room is 50% larger than it should be. */
     private static final int RENEWAL_DIVISOR = 4;
 
-    /** Spare replies get no room in the last quarter of the budget, and those of one user a third of what is left before it. */
+    /** Spare replies may not use the last quarter of the budget. Those of one user may take a third of the free space below that. */
     private static final int REPLY_RESERVE_DIVISOR = 4;
 
     private static final int REPLY_ROOM_DIVISOR = 3;
     private static final long SPARE_REPLY_BYTES_MIN = 8 * 1024;
 
-    /** The commands under way may add this part of the shard's even share. */
+    /** Commands that are appended but not yet applied may add this fraction of the shard's even share. */
     private static final int UNDER_WAY_DIVISOR = 8;
 
-    /** Records of calls have this part of the budget beside it, or three quarters of what the state leaves free if that is more. */
+    /** Records of calls get this fraction of the budget in addition to it, or three quarters of the free space if that is more. */
     private static final int CALL_RECORD_DIVISOR = 16;
 
     private static final int CALL_RECORD_RESERVE_DIVISOR = 4;
@@ -55,7 +55,7 @@ final class QuotaKeeper {
     private final int shard;
     private final StateBudget budget;
 
-    /** For each gateway of another node: how much this node would hold when that one is full, if both grow alike. */
+    /** For each gateway of another node, the size of this node's state at which the other node is full, if both grow equally. */
     private final Map<String, Long> bytesMaxByGateway = new HashMap<>();
 
     private long bytesMax;
@@ -174,13 +174,13 @@ final class QuotaKeeper {
         return Math.max(CALL_RECORD_BYTES_MIN, budget.callRecordBytesMax(shard, roomBytes));
     }
 
-    /** A shard that is far from its part of a shared room needs no log entry when that part changes. */
+    /** A shard that uses at most half of its part of a shared room needs no new quota when that part changes. */
     private static boolean willDo(long presentBytes, long wantedBytes, long usedBytes) {
         return 2 * usedBytes <= Math.min(presentBytes, wantedBytes)
                 || Math.abs(presentBytes - wantedBytes) <= wantedBytes / SHARED_ROOM_DIVISOR;
     }
 
-    /** The table has one limit for all users: that of the user who needs the highest. Any user may become large enough to be seen. */
+    /** The table has one limit for all users, so it is the highest that any user needs. It lets any user grow enough to count as large. */
     private Limit userLimit(StateLedger ledger) {
         Limit highest = new Limit(
                 0, Math.max(roomOfUser(0), Math.min(budget.userBytesMax(), 2 * StateLedger.LARGE_USER_BYTES)));

@@ -43,7 +43,7 @@ final class ReplicaFailures {
         }
     }
 
-    /** The replica cannot go on. Memory and threads may be there for the next process, which its supervisor starts. */
+    /** The replica has stopped. After an {@link OutOfMemoryError} the process exits, so that its supervisor can start a fresh one. */
     void onStopped(Throwable failure) {
         try {
             LogEvent.REPLICA_FAILED

@@ -47,7 +47,7 @@ final class SettingsKeeper {
         }
     }
 
-    /** This node's own limits and journal apply as soon as the table knows such settings, without waiting for those of the others. */
+    /** Applies this node's limits and journal settings as soon as the table's format supports them, without waiting for other nodes. */
     void applyOwnLimits() {
         TableLimits own = bus.limits();
         if (own != null) {

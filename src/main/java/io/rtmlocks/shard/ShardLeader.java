@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica in a term in which it leads its shard: takes commands from gateways, appends them to the log, and sends their effects.
+ * The leader of a shard for one term. It accepts commands from gateways, appends them to the log, and sends their effects back.
  *
  * <p>It starts without any knowledge of the gateways, which send their state when they get its announcement. Confined to the
  * shard's context.
@@ -231,7 +231,7 @@ final class ShardLeader {
         }
     }
 
-    /** Answers a read. It becomes a log entry if it throws or the table is not settled: the log has the policy for both. */
+    /** Answers a read. If it throws or the table is not settled, it is appended to the log, whose failure handling covers both cases. */
     void read(Moment moment, String gateway, Command command) {
         List<Effect> effects;
         try {
@@ -252,8 +252,7 @@ final class ShardLeader {
         if (!CommandBatch.isKnown(new Command.ClientRequest(new Caller(sessionId, 1, 1), request), table.version())) {
             return Future.failedFuture(CommandBatch.NOT_KNOWN_REASON);
         }
-        return operatorCommands.execute(
-                sessionId, request, this::tryAppendOwn);
+        return operatorCommands.execute(sessionId, request, this::tryAppendOwn);
     }
 
     /** The log has committed a command. Its effects are sent only if the replica still leads. */
@@ -276,7 +275,7 @@ final class ShardLeader {
         }
     }
 
-    /** If the log refuses the command, the next stream of the gateway leads to it again. */
+    /** If the log refuses the command, the gateway has to start a new stream, which causes the command again. */
     private void appendLate(String gateway, Command command) {
         if (!isClosed && log.append(gateway, command) != ShardLog.AppendResult.ACCEPTED) {
             gatewayStreams.close(gateway);
@@ -360,7 +359,8 @@ final class ShardLeader {
         announce();
         lostGateways.sweep(clock.millis());
         if (table.lastIndex() == indexAtLastSweep && queue.size() > 0) {
-            // A log that stands still never has room again. It refuses commands in the end, which empties the queue.
+            // A stalled log never has room again. Appending anyway makes it refuse the commands, which empties the
+            // queue.
             appendQueued(queue.size(), () -> true);
         }
         indexAtLastSweep = table.lastIndex();

@@ -199,7 +199,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         }
     }
 
-    /** Not looser than those in force: other nodes may have stricter ones, see {@link ShardLeader}. */
+    /** Never looser than the limits in force, because other nodes may have stricter ones. See {@link SettingsKeeper}. */
     @Override
     public TableLimits limits() {
         return (bus.liveNodes().isSingleNode() ? limits : TableLimits.strictest(limits, table().limits()))

@@ -13,11 +13,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the waits of a session by its present rights. Only the table has the real requests, because a wait outlives the gateway at which
- * it began. A verdict is a command for the log.
+ * Checks the waiting requests of a session against its current rights. The leader has to do this, because a wait outlives the gateway at
+ * which it began, and only the table has the original request. A <em>verdict</em> is the command that ends or demotes a wait.
  *
- * <p>The leader asks when rights arrive and when a session comes online, and again after commands that may have been under way at that
- * moment.
+ * <p>The check runs when new rights arrive and when a session comes online. It runs again after commands that may have been in the log but
+ * not yet applied at that moment.
  */
 final class WaitRights {
 
@@ -63,7 +63,7 @@ final class WaitRights {
     }
 
     /**
-     * A gateway repeats a request that may wait also when the session has lost the right to it: the table may have granted it before.
+     * A gateway resends a waiting request even if the session has lost the right to it, because the table may already have granted it.
      *
      * @return the verdict that takes the place of such a request; null for a request that the leader simply refuses
      */

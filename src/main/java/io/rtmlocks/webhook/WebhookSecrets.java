@@ -55,7 +55,8 @@ public final class WebhookSecrets {
     String sign(WebhookMessage message, long epochSeconds) {
         byte[] content = (message.id() + '.' + epochSeconds + '.' + message.body()).getBytes(UTF_8);
         return keys.stream()
-                .map(key -> "v1," + Base64.getEncoder().encodeToString(Sha256.hmac(key).doFinal(content)))
+                .map(key -> "v1,"
+                        + Base64.getEncoder().encodeToString(Sha256.hmac(key).doFinal(content)))
                 .collect(Collectors.joining(" "));
     }
 }

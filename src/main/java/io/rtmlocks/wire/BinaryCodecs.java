@@ -38,7 +38,9 @@ public final class BinaryCodecs {
     public static <T> TaggedCodec<T> ofRecords(Map<Integer, ? extends Class<?>> records) {
         TaggedCodec<T> codec = new TaggedCodec<>();
         records.forEach((tag, type) -> codec.add(
-                tag, type, Request.class.isAssignableFrom(type) ? ofLayout(RecordLayout.ofRequest(type)) : ofType(type)));
+                tag,
+                type,
+                Request.class.isAssignableFrom(type) ? ofLayout(RecordLayout.ofRequest(type)) : ofType(type)));
         return codec;
     }
 

@@ -51,7 +51,9 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
     ComponentCodec(RecordLayout layout, Function<RecordLayout.Component, BinaryCodec<?>> codecs) {
         this.constructor = layout.constructor();
         this.type = constructor.type().returnType();
-        this.components = layout.components().stream().map(each -> componentOf(each, codecs)).toList();
+        this.components = layout.components().stream()
+                .map(each -> componentOf(each, codecs))
+                .toList();
         this.version =
                 components.stream().mapToInt(each -> each.layout.since()).max().orElse(0);
         this.writer = createWriter();
@@ -59,7 +61,8 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
         this.readers[components.size()] = createReader(components.size());
     }
 
-    private Component componentOf(RecordLayout.Component component, Function<RecordLayout.Component, BinaryCodec<?>> codecs) {
+    private Component componentOf(
+            RecordLayout.Component component, Function<RecordLayout.Component, BinaryCodec<?>> codecs) {
         if (component.since() > 0 && !component.hasDefault()) {
             throw new IllegalArgumentException(
                     type.getSimpleName() + " can be read without " + component.name() + ": make it @Nullable");

@@ -18,7 +18,8 @@ public record Field(
         List<Field> members,
         boolean isRequired,
         @Nullable Object defaultValue,
-        String description) implements Check {
+        String description)
+        implements Check {
 
     static final Field ITEM_KEY = of("key", new FieldType.Text(FieldType.Text.UNLIMITED, true));
     static final Field ITEM_VALUE = of("value", new FieldType.Text(FieldType.Text.UNLIMITED, false));

@@ -96,8 +96,9 @@ public final class RequestFrame {
     public static RequestFrame read(String text) throws BadFrameException {
         Map<String, Object> values = new HashMap<>();
         String reason = FrameReader.read(text, values);
-        long id =
-                values.get("id") instanceof Long number && number >= 1 && number <= FieldType.SAFE_INTEGER_MAX ? number : 0;
+        long id = values.get("id") instanceof Long number && number >= 1 && number <= FieldType.SAFE_INTEGER_MAX
+                ? number
+                : 0;
         Operation operation = values.get("op") instanceof String op ? Operation.ofOp(op) : null;
         FrameFields fields = new FrameFields(values, id, operation);
         if (reason != null) {

@@ -27,7 +27,7 @@ class BundledWidgetsSuite extends FormTests {
     private static final Locator.ClickOptions FORCED = new Locator.ClickOptions().setForce(true);
 
     @BeforeAll
-    void bundle() throws IOException {
+    void bundle() throws IOException, InterruptedException {
         NpmPackages.bundle();
     }
 

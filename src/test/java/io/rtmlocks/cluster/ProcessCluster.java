@@ -174,7 +174,8 @@ final class ProcessCluster implements AutoCloseable {
     long liveHeapBytes(int node) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         String pid = String.valueOf(nodeProcess(node).pid());
-        String output = Programs.run(jcmd, "-J-Xmx32m", "-J-XX:TieredStopAtLevel=1", pid, "GC.class_histogram").strip();
+        String output = Programs.run(jcmd, "-J-Xmx32m", "-J-XX:TieredStopAtLevel=1", pid, "GC.class_histogram")
+                .strip();
         return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1));
     }
 

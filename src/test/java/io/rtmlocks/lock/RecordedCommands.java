@@ -65,7 +65,9 @@ public final class RecordedCommands {
                 snapshot.channels(),
                 snapshot.sessions().stream()
                         .map(RecordedCommands::withoutReplies)
-                        .toList(), List.of(), List.of());
+                        .toList(),
+                List.of(),
+                List.of());
         for (SnapshotPart part : SnapshotWriter.encode(withoutReplies, Integer.MAX_VALUE)) {
             checksum.update(part.bytes());
         }

@@ -148,7 +148,9 @@ final class ScriptPlayer {
                 bytes.applyAsLong("userBytes"),
                 usersAtShare,
                 bytes.applyAsLong("spareReplyBytes"),
-                Long.MAX_VALUE, 0, 0);
+                Long.MAX_VALUE,
+                0,
+                0);
     }
 
     private void restore() {

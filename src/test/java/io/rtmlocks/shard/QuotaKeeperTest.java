@@ -150,7 +150,8 @@ class QuotaKeeperTest {
     @Test
     void oneShard_canHaveTheWholeBudgetAndKeepsTheEndForSmallUsers() {
         List.of("alice", "bob", "carol").forEach(user -> fill(user, i -> 0));
-        assertThat(StateBudget.isNearlyFull(budget.usedBytes(), budget.bytesMax())).isTrue();
+        assertThat(StateBudget.isNearlyFull(budget.usedBytes(), budget.bytesMax()))
+                .isTrue();
         assertThat(StateBudget.isFull(budget.usedBytes(), budget.bytesMax())).isFalse();
 
         int user = 0;

@@ -61,7 +61,8 @@ record FieldSelection(Operation operation, boolean isQuery, List<Field> fields) 
 
     private static boolean isRefusedWithList(Field field, Operation operation) {
         Set<Conditional.Condition> both = Set.copyOf(Arrays.asList(
-                new Conditional.Condition(null, field, true), new Conditional.Condition(null, RequestFields.LOCK_NAMES, true)));
+                new Conditional.Condition(null, field, true),
+                new Conditional.Condition(null, RequestFields.LOCK_NAMES, true)));
         return RequestFields.of(operation).stream()
                 .anyMatch(check -> check instanceof Conditional rule
                         && rule.check() instanceof Check.Refusal

@@ -47,7 +47,9 @@ class SnapshotCodecTest {
                 snapshot.channels(),
                 snapshot.sessions().stream()
                         .map(session -> session.withCachedReplies(List.of()))
-                        .toList(), List.of(), List.of());
+                        .toList(),
+                List.of(),
+                List.of());
     }
 
     @Test
@@ -72,8 +74,10 @@ class SnapshotCodecTest {
         Snapshot.SessionState session = random.of(Snapshot.SessionState.class)
                 .withCachedReplies(Collections.nCopies(
                         10, new Snapshot.CachedReply(1, Operation.RELEASE_LOCK, "lock", 5, stampedReply)));
-        int smallSnapshotBytes = bytesOf(new Snapshot(HEADER, List.of(channel), List.of(session), List.of(), List.of()));
-        Snapshot large = new Snapshot(HEADER, Collections.nCopies(1_000, channel), Collections.nCopies(1_000, session), List.of(), List.of());
+        int smallSnapshotBytes =
+                bytesOf(new Snapshot(HEADER, List.of(channel), List.of(session), List.of(), List.of()));
+        Snapshot large = new Snapshot(
+                HEADER, Collections.nCopies(1_000, channel), Collections.nCopies(1_000, session), List.of(), List.of());
 
         List<SnapshotPart> parts = SnapshotWriter.encode(large, 10 * smallSnapshotBytes);
 

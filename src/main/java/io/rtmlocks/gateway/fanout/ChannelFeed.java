@@ -48,7 +48,7 @@ final class ChannelFeed {
      * What the feeds of a gateway have in common.
      *
      * @param readNumbers gives a new number above 0 each time
-     * @param countsReceivers one gateway of a node does, so that an event costs no more on a node with more threads
+     * @param countsReceivers true for only one gateway of a node, so that an event does not cost more on a node with more threads
      */
     record Services(
             ShardSender shardSender,
@@ -68,7 +68,7 @@ final class ChannelFeed {
     private final Set<Subscriber> subscribers = new LinkedHashSet<>(2);
     private final Map<Subscriber.Options, FanOut> fanOuts = new LinkedHashMap<>(2);
 
-    /** Those whom the read under way serves, and those who came after it was sent. */
+    /** The subscribers that the pending read serves. Those that arrive after it was sent are in {@link #waiting}. */
     private final Set<Subscriber> asked = new LinkedHashSet<>(2);
 
     private final Set<Subscriber> waiting = new LinkedHashSet<>(2);

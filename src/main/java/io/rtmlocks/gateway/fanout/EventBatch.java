@@ -31,7 +31,7 @@ final class EventBatch {
     private boolean isDropped;
     private @Nullable Encoding whole;
 
-    /** The end of the batch, for the last subscribers that had been sent its beginning or a snapshot with it. */
+    /** The most recently encoded tail of the batch, for subscribers that already have its beginning. */
     private @Nullable Encoding rest;
 
     /** How many subscribers have reached this batch and not left it. */

@@ -33,7 +33,7 @@ final class FanOut implements FanOutScheduler.Job {
     private EventBatch oldest = new EventBatch(0);
     private EventBatch latest = oldest;
 
-    /** The first batch that no round has begun with. */
+    /** The first batch that is not part of any round yet. */
     private EventBatch unsent = oldest;
 
     private @Nullable Round round;
@@ -49,7 +49,7 @@ final class FanOut implements FanOutScheduler.Job {
         this.options = options;
     }
 
-    /** @param snapshot has the lock events up to this number, and all others that have been published */
+    /** @param snapshot reflects the lock events up to {@code seq}, and all other events published so far */
     Cursor join(Subscriber subscriber, TextFrame snapshot, long seq) {
         Cursor cursor = new Cursor(subscriber, snapshot.retain(), seq);
         cursors.add(cursor);
@@ -128,7 +128,7 @@ final class FanOut implements FanOutScheduler.Job {
         }
     }
 
-    /** Keeps those that slow subscribers need, as far as they are smaller than a snapshot. */
+    /** Keeps the batches that slow subscribers still need, as long as they are smaller than a snapshot. */
     private void dropSentBatches() {
         long bytes = 0;
         for (EventBatch batch = oldest; batch != unsent; batch = Objects.requireNonNull(batch.next())) {

@@ -13,7 +13,7 @@ import java.util.Queue;
  */
 final class FanOutScheduler {
 
-    /** So few subscribers get their snapshots at once, in the same write as their replies. */
+    /** Up to this many subscribers get their snapshots immediately, in the same write as their replies. */
     private static final int FEW_SUBSCRIBERS = 4;
 
     /** Writes that can be interrupted. */
@@ -43,7 +43,7 @@ final class FanOutScheduler {
         }
     }
 
-    /** Sends these subscribers what they are owed, without waiting for the next round of their channel. */
+    /** Sends these subscribers their outstanding frames, without waiting for the next round of their channel. */
     void catchUp(List<Subscriber> subscribers) {
         if (subscribers.size() <= FEW_SUBSCRIBERS) {
             urgent.addAll(subscribers);

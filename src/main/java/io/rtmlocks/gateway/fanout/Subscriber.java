@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * any             | stop                                                | STOPPED         |
  * </pre>
  *
- * <p>The shard does not know of a subscriber that takes shared snapshots. A snapshot of its own goes through the log, in the name of its
- * session. It needs one if it is one of many owners of a shared lock.
+ * <p>The shard does not know about a subscriber that uses shared snapshots. A subscriber needs a snapshot of its own if it is one of many
+ * owners of a shared lock. That snapshot goes through the log, on behalf of its session.
  */
 final class Subscriber {
 
@@ -58,7 +58,7 @@ final class Subscriber {
         }
     }
 
-    /** A request to subscribe, and what replies to it just before its snapshot is sent. */
+    /** A pending request to subscribe, and the callback that sends its reply just before the snapshot. */
     record FirstSnapshot(PendingRequest request, Consumer<Effect.SubscriptionStarted> reply) {}
 
     private final ClientSession session;
@@ -136,14 +136,14 @@ final class Subscriber {
         mayHaveLeft = newMayHaveLeft;
     }
 
-    /** What held the subscriber up may be over: the client has read what was queued, or the shard has confirmed the session. */
+    /** Tries again to make progress, because the client has read what was queued or the shard has confirmed the session. */
     void proceed() {
         fetchSnapshot();
         catchUp();
     }
 
     /**
-     * Sends what the client is owed now, if it keeps up.
+     * Sends the outstanding snapshot and events, unless the client reads too slowly.
      *
      * @return the cost in writes
      */

@@ -203,7 +203,7 @@ public final class Subscriptions {
         }
     }
 
-    /** The change has had its reply, and the requests after it have their turn, up to the next change. */
+    /** Ends a change that has been answered, and processes the held-back requests up to the next change. */
     private void finish(Subscription subscription) {
         subscription.change = null;
         if (subscription.accepted == null) {
@@ -260,7 +260,7 @@ public final class Subscriptions {
 
     // Replies of shards, and timeouts
 
-    /** @return whether this reply of a shard is not for the client: it ends the first step of a change, or is to an earlier copy */
+    /** @return whether the reply must not reach the client, because it ends only the first step of a change or answers an earlier copy */
     public boolean takesReply(ClientSession session, Effect.Replied reply) {
         PendingRequest pending = session.requests().get(reply.requestId());
         if (pending == null || !changesSubscription(pending.request())) {
@@ -285,7 +285,7 @@ public final class Subscriptions {
                 : null;
     }
 
-    /** The session is about to get a frame about this channel, which must not overtake the events before it. */
+    /** Sends the channel's outstanding events, so that the frame that the session gets next does not overtake them. */
     public void beforeReply(ClientSession session, ChannelKey channel) {
         Subscription subscription = channelsOf(session).get(channel);
         if (subscription != null) {
@@ -324,7 +324,7 @@ public final class Subscriptions {
         finish(subscription);
     }
 
-    /** A snapshot that went through the log. That of a client's own request has no content. */
+    /** Handles a snapshot that went through the log. It is empty, and ignored, if it belongs to a client's request to subscribe. */
     public void onSnapshot(@Nullable ClientSession session, Effect.SubscriptionStarted snapshot) {
         Subscription subscription = session == null ? null : channelsOf(session).get(snapshot.channel());
         if (snapshot.requestId() == 0) {

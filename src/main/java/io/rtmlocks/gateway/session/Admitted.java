@@ -4,7 +4,7 @@ package io.rtmlocks.gateway.session;
 /**
  * A request that has been admitted, on its way to a shard.
  *
- * @param userId who pays for it
+ * @param userId the user who is charged for it
  * @param onDone to be run when it has its reply
  * @param outputBytesMax see {@link io.rtmlocks.lock.model.Command.ClientRequest}
  */

@@ -81,7 +81,7 @@ public final class ClientSession {
         return logins.epoch();
     }
 
-    /** The session as the sender of a request; 0 for what the gateway asks by itself. */
+    /** @param requestId 0 for a request that the gateway makes on the session's behalf */
     public Caller caller(long requestId) {
         return new Caller(id, logins.epoch(), requestId);
     }
@@ -107,7 +107,7 @@ public final class ClientSession {
         return new SignOut.SeenTokens(access.issuedAtUtcMillis(), tokenLifeMillis);
     }
 
-    /** Those of the last login. */
+    /** The options of the last login. */
     public LoginOptions options() {
         return options;
     }
@@ -116,13 +116,12 @@ public final class ClientSession {
         options = newOptions;
     }
 
-    /** A connection logs in to the session, and counts as one of the user's until it tells the account otherwise. */
+    /** A connection has logged in to the session. The rate limits carry over from earlier connections. */
     public void onLoggedIn(Account ofUser, Supplier<RequestRates> newRates) {
         account = ofUser;
         rates = rates == null ? newRates.get() : rates;
     }
 
-    /** That of the user. */
     public Account account() {
         return Objects.requireNonNull(account);
     }
@@ -202,7 +201,7 @@ public final class ClientSession {
         return isOnline && (socket == null || !socket.isSlowConsumer());
     }
 
-    /** Begins a new epoch after this one, which the shards have to confirm. */
+    /** Begins an epoch that is later than the given one. The shards have to confirm it. */
     public void goOnline(long afterEpoch) {
         isOnline = true;
         logins.nextEpochAfter(afterEpoch);

@@ -106,8 +106,8 @@ public final class FrameDelivery {
     }
 
     /**
-     * Leaves each request one reply at most: the latest, or none if it is still pending. A shard can refuse one copy of an acquire and let
-     * another one wait, and both the former gateway and this one can hear how a wait has ended.
+     * Keeps only the latest queued reply to each request, and none if the request is still pending. There can be several: a shard can
+     * refuse one copy of an acquire and queue another, and both the former gateway and this one can learn how a wait has ended.
      */
     public void dropSupersededReplies(LongPredicate isPending) {
         Map<Long, String> latestReplies = new HashMap<>();
@@ -119,7 +119,7 @@ public final class FrameDelivery {
         });
     }
 
-    /** Whether frames reach the client now, and not on a connection that the session gets later. */
+    /** Whether frames are sent immediately, instead of being queued. */
     public boolean isOpen() {
         return socket != null && !isHeldBack;
     }
@@ -186,7 +186,7 @@ public final class FrameDelivery {
         return !queuedLosses.isEmpty() || !unacknowledgedLosses.isEmpty();
     }
 
-    /** Tells the next gateway the recent losses that the client knows for certain, and the frames that it has not got. */
+    /** Tells the next gateway which recent losses the client has acknowledged, and which frames it has not received. */
     public SessionTakeover.Confirmed handOver(SessionTakeover takeover, SessionTakeover.@Nullable Location location) {
         List<Effect.Loss> acknowledged = new ArrayList<>(recentLosses);
         unacknowledgedLosses.forEach(each -> acknowledged.remove(each.loss));
@@ -214,10 +214,10 @@ public final class FrameDelivery {
     }
 
     /**
-     * The last heartbeat before the service closes the connection. From its {@code acked} the client counts how long its locks wait for it,
-     * so that number omits what came while a shard may have counted the session as offline.
+     * Sends the last heartbeat before the service closes the connection. The client uses its {@code acked} to calculate how long its locks
+     * are kept, so that number excludes acknowledgements that arrived while a shard may have counted the session as offline.
      *
-     * @param returnMs for how long they wait at least, 0 for no longer than the ttl
+     * @param returnMs the minimum time for which the locks are kept, or 0 if only the ttl applies
      */
     public void sendLastHeartbeat(Standing standing, int returnMs) {
         sendHeartbeat(standing, standing.isConfirmedOnline ? acknowledgedHeartbeat : confirmedHeartbeat, returnMs);

@@ -16,7 +16,7 @@ public final class NodeSessions {
 
     private static final int MOVED_SESSIONS_MAX = 10_000;
 
-    /** In the order of their logins. Two gateways have a token until they have agreed on which login is the later attempt. */
+    /** In the order of the logins. Two gateways can have the same token until they have agreed on which login is the later attempt. */
     private final Map<String, List<String>> gatewaysByToken = new HashMap<>();
 
     /** A client whose login reply was lost at another node comes back with a token of this one. */

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests of a session that have no reply yet, in the order in which they came.
  *
- * <p>Also knows which ids the client may have used before: when the client repeats such a request, a failure cannot promise that nothing
- * happened.
+ * <p>It also remembers which ids the client may have used before. If a request with such an id fails, the gateway cannot promise that it
+ * had no effect, because an earlier copy may have been applied.
  */
 public final class PendingRequests {
 
@@ -110,7 +110,7 @@ public final class PendingRequests {
         unknownOutcomes.add(id);
     }
 
-    /** The client has another connection, and repeats there what has no reply. Only waits go on without that. */
+    /** The client has reconnected and will repeat its pending requests, so they are dropped. Waiting acquires stay pending. */
     void dropRepeated() {
         for (PendingRequest request : all()) {
             if (request.isWaitingAcquire()) {
@@ -167,7 +167,7 @@ public final class PendingRequests {
             return request;
         }
 
-        /** @return what the shard gets, also when the request is repeated; null while it gets nothing */
+        /** @return the request to send or resend to the shard; null while it is withheld */
         public @Nullable Request forShard() {
             return forShard;
         }
@@ -209,7 +209,7 @@ public final class PendingRequests {
             end();
         }
 
-        /** A request that is replaced ends without a reply. Its work counts until it times out, so that resending is not free. */
+        /** A replaced request ends without a reply. Its work stays in the backlog until it times out, so that resending has a cost. */
         private void end() {
             hasEnded = true;
             freeBuffer.run();

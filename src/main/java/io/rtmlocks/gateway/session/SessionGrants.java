@@ -38,8 +38,8 @@ public final class SessionGrants {
     private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
 
     /**
-     * Whether the shard has started over without one of these grants. Such a shard says only once that it does not know the session, and
-     * that answer may be lost with its stream.
+     * Whether the shard has been bootstrapped again and has lost one of these grants. {@code wasKnown} is not enough to detect this: the
+     * shard reports an unknown session only once, and that report may be lost with its stream.
      */
     public boolean areLostIn(int shard, String bootstrapId, Effect.Resumed resumed) {
         if (bootstrapIdsByShard.getOrDefault(shard, bootstrapId).equals(bootstrapId)) {

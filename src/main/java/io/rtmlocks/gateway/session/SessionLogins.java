@@ -6,8 +6,8 @@ import io.rtmlocks.bus.SessionTakeover;
 /**
  * The logins of a session on all nodes, and the epoch that follows from them.
  *
- * <p>The epoch grows with each login on any node and, between two logins, each time the session comes online at this one. So the highest
- * epoch is the latest, whatever arrives late at a shard.
+ * <p>The epoch increases with each login at any node, and each time the session comes back online between two logins. The highest epoch is
+ * therefore the latest, in whatever order messages reach a shard.
  *
  * <p>The high bits of an epoch count the resume tokens that the client has used. The low bits order the logins with one token by their
  * {@code attempt}, so that a login which the network has delayed is older than the next one, on whichever node it arrives.
@@ -73,7 +73,7 @@ public final class SessionLogins {
         return count == takeover.loginCount() && takeover.attempt() > 0 && takeover.attempt() < attempt;
     }
 
-    /** Attempts begin above the epochs of logins that name none. */
+    /** Numbered attempts get higher epochs than logins without an attempt number. */
     private long firstEpochOf(int someAttempt) {
         return (count << EPOCH_BITS)
                 + (someAttempt == 0 ? 0 : EPOCH_OFFSET_MASK + (long) someAttempt * EPOCHS_PER_ATTEMPT);

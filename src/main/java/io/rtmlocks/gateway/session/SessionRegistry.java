@@ -48,7 +48,9 @@ public final class SessionRegistry {
      * @param random cryptographically secure
      */
     public SessionRegistry(List<String> secrets, NodeSessions nodeSessions, String gatewayAddress, Random random) {
-        this.macs = secrets.stream().map(secret -> Sha256.hmac(secret.getBytes(StandardCharsets.UTF_8))).toList();
+        this.macs = secrets.stream()
+                .map(secret -> Sha256.hmac(secret.getBytes(StandardCharsets.UTF_8)))
+                .toList();
         this.nodeSessions = nodeSessions;
         this.gatewayAddress = gatewayAddress;
         this.random = random;

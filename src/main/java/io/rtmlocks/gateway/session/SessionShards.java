@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * VACATED    | the session comes online, here or at another gateway      | UNUSED
  * </pre>
  *
- * <p>Registered and vacated shards hear of each change of the session's presence. So a session that lives through many pages costs only
- * the shards of the present one.
+ * <p>Only registered and vacated shards are told when the session goes online or offline. A session that lasts for many pages therefore
+ * causes work only in the shards that its current page uses.
  */
 public final class SessionShards {
 
@@ -42,7 +42,7 @@ public final class SessionShards {
     private final BitSet waitingShards = new BitSet();
     /** The shards that were down at the last login, so that its reply says nothing of them. */
     private final BitSet unreportedShards = new BitSet();
-    /** Those of them that have had no leader since. Heartbeats do not speak for them. */
+    /** The unreported shards that have had no leader since. Heartbeats confirm nothing about them. */
     private final BitSet absentShards = new BitSet();
 
     private final BitSet awaitedShards = new BitSet();
@@ -50,7 +50,7 @@ public final class SessionShards {
     private @Nullable Runnable onAllReplied;
     private boolean hasLostState;
 
-    /** Until then a former gateway, which has not confirmed that the session has left it, may introduce it to any shard. */
+    /** Until this time, a former gateway that has not confirmed the move may still register the session with any shard. */
     private long unconfirmedUntilMillis = Long.MIN_VALUE;
 
     /** @return false when the shard knows the session already */
@@ -112,8 +112,8 @@ public final class SessionShards {
     }
 
     /**
-     * The shard has taken the session offline, and the gateway knows of no grant, request or unreported loss there. That proves that
-     * there is none only if no report of the shard has been lost since it confirmed the session.
+     * The shard has taken the session offline, and the gateway knows of no grant, request or undelivered loss there. The gateway can rely
+     * on that only if it has received every report of the shard since the shard confirmed the session.
      */
     public void onOfflineWithNothing(int shard) {
         if (onlineShards.get(shard) && !waitingShards.get(shard)) {
@@ -189,8 +189,8 @@ public final class SessionShards {
     }
 
     /**
-     * Whether the shard was down at the last login, and has not reported the session since. It may owe a {@code LOCK_LOST}, so the client
-     * must not learn of a grant there: it would count the ttl from that login.
+     * Whether the shard was down at the last login, and has not reported the session since. A {@code LOCK_LOST} may be outstanding, so the
+     * client must not be told of a grant there, whose ttl it would count from that login.
      */
     public boolean isUnreported(int shard) {
         return unreportedShards.get(shard);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One connection of a client: text messages in and out, within limits, and whether the client is still there.
  *
- * <p>It knows no request. {@link #close} ends it for its listener at once, whatever the client does. Confined to the gateway's context.
+ * <p>It knows nothing about requests. After {@link #close} the listener gets no more frames, whatever the client does. Confined to the
+ * gateway's context.
  */
 public final class ClientSocket implements FrameTransport.Receiver {
 
@@ -26,7 +27,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     public enum Closure {
         /** Close code 1000, of the client or of a proxy. */
         NORMAL,
-        /** Close code 1001: a browser whose page goes, or a proxy that stops. */
+        /** Close code 1001: the browser is leaving the page, or a proxy is stopping. */
         GOING_AWAY,
         /** Close code 4001, which only a client sends. */
         ANNOUNCED,
@@ -37,7 +38,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         private static final short DONE = 1000;
         private static final short LEFT = 1001;
 
-        /** As 1001, which the script of a page may not send. */
+        /** Means the same as 1001, which browsers do not allow a script to send. */
         private static final short PAGE_LEFT = 4001;
 
         /** @param code with which the client closed */
@@ -206,7 +207,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     /**
      * The client has replied to a heartbeat, and is expected to reply to the next ones.
      *
-     * @param isVisible whether its user sees the page; a dialog may then stop the code of the page
+     * @param isVisible whether the page is visible, in which case a dialog may block its scripts
      */
     public void onHeartbeatReply(boolean isVisible) {
         idleTimeout.onHeartbeatReply(isVisible);
@@ -235,7 +236,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         chargeFloodLimit(Cost.FRAME);
     }
 
-    /** A frame that belongs to no session, or is no request, has exceeded the rate. */
+    /** A control frame, or a frame before the login, has exceeded the byte rate. */
     public void onOverByteRate() {
         report(Limit.BYTES_PER_SECOND);
     }
@@ -340,7 +341,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** The client sent a frame that is no request: too many of them close the connection. */
+    /** The client has sent a malformed frame. Too many of them close the connection. */
     public void onBadFrame() {
         if (violations.onBadFrame(timers.millis())) {
             closeForLimit(Limit.BAD_FRAMES, CloseCode.TOO_MANY_BAD_FRAMES);

@@ -22,7 +22,7 @@ interface FrameTransport {
         /** @param needsReply whether the transport replies with as many bytes */
         void onControlFrame(int frameBytes, boolean needsReply);
 
-        /** The client shows that it is there, though its code may stand still. */
+        /** The client is still connected, although its scripts may be blocked. */
         void onPong();
 
         /** The client has read what was queued. */
@@ -75,7 +75,7 @@ interface FrameTransport {
 
     void resumeReading();
 
-    /** Ends the connection behind what is queued, and tells the client this code. */
+    /** Sends what is queued, and then closes the connection with this code. */
     void close(short code, String reason);
 
     /** Ends the connection now, as a broken network does. */

@@ -62,10 +62,10 @@ public final class HttpConnections {
      */
     record Client(String address, BooleanSupplier originCheck, Opener opener) {}
 
-    /** How a body begins that is a form. Its only field has the lines in base64url. */
+    /** The start of a form-encoded body. Its only field contains the lines in base64url. */
     private static final String FORM_START = "lines=";
 
-    /** Of a request, besides one frame of the largest size. */
+    /** What a request body may contain in addition to one frame of the maximum size. */
     private static final int OTHER_BYTES_MAX = 64 * 1_024;
 
     /** No request is shorter. */
@@ -165,7 +165,7 @@ public final class HttpConnections {
         });
     }
 
-    /** The content type does not tell: curl, for one, calls any body a form. */
+    /** The content type is unreliable: curl, for example, declares every body as a form. */
     private static boolean isForm(Buffer body) {
         return body.length() >= FORM_START.length()
                 && body.getString(0, FORM_START.length()).equals(FORM_START);
@@ -223,8 +223,8 @@ public final class HttpConnections {
     }
 
     /**
-     * Under {@code Referrer-Policy: no-referrer}, a browser hides the origin of a beacon. Any page may send this one: it has the secret id
-     * of its connection, or else only a login, whose reply it does not get.
+     * Under {@code Referrer-Policy: no-referrer}, a browser hides the origin of a beacon. It is safe to accept a closing beacon from any
+     * page, because it contains either the secret id of its connection, or only a login whose reply the page cannot read.
      */
     private static boolean isClosingBeacon(HttpServerRequest request, Lines lines) {
         return OriginPolicy.NULL.equals(request.headers().get(HttpHeaders.ORIGIN))

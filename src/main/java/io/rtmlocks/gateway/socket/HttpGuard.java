@@ -37,8 +37,9 @@ final class HttpGuard implements ConnectionGuard {
         isProxyCheck = head.uri().startsWith("/health/")
                 && client.equals(peer)
                 && limits.proxies().contains(peer);
-        long delayMillis =
-                isProxyCheck ? 0 : floodLimit.delayMillis(limits.accounts().floodLimitOf(client), monotonicMillis.getAsLong());
+        long delayMillis = isProxyCheck
+                ? 0
+                : floodLimit.delayMillis(limits.accounts().floodLimitOf(client), monotonicMillis.getAsLong());
         if (delayMillis > 0) {
             reports.delayed(Limit.WORK_PER_ADDRESS, null, client);
         }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * what happens                            | what the client gets
  * ----------------------------------------+--------------------------------------------------------------------------
- * a request with `received`               | the earlier response ends; this one goes on behind the frames that the client has
+ * a request with `received`               | the earlier response ends; this one continues after the frames that the client has
  * a request that a later one has overtaken| an empty response
- * frames are written                      | they follow in the response, which ends behind them unless it is streamed
+ * frames are written                      | they follow in the response, which ends after them unless it is streamed
  * the response is old or long             | it ends, so that no proxy cuts it; the client asks for the next one
  * a request with frames                   | those that came before are skipped; an empty response when the others are read
  * a pong                                  | an empty response
@@ -44,10 +44,10 @@ final class HttpTransport implements FrameTransport {
     private final BufferBudget.Allocation allocation;
     private final Runnable onEnd;
 
-    /** The frames for the client until it confirms them: each response goes on behind the last frame that the client has. */
+    /** Frames are kept until the client confirms them, because each response continues after the last frame that the client has. */
     private final List<String> unconfirmedFrames = new ArrayList<>();
 
-    /** What the requests of the client ask for, while reading is paused. */
+    /** The frames and responses that wait while reading is paused. */
     private final Queue<Runnable> waitingInput = new ArrayDeque<>(0);
 
     private Receiver receiver;
@@ -313,7 +313,7 @@ final class HttpTransport implements FrameTransport {
     @Override
     public void flushFirst() {}
 
-    /** HTTP has no pings: a client sends its pongs unasked. */
+    /** HTTP has no pings. Clients send pongs on their own. */
     @Override
     public void ping() {}
 

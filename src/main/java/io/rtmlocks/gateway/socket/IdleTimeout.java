@@ -9,8 +9,8 @@ import io.rtmlocks.time.TimerWheel.Timer;
 /**
  * Detects that a client sends nothing (protocol/sessions.md): its connection becomes idle, later it expires.
  *
- * <p>A browser answers pings also for a page whose code stands still. So the client's last reply to a heartbeat decides
- * whether pongs count. Some clients reply to no heartbeat.
+ * <p>A browser answers pings even while the page's scripts are blocked or frozen. The client's last reply to a heartbeat therefore decides
+ * whether pongs count as activity. Some clients never reply to heartbeats.
  *
  * <pre>
  * last reply         | counts

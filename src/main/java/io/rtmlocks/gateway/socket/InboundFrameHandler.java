@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 /**
  * Takes frames from Netty: gives texts that were read together to the socket in one turn, and others to Vert.x.
  *
- * <p>For speed: a text that goes through Vert.x costs as much as parsing its request. Fragments, control frames and whatever comes while
- * reading is paused do go through Vert.x, and texts behind them as well, so that frames keep their order.
+ * <p>This is for speed: passing a text through Vert.x costs as much as parsing it. Fragments, control frames and anything that arrives
+ * while reading is paused still go through Vert.x, and so do the texts that follow them, to keep the order.
  */
 final class InboundFrameHandler extends ChannelInboundHandlerAdapter implements ConnectionBuffers.Intake {
 

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Makes each act of a limit visible: in a metric, and in a log line that is repeated only now and then. Thread-safe. */
+/** Reports each refusal or delay by a limit, in a metric and in a throttled log line. Thread-safe. */
 public final class LimitReports {
     private static final Logger LOG = LoggerFactory.getLogger(LimitReports.class);
 
@@ -31,7 +31,7 @@ public final class LimitReports {
     private final Counters<Limit> refusals;
     private final Map<Limit, Counter> delays = new EnumMap<>(Limit.class);
 
-    // Apart, so that strangers cannot crowd out the lines about users.
+    // Separate, so that clients without a login cannot crowd out the lines about users.
     private final LogThrottle userLines;
     private final LogThrottle strangerLines;
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Texts for many sockets, encoded once: frames of a server are not masked, so each socket gets the same bytes (RFC 6455 §5.2). However many
  * sockets have them in their queues, they take memory once.
  *
- * <p>Vert.x writes long texts for a single socket, and all texts of a socket that is not its own.
+ * <p>Two cases are left to Vert.x: a long text for a single socket, and a socket without a Vert.x connection in its pipeline.
  */
 public final class TextFrame implements AutoCloseable {
 
@@ -58,7 +58,7 @@ public final class TextFrame implements AutoCloseable {
         return length;
     }
 
-    /** The part of the memory that the next socket to get the texts answers for. */
+    /** The share of the memory that is charged to the next socket that gets the texts. */
     int nextShare() {
         return length / ++sockets;
     }

@@ -4,7 +4,7 @@ package io.rtmlocks.gateway.socket;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** Detects a client that goes on with what the gateway refuses: frames that are no requests, and requests over the rate limit. */
+/** Detects a client that keeps sending malformed frames, or requests over the rate limit. */
 final class ViolationLimits {
     private static final long MINUTE_MILLIS = 60_000;
     private static final long RUN_GAP_MILLIS = 1_000;

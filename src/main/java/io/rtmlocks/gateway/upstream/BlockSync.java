@@ -9,7 +9,7 @@ import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
- * Keeps the blocked users of a gateway equal to those of all shards, so that a login can be judged without asking one.
+ * Keeps a gateway's list of blocked users in sync with all shards, so that it can check a login without asking a shard.
  *
  * <pre>
  * input                                               | action
@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  * a whole list arrives                                | the gateway knows all blocks, and sends the shard those that it lacks
  * </pre>
  *
- * <p>So a shard that was down during a sign-out makes up for it, and any one shard can tell a node that starts. Confined to the gateway's
- * context.
+ * <p>A shard that was down during a sign-out therefore catches up, and a starting node can get the list from any shard. Confined to the
+ * gateway's context.
  */
 public final class BlockSync {
 
@@ -56,7 +56,7 @@ public final class BlockSync {
         }
     }
 
-    /** One difference is normal: the announcement may have crossed the news of a sign-out. */
+    /** A single mismatch is normal, because the announcement may have been sent while a sign-out was on its way. */
     public void onAnnouncement(LeaderAnnouncement announcement) {
         int shard = announcement.shard();
         boolean isEqual = announcement.blocksDigest() == blocks.digest();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Gives up the requests that get no reply in time, whichever transport has brought them. Confined to the gateway's context.
+ * Times out the requests of sessions and of the HTTP API. Confined to the gateway's context.
  *
  * <pre>
  * the request                    | is given up                                      | as
@@ -23,7 +23,7 @@ import java.util.Queue;
  */
 public final class RequestTimeouts {
 
-    /** Tells the sender of one request. It is called at most once, and not after the reply. */
+    /** Reports the timeout of one request to its sender. It is called at most once, and never after the reply. */
     public interface Sender {
         /** Nothing has changed. */
         void onUndelivered(ShardStream stream);
@@ -42,7 +42,7 @@ public final class RequestTimeouts {
     /** In the order in which they came. */
     private final Queue<Tracked> recent = new ArrayDeque<>();
 
-    /** The limited waits that have been delivered. */
+    /** Delivered requests that wait for a lock for a limited time. */
     private final List<Tracked> waits = new ArrayList<>();
 
     private record Tracked(PendingRequest pending, long receivedMillis, long waitMillis, Sender sender) {}
@@ -54,7 +54,7 @@ public final class RequestTimeouts {
     }
 
     /**
-     * Starts the time of a request. Also drops those with a reply here, so that they do not pile up between two sweeps.
+     * Starts the timeout of a request. Also drops answered requests, so that they do not pile up between two sweeps.
      *
      * @param waitMillis for how long it may wait for a lock
      */

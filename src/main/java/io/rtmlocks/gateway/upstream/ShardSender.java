@@ -128,7 +128,7 @@ public final class ShardSender {
     }
 
     /**
-     * A shard that may lack the user's block gets it first: if it came later, it would also evict what the next command creates.
+     * Sends the user's block first if the shard may lack it. If it arrived later, it would also evict what the next command creates.
      *
      * @return the stamp of the block, 0 for none
      */
@@ -182,7 +182,9 @@ public final class ShardSender {
         }
     }
 
-    /** Repeats the session's pending requests to this shard, except those it has no right to any more. A shard judges waits itself. */
+    /**
+     * Resends the session's pending requests to this shard, except those that its rights no longer allow. The shard checks waits itself.
+     */
     public void resendPending(ClientSession session, int shard) {
         for (PendingRequest pending : session.requests().all()) {
             Request request = pending.request();
@@ -234,8 +236,8 @@ public final class ShardSender {
     }
 
     /**
-     * Whether the shard is down while the cluster works, so that waiting for it is pointless. After an outage of the cluster, or of this
-     * node's network, shards return one by one, and those that are late get some time.
+     * Whether the shard is down while the rest of the cluster works, so that waiting for it is pointless. After an outage of the cluster or
+     * of this node's network, shards return one by one, so the later ones get a grace period.
      */
     public boolean isDownAlone(int shard, long nowMillis) {
         return connectedSinceMillis <= nowMillis - Times.FAILURE_DETECTION_MILLIS

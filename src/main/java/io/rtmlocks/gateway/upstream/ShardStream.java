@@ -148,7 +148,7 @@ public final class ShardStream {
         return commands.size() == 1;
     }
 
-    /** The request depends on a command of the next message, and has the timeouts of one that is sent. */
+    /** Treats a request as sent, for its timeouts, because it waits for the answer to a command in the next message. */
     public void markSent(PendingRequest request) {
         request.onSent(sentMessages, refusedMessages);
     }
@@ -215,8 +215,8 @@ public final class ShardStream {
     }
 
     /**
-     * Removes the requests that the shard does not know yet, and those for locks while it grants none. It has not applied an earlier copy
-     * of them: a shard never knows less than before, and what it has granted before it pauses grants is gone.
+     * Removes the requests that the shard's format does not support yet, and acquires while its grants are paused. No earlier copy of them
+     * is in effect: a shard's format never goes down, and a shard pauses grants only after it has lost the earlier ones.
      */
     private List<Command.ClientRequest> removeRefused() {
         List<Command.ClientRequest> refused = new ArrayList<>();
@@ -275,8 +275,8 @@ public final class ShardStream {
         isDiskFull = announcement.isDiskFull();
         isStateFull = announcement.isStateFull();
         LeaderAnnouncement.StreamPosition position = announcement.positionOf(bus.address(), stream);
-        // An announcement can overtake the messages for a node's further gateways, so they count as lost only at the
-        // next one.
+        // An announcement can overtake the messages for a node's other gateways, so missing messages count as lost only
+        // at the next announcement.
         boolean isLost = position == null ? announcedMessages != UNKNOWN : receivedMessages < announcedMessages;
         if (isNew || isLost) {
             startStream();
@@ -366,7 +366,7 @@ public final class ShardStream {
         return nowMillis - lastAnnouncementMillis > Times.LEADER_LOST_MILLIS;
     }
 
-    /** Gives up a leader that has not announced itself for too long. One whose node runs may be busy, and has more time. */
+    /** Drops a leader that has not announced itself for too long. If its node is reachable, it may only be busy, and gets more time. */
     void onTick(long nowMillis) {
         boolean isBusy = leader != null && bus.pulses().isReachable(leader);
         if (isLeaderTimedOut(nowMillis - (isBusy ? Times.BUSY_REPLICA_MILLIS : 0))) {
