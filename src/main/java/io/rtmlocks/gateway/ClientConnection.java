@@ -63,7 +63,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private final Admission admission;
     private final Consumer<ClientConnection> onClosed;
 
-    /** Closes the connection if the client does not log in in time, and after the login when its token expires. */
+    /** Closes the connection when the time for a login is over, or later when the token expires. */
     private Timer closeTimer = Timer.NONE;
 
     private Timer tokenWarningTimer = Timer.NONE;

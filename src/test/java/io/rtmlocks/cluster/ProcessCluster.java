@@ -2,7 +2,6 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
@@ -171,11 +170,17 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** The heap of the node after a full garbage collection. */
-    long liveHeapBytes(int node) throws IOException, InterruptedException {
+    long liveHeapBytes(int node) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        String pid = String.valueOf(nodeProcess(node).pid());
-        String output = Programs.run(jcmd, "-J-Xmx32m", "-J-XX:TieredStopAtLevel=1", pid, "GC.class_histogram")
-                .strip();
+        Process histogram = new ProcessBuilder(
+                        jcmd,
+                        "-J-Xmx32m",
+                        "-J-XX:TieredStopAtLevel=1",
+                        String.valueOf(nodeProcess(node).pid()),
+                        "GC.class_histogram")
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1));
     }
 
