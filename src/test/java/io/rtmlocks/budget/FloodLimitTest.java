@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Connections that share the junk of one user or address, in virtual time. */
+/** Connections that share the flood limit of one user or address, in virtual time. */
 class FloodLimitTest {
 
     private long nowMillis;
@@ -29,7 +29,7 @@ class FloodLimitTest {
     }
 
     @Test
-    void connectionWithLittleJunk_neverWaits_whileItsShareIsDeepInDebt() {
+    void quietConnection_neverWaits_whileItsShareIsDeepInDebt() {
         FloodLimit tab = new FloodLimit(nowMillis);
         for (int second = 0; second < 100; second++, nowMillis += 1_000) {
             share.charge(1_000_000);
@@ -39,7 +39,7 @@ class FloodLimitTest {
     }
 
     @Test
-    void connectionWithMuchJunk_keepsItsOwnRate_whileItsShareIsDeepInDebt() {
+    void floodingConnection_keepsItsOwnRate_whileItsShareIsDeepInDebt() {
         share.charge(1_000_000);
         assertThat(flood(new FloodLimit(nowMillis), 5_000)).isBetween(60, 65);
     }

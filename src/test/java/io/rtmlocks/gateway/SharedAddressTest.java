@@ -69,7 +69,7 @@ class SharedAddressTest {
                 .json()
                 .getString("id");
 
-        // A body that nobody asked for is junk by its size.
+        // A body that nobody asked for counts towards the flood limit by its size.
         byte[] junk = ("POST /rtm HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000\r\n\r\n" + "x".repeat(100_000))
                 .getBytes(StandardCharsets.US_ASCII);
         try (RawClient stranger = new RawClient(node.port())) {
