@@ -402,7 +402,7 @@
           <include>logback.xml</include>
         </includes>
       </resource>
-      <!-- The POMs of the client jar and the testing jar. -->
+      <!-- The POMs and READMEs of the client jar and the testing jar. -->
       <resource>
         <directory>src/main/poms</directory>
         <filtering>true</filtering>
@@ -494,7 +494,9 @@
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <target><ant antfile="src/build/tasks.xml" target="before-jars" inheritRefs="true"/></target>
+              <target>
+                <ant antfile="src/build/tasks.xml" inheritRefs="true"><target name="before-jars"/><target name="small-jars"/></ant>
+              </target>
             </configuration>
           </execution>
           <execution>
@@ -722,50 +724,6 @@
         <configuration>
           <outputDirectory>${project.basedir}/target</outputDirectory>
         </configuration>
-        <executions>
-          <!-- The Java client. -->
-          <execution>
-            <id>client</id>
-            <goals><goal>jar</goal></goals>
-            <configuration>
-              <classifier>client</classifier>
-              <includes>
-                <include>io/rtmlocks/client/**</include>
-                <include>io/rtmlocks/time/BootClock.class</include>
-                <include>META-INF/maven/io.rtmlocks/rtm-locks-client/pom.xml</include>
-              </includes>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-                <manifestEntries>
-                  <Automatic-Module-Name>io.rtmlocks.client</Automatic-Module-Name>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-          <!-- The in-memory service, for tests of Java programs. -->
-          <execution>
-            <id>testing</id>
-            <goals><goal>jar</goal></goals>
-            <configuration>
-              <classifier>testing</classifier>
-              <includes>
-                <include>io/rtmlocks/lock/**</include>
-                <include>io/rtmlocks/testing/**</include>
-                <include>io/rtmlocks/version/**</include>
-                <include>io/rtmlocks/wire/**</include>
-                <include>META-INF/maven/io.rtmlocks/rtm-locks-testing/pom.xml</include>
-              </includes>
-              <archive>
-                <addMavenDescriptor>false</addMavenDescriptor>
-                <manifestEntries>
-                  <Automatic-Module-Name>io.rtmlocks.testing</Automatic-Module-Name>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>

@@ -73,6 +73,33 @@
           message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone, format, style, Javadoc."/>
   </target>
 
+  <!-- The Java client, and the in-memory service for tests of Java programs. -->
+  <property name="client.files" value="io/rtmlocks/client/,io/rtmlocks/time/BootClock.*"/>
+  <property name="testing.files" value="io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/version/,io/rtmlocks/wire/"/>
+  <property name="jar.time" value="1980-02-01T00:00:00"/>
+
+  <target name="small-jars">
+    <small-jar name="client"/>
+    <small-jar name="testing"/>
+  </target>
+
+  <macrodef name="small-jar">
+    <attribute name="name"/>
+    <attribute name="descriptors" default="META-INF/maven/io.rtmlocks/rtm-locks-@{name}"/>
+    <sequential>
+      <jar destfile="target/rtm-locks-@{name}.jar" modificationtime="${jar.time}">
+        <manifest>
+          <attribute name="Automatic-Module-Name" value="io.rtmlocks.@{name}"/>
+          <attribute name="Implementation-Version" value="${project.version}"/>
+        </manifest>
+        <metainf file="LICENSE"/>
+        <metainf file="${project.build.outputDirectory}/@{descriptors}/README.md"/>
+        <fileset dir="${project.build.outputDirectory}" includes="${@{name}.files},@{descriptors}/pom.xml"/>
+      </jar>
+      <attachartifact file="target/rtm-locks-@{name}.jar" classifier="@{name}" type="jar"/>
+    </sequential>
+  </macrodef>
+
   <!-- The download: the jar, a trimmed Java runtime, a class archive, and the launcher. -->
   <target name="archive">
     <property name="home" location="target/rtm-locks"/>
@@ -84,6 +111,7 @@
          does not fit is ignored in silence. Options from anywhere else override these. -->
     <property name="defaults" value="-XX:MaxRAMPercentage=50 -XX:+AlwaysActAsServerClassMachine -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=warning,cds*=off:stderr"/>
     <delete dir="${home}"/>
+    <delete><fileset dir="target" includes="rtm-locks-*.tar.gz"/></delete>
     <exec executable="${java.home}/bin/jlink" failonerror="true">
       <arg line="-J-XX:TieredStopAtLevel=1 --no-header-files --no-man-pages --add-modules ${modules},${toolModules}"/>
       <arg value="--add-options=${defaults}"/>
@@ -92,9 +120,14 @@
     <exec executable="${home}/runtime/bin/java" failonerror="true"><arg line="-Xshare:dump -Xmx128m"/></exec>
 
     <copy todir="${home}">
-      <fileset dir="." includes="LICENSE,NOTICE,conf/" excludes="conf/docker/,conf/kubernetes/"/>
+      <fileset dir="." includes="LICENSE,conf/" excludes="conf/docker/,conf/kubernetes/"/>
+      <fileset dir="src/main/archive" excludes="NOTICE"/>
       <fileset file="target/rtm-locks.jar"/>
     </copy>
+    <concat destfile="${home}/NOTICE" encoding="UTF-8" outputencoding="UTF-8">
+      <filelist dir="." files="NOTICE,src/main/archive/NOTICE"/>
+      <filterchain><expandproperties/></filterchain>
+    </concat>
     <copy todir="${home}/django"><fileset dir="src/main/python" excludes="build/,*.egg-info/,**/__pycache__/"/></copy>
     <copy todir="${home}/bin" file="src/main/sh/rtm-locks"/>
     <!-- The sources may have been copied from Windows. -->
@@ -116,23 +149,25 @@
   </target>
 
   <target name="sources-and-javadoc">
-    <sources-and-javadoc name="client" includes="io/rtmlocks/client/,io/rtmlocks/time/BootClock.java"/>
-    <sources-and-javadoc name="testing" includes="io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/version/,io/rtmlocks/wire/"/>
+    <sources-and-javadoc name="client"/>
+    <sources-and-javadoc name="testing"/>
   </target>
 
   <macrodef name="sources-and-javadoc">
     <attribute name="name"/>
-    <attribute name="includes"/>
     <sequential>
-      <jar destfile="target/rtm-locks-@{name}-sources.jar" modificationtime="1980-02-01T00:00:00">
-        <multirootfileset basedirs="src/main/java,src/main/integrations" includes="@{includes}" type="file"/>
+      <jar destfile="target/rtm-locks-@{name}-sources.jar" modificationtime="${jar.time}">
+        <multirootfileset basedirs="src/main/java,src/main/integrations" includes="${@{name}.files}" type="file"/>
+        <metainf file="LICENSE"/>
       </jar>
       <attachartifact file="target/rtm-locks-@{name}-sources.jar" classifier="@{name}-sources" type="jar"/>
       <delete dir="target/@{name}-javadoc"/>
       <javadoc destdir="target/@{name}-javadoc" packagenames="io.rtmlocks.@{name}.*" sourcepath="src/main/java:src/main/integrations"
                classpathref="maven.compile.classpath" encoding="UTF-8" docencoding="UTF-8" failonerror="true"
                additionalparam="-Xdoclint:all,-missing -notimestamp -quiet -J-XX:TieredStopAtLevel=1"/>
-      <jar destfile="target/rtm-locks-@{name}-javadoc.jar" basedir="target/@{name}-javadoc" modificationtime="1980-02-01T00:00:00"/>
+      <jar destfile="target/rtm-locks-@{name}-javadoc.jar" basedir="target/@{name}-javadoc" modificationtime="${jar.time}">
+        <metainf file="LICENSE"/>
+      </jar>
     </sequential>
   </macrodef>
 </project>

@@ -182,6 +182,18 @@ class ArchiveIT {
         assertThat(home.resolve("django/pyproject.toml")).content().contains("version = \"" + version + '"');
     }
 
+    @Test
+    void archive_hasItsReadmeAndTheLicenceOfTheRuntime() {
+        assertThat(home.resolve("README.md")).content().contains("bin/rtm-locks dev");
+        assertThat(home.resolve("LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
+        assertThat(home.resolve("NOTICE"))
+                .content()
+                .startsWith(contentOf(Path.of("NOTICE").toFile(), UTF_8))
+                .contains(System.getProperty("java.runtime.version"), "runtime/legal/LICENSE");
+        assertThat(home.resolve("runtime/legal/LICENSE")).content().contains("\"CLASSPATH\" EXCEPTION");
+        assertThat(home.resolve("runtime/legal/java.base")).isNotEmptyDirectory();
+    }
+
     private Process start(String javaOptions, String... arguments) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(directory.resolve("path/rtm-locks").toString()));

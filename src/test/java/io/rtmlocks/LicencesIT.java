@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +19,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The jar ships the licence and the notices of every library in it. A new library fails here until NOTICE has an entry for it. */
 class LicencesIT {
@@ -60,6 +65,23 @@ class LicencesIT {
                         .isEmpty();
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rtm-locks", "rtm-locks-client", "rtm-locks-testing"})
+    void everyJar_hasTheLicenceAndItsOwnReadme(String name) throws IOException {
+        try (FileSystem files = FileSystems.newFileSystem(Path.of("target", name + ".jar"))) {
+            assertThat(files.getPath("META-INF/LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
+            assertThat(Files.readString(files.getPath("META-INF/README.md")))
+                    .startsWith("# " + name + "\n")
+                    .doesNotContain("${");
+        }
+    }
+
+    /** pip builds the package from its folder alone, so that has a copy. */
+    @Test
+    void djangoPackage_hasTheLicence() {
+        assertThat(Path.of("src/main/python/LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
     }
 
     /** The jars on the class path of this test whose classes are also in the packaged jar. */

@@ -56,12 +56,15 @@ class SdkPackageTest {
     /** npm then builds the package itself, with its own esbuild. */
     @Test
     @Tag(Tags.EXTERNAL)
-    void packageFromAGitUrl_hasTheSameBundles(@TempDir Path directory) throws Exception {
+    void packageFromAGitUrl_hasTheSameBundlesLicenceAndReadme(@TempDir Path directory) throws Exception {
         String install = """
                 mkdir "$0/origin" "$0/app" && cp -r --parents .gitignore LICENSE package.json src/build src/main/js "$0/origin"
                 cd "$0/origin" && git init -q && git add . && git -c user.name=test -c user.email= commit -qm sources
                 npm install --prefix "$0/app" --no-audit --no-fund "git+file://$0/origin"
-                diff -rq "$0/app/node_modules/rtm-locks/src/main/js/dist" "$1/node_modules/rtm-locks/dist"
+                cd "$0/app/node_modules/rtm-locks" && served=$1/node_modules/rtm-locks
+                diff -rq src/main/js/dist "$served/dist"
+                diff LICENSE "$served/LICENSE"
+                diff src/main/js/README.md "$served/README.md"
                 """;
 
         Programs.run("sh", "-ec", install, directory.toString(), app.toString());
@@ -69,7 +72,8 @@ class SdkPackageTest {
 
     @Test
     void packageHasLicenceAndReadme() {
-        assertThat(app.resolve("node_modules/rtm-locks")).isDirectoryContaining("glob:**/{LICENSE,README.md}");
+        assertThat(app.resolve("node_modules/rtm-locks/LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
+        assertThat(app.resolve("node_modules/rtm-locks/README.md")).content().contains("npm install");
     }
 
     @Test

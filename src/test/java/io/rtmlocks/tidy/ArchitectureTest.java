@@ -274,7 +274,7 @@ class ArchitectureTest {
                                 "java..", "javax.net.ssl", withSubpackages("client"), "org.jspecify.annotations")
                         .or(type(BootClock.class)))
                 .because(
-                        "programs use the client without the service and its libraries; pom.xml lists what is in the jar")
+                        "programs use the client without the service and its libraries; tasks.xml lists what is in the jar")
                 .check(MAIN);
         classes()
                 .that()
@@ -301,7 +301,7 @@ class ArchitectureTest {
                         withSubpackages("version"),
                         withSubpackages("wire")))
                 .because(
-                        "tests of programs use it without the service and its libraries; pom.xml lists what is in the jar")
+                        "tests of programs use it without the service and its libraries; tasks.xml lists what is in the jar")
                 .check(MAIN);
     }
 
