@@ -121,20 +121,41 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- It adds Jackson 3 when a newer JDK runs the build, but the jar must be the same on every JDK. -->
+    <!-- Vert.x loads classes of QUIC and of its authentication library on ordinary requests, so those have to stay. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
       <exclusions>
+        <!-- Added when a newer JDK runs the build, but the jar must be the same on every JDK. -->
         <exclusion>
           <groupId>tools.jackson.core</groupId>
           <artifactId>*</artifactId>
+        </exclusion>
+        <!-- Outbound requests use only HTTP proxies. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-socks</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
+      <!-- The service uses only the router: no templates, error pages or SockJS. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-web-common</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-bridge-common</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-eventbus-bridge-common</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -159,11 +180,26 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+      <!-- Metrics are served as text, with fixed buckets: no Protocol Buffers, percentiles or observations. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.prometheus</groupId>
+          <artifactId>prometheus-metrics-exposition-formats</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.hdrhistogram</groupId>
+          <artifactId>HdrHistogram</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-observation</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <version>2.2.2</version>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>1.10.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -268,6 +304,13 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <version>2.6.260</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the benchmarks. -->
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>2.2.2</version>
       <scope>test</scope>
     </dependency>
     <!-- For the examples in the manual. -->

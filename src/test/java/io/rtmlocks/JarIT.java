@@ -16,6 +16,8 @@ import java.util.jar.JarFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packaged jar starts on its own, and contains everything it serves and no developer files. */
 class JarIT {
@@ -88,7 +90,25 @@ class JarIT {
         try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
             List<String> names = jar.stream().map(entry -> entry.getName()).toList();
             assertThat(names).doesNotContain("sdk/tsconfig.json").noneMatch(name -> name.contains("node_modules"));
-            assertThat(names).contains("META-INF/LICENSE", "META-INF/NOTICE", "org/HdrHistogram/Histogram.class");
+            assertThat(names).contains("META-INF/LICENSE", "META-INF/NOTICE");
+        }
+    }
+
+    /** An upgrade of a library could bring back what pom.xml excludes. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "io/netty/handler/codec/socks",
+                "io/vertx/ext/web/common/",
+                "io/vertx/ext/bridge/",
+                "io/vertx/eventbusbridge/",
+                "io/micrometer/observation/",
+                "io/prometheus/metrics/shaded/",
+                "org/HdrHistogram/"
+            })
+    void jar_containsNoUnusedLibrary(String prefix) throws Exception {
+        try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
+            assertThat(jar.stream().map(entry -> entry.getName())).noneMatch(name -> name.startsWith(prefix));
         }
     }
 

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The packaged jar works as a new user starts it: it serves the demo page and the SDK, grants a lock, and stops cleanly. */
+/** The packaged jar works as a new user starts it: it serves the demo page, the SDK and metrics, grants a lock, and stops cleanly. */
 class JarSmokeIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -41,6 +41,8 @@ class JarSmokeIT {
                 assertThat(client.acquire("c", "l", AcquireOptions.CREATE).token())
                         .isPositive();
             }
+            assertThat(get("http://127.0.0.1:" + (Integer.parseInt(port) + 1000) + "/metrics"))
+                    .contains("rtm_command_seconds_bucket", "jvm_memory_used_bytes");
 
             node.destroy();
             assertThat(node.waitFor()).as(Files.readString(log)).isZero();
