@@ -358,6 +358,19 @@
       <version>4.55.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- For CompatibilitySuite, which needs no XML reports. -->
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>0.27.0</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.glassfish.jaxb</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The rest is JavaScript that the tests run. -->
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
@@ -705,7 +718,6 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
-              <include>src/*/integrations/**/*.java</include>
             </includes>
             <palantirJavaFormat><version>2.101.0</version></palantirJavaFormat>
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
@@ -1070,7 +1082,7 @@
         <sbom.phase>prepare-package</sbom.phase>
       </properties>
     </profile>
-    <!-- -DskipTests builds only the jars: no static analysis and no test classes. A release adds -P 'all,!quick'. -->
+    <!-- -DskipTests builds only the jars: no static analysis and no test classes. -->
     <profile>
       <id>quick</id>
       <activation>

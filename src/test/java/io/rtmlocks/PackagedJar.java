@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks;
 
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts the program that users get. */
 public final class PackagedJar {
@@ -13,6 +16,8 @@ public final class PackagedJar {
     /** That of the archive, which {@code -Pall} and {@code -Parchive} build. */
     public static final Path LAUNCHER =
             Path.of("target/rtm-locks/bin/rtm-locks").toAbsolutePath();
+
+    public static final String JAVA = ProcessHandle.current().info().command().orElse("java");
 
     /** For short runs. */
     private static final List<String> JVM_ARGUMENTS =
@@ -32,10 +37,27 @@ public final class PackagedJar {
         return new ArrayList<>(List.of("env", "-u", "JDK_JAVA_OPTIONS", "JAVA_OPTS=" + options, LAUNCHER.toString()));
     }
 
+    /** The jar that {@code -Drtm.earlier.jar} names, or else the one from the Git history. Empty if the history lacks it. */
+    public static Optional<Path> findPreviousRelease() throws IOException, InterruptedException {
+        String jar = System.getProperty("rtm.earlier.jar");
+        if (jar == null) {
+            jar = Programs.run(new ProcessBuilder("src/build/previous-release.sh").redirectError(Redirect.INHERIT))
+                    .strip();
+        }
+        return jar.isEmpty() ? Optional.empty() : Optional.of(Path.of(jar));
+    }
+
+    public static Path previousRelease() throws IOException, InterruptedException {
+        return findPreviousRelease()
+                .orElseThrow(
+                        () -> new AssertionError(
+                                "The previous release is missing. Fetch the whole Git history, or pass -Drtm.earlier.jar=FILE."));
+    }
+
     /** The command that runs the jar of any release. */
     public static List<String> javaCommand(Path jar, List<String> jvmArguments) {
         List<String> command = new ArrayList<>();
-        command.add(ProcessHandle.current().info().command().orElse("java"));
+        command.add(JAVA);
         command.addAll(JVM_ARGUMENTS);
         command.addAll(jvmArguments);
         command.addAll(List.of("-jar", jar.toString()));

@@ -8,13 +8,11 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -47,12 +45,7 @@ class MixedSdkSuite {
 
     @BeforeAll
     static void startPreviousRelease() throws Exception {
-        String jar = System.getProperty("rtm.earlier.jar");
-        if (jar == null) {
-            jar = Programs.run(new ProcessBuilder("src/build/previous-release.sh").redirectError(Redirect.INHERIT))
-                    .strip();
-        }
-        List<String> command = new ArrayList<>(PackagedJar.javaCommand(Path.of(jar), List.of()));
+        List<String> command = new ArrayList<>(PackagedJar.javaCommand(PackagedJar.previousRelease(), List.of()));
         command.addAll(List.of("dev", "--port", "" + PREVIOUS_PORT));
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.DISCARD);
         builder.environment().put("RTM_MANAGEMENT_PORT", "0");

@@ -3,7 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Programs;
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.TestSize;
 import io.rtmlocks.api.ApiClient;
@@ -11,10 +11,10 @@ import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -47,7 +47,7 @@ class RollingUpgradeIT {
         Path data = Files.createDirectory(directory.resolve("data"));
         Map<String, String> settings =
                 new TreeMap<>(Map.of("RTM_DATA_DIR", data.toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
-        String earlierJar = earlierJar();
+        Optional<Path> earlierJar = PackagedJar.findPreviousRelease();
         if (earlierJar.isEmpty()) {
             assertThat(TestSize.CURRENT)
                     .withFailMessage("The deep run needs the previous release. " + ADVICE)
@@ -55,7 +55,7 @@ class RollingUpgradeIT {
             System.out.println("WARNING: This build only imitates the previous release. " + ADVICE);
             settings.put(OPTIONS, "-Drtm.format.version=" + FormatVersion.PREVIOUS);
         } else {
-            settings.put(ProcessCluster.JAR, earlierJar);
+            settings.put(ProcessCluster.JAR, earlierJar.get().toString());
         }
         try (ProcessCluster cluster = new ProcessCluster(3, directory, settings)) {
             TestClient alice = cluster.login(1, "alice");
@@ -81,17 +81,6 @@ class RollingUpgradeIT {
                         "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
             }
         }
-    }
-
-    /** Empty if there is none. */
-    private static String earlierJar() throws IOException, InterruptedException {
-        String givenJar = System.getProperty("rtm.earlier.jar");
-        if (givenJar != null) {
-            return givenJar;
-        }
-        return Programs.run(new ProcessBuilder("src/build/previous-release.sh")
-                        .redirectError(ProcessBuilder.Redirect.INHERIT))
-                .strip();
     }
 
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */

@@ -27,7 +27,7 @@ class JavaScriptTest {
     private static final Path TYPESCRIPT = Path.of("target/typescript");
 
     /** What the SDK takes from packages that an app brings. */
-    private static final String PEERS = """
+    static final String PEERS = """
             declare module "react" {
               export const useEffect: any, useMemo: any, useState: any, useSyncExternalStore: any;
             }

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.release;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.PackagedJar;
+import io.rtmlocks.js.SdkComparison;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.cmp.JarArchiveComparatorOptions.ClassPathMode;
+import japicmp.config.Options;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * This build keeps the stable interfaces of the previous release. {@code .ci/deep compatibility} runs it. Each comparison also has to find
+ * the breaks that are planted in a copy of the jar.
+ */
+class CompatibilitySuite {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void javaApi_isCompatible() throws Exception {
+        assertThat(javaBreaks(PackagedJar.previousRelease(), PackagedJar.PATH)).isEmpty();
+    }
+
+    @Test
+    void sdk_isCompatible() throws Exception {
+        assertThat(SdkComparison.breaks(PackagedJar.previousRelease(), PackagedJar.PATH, directory))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"api/openapi.yaml", "admin/openapi.yaml"})
+    void routes_areCompatible(String description) throws Exception {
+        assertThat(routeBreaks(PackagedJar.previousRelease(), PackagedJar.PATH, description))
+                .isEmpty();
+    }
+
+    @Test
+    void settingsMetricsLogEventsAndCommands_stillExist() throws Exception {
+        assertThat(lostNames(PackagedJar.previousRelease(), PackagedJar.PATH)).isEmpty();
+    }
+
+    @Test
+    void plantedBreaksOfTheJavaApi_areFound() throws Exception {
+        plant("io/rtmlocks/client/LocksClient.class", "tryAcquire", "tryObtains");
+        plant("io/rtmlocks/client/concurrent/RtmLock.class", "newCondition", "oldCondition");
+        plant("io/rtmlocks/testing/MemoryNode.class", "advance", "forward");
+
+        assertThat(String.join("\n", javaBreaks(PackagedJar.PATH, brokenJar())))
+                .contains("tryAcquire(", "newCondition(", "advance(");
+    }
+
+    @Test
+    void plantedBreaksOfTheSdk_areFound() throws Exception {
+        plant("sdk/package.json", "\"./using\":", "\"./other\":");
+        plant("sdk/several.js", "const withLocks", "const other");
+        plant("sdk/rtm-locks.d.ts", "export type KeepOptions", "type KeepOptions");
+        plant("sdk/rtm-locks.d.ts", "autosave?: boolean;", "added: string;");
+        plant("sdk/rtm-locks.d.ts", "handOver(userId: Name)", "handOver(userId: string)");
+        plant("sdk/rtm-locks.d.ts", "save(): Promise<boolean>", "save(): Promise<void>");
+        plant("sdk/rtm-locks.d.ts", "saving: boolean", "saving: boolean | null");
+        plant("sdk/elements.d.ts", " | \"stale\"", "");
+        plant("sdk/http.d.ts", "url: string", "url: string, added: string");
+
+        assertThat(String.join("\n", SdkComparison.breaks(PackagedJar.PATH, brokenJar(), directory)))
+                .contains(
+                        "rtm-locks/using is no longer an entry point",
+                        "withLocks is missing from rtm-locks/several",
+                        "KeepOptions is missing from the types of rtm-locks",
+                        "HandleOptions.autosave is missing",
+                        "HandleOptions.added is newly required",
+                        ".handOver has lost the signature",
+                        "LockHandle.save has lost the signature",
+                        "HandleState.saving has changed",
+                        "FormState has changed",
+                        "HttpSocket has lost the signature");
+    }
+
+    @Test
+    void plantedBreaksOfTheRoutes_areFound() throws Exception {
+        plant("api/openapi.yaml", "name: keepSeconds", "name: other");
+        plant("api/openapi.yaml", "required: [seconds]", "required: [seconds, note]");
+        plant("api/openapi.yaml", "fencingToken:", "other:");
+        plant("admin/openapi.yaml", "  /shards:", "  /other:");
+
+        assertThat(routeBreaks(PackagedJar.PATH, brokenJar(), "api/openapi.yaml"))
+                .contains(
+                        "missing: delete /v1/channels/{channel}/leases/{leaseId} query parameter keepSeconds",
+                        "post /v1/channels/{channel}/leases body newly requires note",
+                        "missing: post /v1/channels/{channel}/leases 201.locks[].fencingToken");
+        assertThat(routeBreaks(PackagedJar.PATH, brokenJar(), "admin/openapi.yaml"))
+                .contains("missing: get /shards");
+    }
+
+    @Test
+    void plantedRemovalsOfNames_areFound() throws Exception {
+        plant("io/rtmlocks/config/ConfigKey.class", "http.threads", "http.workers");
+        plant("io/rtmlocks/config/ConfigKey.class", "HTTP_THREADS", "HTTP_WORKERS");
+        plant("io/rtmlocks/telemetry/Metric.class", "rtm_subscriptions", "rtm_registrations");
+        plant("io/rtmlocks/telemetry/Label.class", "direction", "tendency_");
+        plant("io/rtmlocks/telemetry/LogEvent.class", "OPERATOR_ACTED", "OPERATOR_MOVED");
+        plant("io/rtmlocks/cli/DataCommand.class", "backup", "export");
+        plant("io/rtmlocks/cli/DevCommand.class", "--nodes", "--count");
+
+        assertThat(lostNames(PackagedJar.PATH, brokenJar()))
+                .contains(
+                        "setting http.threads",
+                        "variable RTM_HTTP_THREADS",
+                        "metric rtm_subscriptions",
+                        "label direction of rtm_frames_total",
+                        "log event operator-acted",
+                        "command rtm-locks data backup",
+                        "option --nodes of rtm-locks dev");
+    }
+
+    /** The lines of japicmp's report that it marks as incompatible with compiled programs (!) or with their sources (*). */
+    private static List<String> javaBreaks(Path previous, Path current) {
+        Options options = Options.newDefault();
+        options.addIncludeFromArgument(Optional.of("io.rtmlocks.client;io.rtmlocks.testing"), false);
+        JarArchiveComparatorOptions comparison = JarArchiveComparatorOptions.of(options);
+        comparison.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        comparison.setOldClassPath(List.of(previous.toString()));
+        comparison.setNewClassPath(List.of(current.toString()));
+        List<JApiClass> classes = new JarArchiveComparator(comparison)
+                .compare(
+                        new JApiCmpArchive(previous.toFile(), "previous"),
+                        new JApiCmpArchive(current.toFile(), "current"));
+        return new StdoutOutputGenerator(options, classes)
+                .generate()
+                .lines()
+                .filter(line -> line.matches("\\s*[-+*=]{3}[!*].*"))
+                .toList();
+    }
+
+    private static List<String> routeBreaks(Path previous, Path current, String description) throws Exception {
+        return new Routes(current, description).breaksSince(new Routes(previous, description));
+    }
+
+    private static List<String> lostNames(Path previous, Path current) throws Exception {
+        List<String> names = new ArrayList<>(Vocabulary.of(previous));
+        names.removeAll(Vocabulary.of(current));
+        return names;
+    }
+
+    private Path brokenJar() throws Exception {
+        Path jar = directory.resolve("broken.jar");
+        return Files.exists(jar) ? jar : Files.copy(PackagedJar.PATH, jar);
+    }
+
+    /** In a class file, the replacement must be as long as the text. */
+    private void plant(String name, String text, String replacement) throws Exception {
+        try (FileSystem files = FileSystems.newFileSystem(brokenJar())) {
+            String content = Files.readString(files.getPath(name), ISO_8859_1);
+            assertThat(content).as(name).contains(text);
+            Files.writeString(files.getPath(name), content.replace(text, replacement), ISO_8859_1);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.release;
+
+import io.rtmlocks.Main;
+import io.rtmlocks.PackagedJar;
+import io.rtmlocks.Programs;
+import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.telemetry.Metric;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/**
+ * Lists the settings, metrics, log events, commands and options of a release. It runs on the jar of that release, so it can use only
+ * methods that the previous release has too.
+ */
+final class Vocabulary {
+    private Vocabulary() {}
+
+    static List<String> of(Path jar) throws IOException, InterruptedException {
+        String classPath = jar + File.pathSeparator + "target/test-classes";
+        return Programs.run(PackagedJar.JAVA, "-cp", classPath, Vocabulary.class.getName())
+                .lines()
+                .toList();
+    }
+
+    public static void main(String... arguments) {
+        for (ConfigKey key : ConfigKey.values()) {
+            System.out.println("setting " + key.path());
+            System.out.println("variable " + key.environmentVariable());
+        }
+        for (Metric metric : Metric.values()) {
+            System.out.println("metric " + metric.prometheusName());
+            metric.labels()
+                    .forEach(label ->
+                            System.out.println("label " + label.prometheusName() + " of " + metric.prometheusName()));
+        }
+        for (LogEvent event : LogEvent.values()) {
+            System.out.println("log event " + event.eventName());
+        }
+        print(Main.commandLine(Map.of()));
+    }
+
+    private static void print(CommandLine command) {
+        String name = command.getCommandSpec().qualifiedName();
+        System.out.println("command " + name);
+        command.getCommandSpec()
+                .optionsMap()
+                .keySet()
+                .forEach(option -> System.out.println("option " + option + " of " + name));
+        command.getSubcommands().values().forEach(Vocabulary::print);
+    }
+}
