@@ -16,7 +16,7 @@ export function portOf(rtm) {
   port.listeners.online ??= new Set();
   port.writers ??= createWriters();
 
-  // Since 0.4.0
+  // Since 1.0.0
   port.writers.register ??= () => () => {};
   port.readDuration ??= (_name, given) => (typeof given === "number" ? given : undefined);
   port.readPageClaim ??= /** @type {HandlePort["readPageClaim"]} */ (withoutUnset);
