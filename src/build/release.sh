@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# Builds every artifact of a release into target/dist, with checksums: `src/build/release.sh [COMMIT]`. The default is HEAD.
+# Needs Git, a JDK, Maven with network access, GNU tar and coreutils, and a Python with pip and setuptools 77 or later, which PYTHON may name.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+commit=${1:-HEAD}
+python=${PYTHON:-python3}
+result=$PWD/target/dist
+version=$(git show "$commit:package.json" | sed -n 's/^  "version": "\(.*\)",$/\1/p')
+if ! "$python" -c 'import pip, setuptools; assert int(setuptools.__version__.split(".")[0]) >= 77' 2> /dev/null; then
+  echo "$python lacks pip or setuptools 77 or later. Install them, or set PYTHON to another Python." >&2
+  exit 1
+fi
+
+# Equal sources must give equal files, whoever builds them and when.
+umask 022
+export LC_ALL=C.UTF-8 TZ=UTC SOURCE_DATE_EPOCH=315532802
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+dist=$work/dist
+mkdir "$dist"
+rm -rf "$result"
+
+# Everything is built from the source archive, so no file of the working tree gets into a release.
+git -c tar.umask=022 archive --prefix="rtm-locks-$version/" "$commit" | gzip -n > "$dist/rtm-locks-$version-sources.tar.gz"
+tar -xzf "$dist/rtm-locks-$version-sources.tar.gz" -C "$work"
+cd "$work/rtm-locks-$version"
+
+mvn --batch-mode --quiet -Parchive -Dmaven.test.skip -Djavadoc.phase=verify verify
+cp target/rtm-locks{.jar,-sbom.json,-"$version"-*.tar.gz} "$dist"
+for name in rtm-locks-{client,testing}; do
+  cp target/$name{,-sources,-javadoc}.jar "$dist"
+  cp target/classes/META-INF/maven/io.rtmlocks/$name/pom.xml "$dist/$name.pom"
+done
+gzip -n < target/classes/sdk/rtm-locks.tar > "$dist/rtm-locks-$version.tgz"
+
+# setuptools records times and owners in an sdist, so it is packed again. The wheel is built from the result.
+sdist=django_rtm_locks-$version
+(cd src/main/python && "$python" -c 'from setuptools import build_meta; build_meta.build_sdist("../../../target")' > /dev/null)
+tar -xzf "target/$sdist.tar.gz" -C "$work"
+tar -c -C "$work" --sort=name --mtime=@$SOURCE_DATE_EPOCH --owner=0 --group=0 --numeric-owner "$sdist" | gzip -n > "$dist/$sdist.tar.gz"
+"$python" -m pip wheel --quiet --no-index --no-deps --no-build-isolation --no-cache-dir --wheel-dir "$dist" "$dist/$sdist.tar.gz"
+
+(cd "$dist" && sha256sum -- *) > "$work/SHA256SUMS"
+mkdir -p "$result"
+mv "$dist"/* "$work/SHA256SUMS" "$result"
+echo "Version $version is in $result:"
+cat "$result/SHA256SUMS"
