@@ -718,6 +718,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>src/*/integrations/**/*.java</include>
             </includes>
             <palantirJavaFormat><version>2.101.0</version></palantirJavaFormat>
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>

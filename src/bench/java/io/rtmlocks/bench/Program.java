@@ -2,11 +2,8 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.FreePorts;
-import io.rtmlocks.PackagedJar;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,13 +70,12 @@ interface Program {
     }
 
     /**
-     * The service as a cluster, with a process and a data folder for each node, and encrypted messages. Variables RTM_… of the benchmark's own
-     * environment are settings of all nodes.
+     * The service as a cluster, with a process and a data folder for each node, and encrypted messages. Variables RTM_… of the
+     * benchmark's own environment are settings of all nodes.
      *
      * @param ownSettings variables RTM_… of this program alone
      */
-    record Cluster(String name, String classPath, int size, Map<String, String> ownSettings)
-            implements Program {
+    record Cluster(String name, String classPath, int size, Map<String, String> ownSettings) implements Program {
         @Override
         public int processes() {
             return size;

@@ -79,12 +79,14 @@ final class Samples {
     private Map<Integer, Double> byRound(String workload, String target, Measure measure) {
         return of(workload, target)
                 .filter(reading -> reading.values().containsKey(measure))
-                .collect(Collectors.toMap(Sample::round, reading -> reading.values().get(measure)));
+                .collect(Collectors.toMap(
+                        Sample::round, reading -> reading.values().get(measure)));
     }
 
     private Stream<Sample> of(String workload, String target) {
         return samples.stream()
-                .filter(reading -> reading.workload().equals(workload) && reading.target().equals(target));
+                .filter(reading ->
+                        reading.workload().equals(workload) && reading.target().equals(target));
     }
 
     static OptionalDouble median(List<Double> values) {

@@ -2,7 +2,6 @@
 package io.rtmlocks.bench;
 
 import java.io.IOException;
-import java.util.List;
 
 /** Something that is measured. */
 interface Target {

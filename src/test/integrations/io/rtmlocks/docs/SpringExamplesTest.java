@@ -47,7 +47,8 @@ class SpringExamplesTest {
             Class<?> type = controller(node, classes);
             Object controller = type.getConstructor(JdbcClient.class).newInstance(database);
             Method open = type.getMethod("open", String.class, String.class, Principal.class);
-            Method save = type.getMethod("save", String.class, String.class, String.class, Integer.class, Principal.class);
+            Method save =
+                    type.getMethod("save", String.class, String.class, String.class, Integer.class, Principal.class);
             Principal alice = () -> "alice";
             Principal bob = () -> "bob";
             String first = ticketOfNextOwner(node, "alice");
@@ -64,7 +65,8 @@ class SpringExamplesTest {
                     .hasStackTraceContaining("409 CONFLICT");
             assertThatThrownBy(() -> open.invoke(controller, "7", first, alice))
                     .hasStackTraceContaining("409 CONFLICT");
-            assertThat(contentOf(save.invoke(controller, "7", "by bob", second, 2, bob))).startsWith("3:");
+            assertThat(contentOf(save.invoke(controller, "7", "by bob", second, 2, bob)))
+                    .startsWith("3:");
             assertThatThrownBy(() -> save.invoke(controller, "7", "by bob, late", second, 2, bob))
                     .hasStackTraceContaining("409 CONFLICT");
             assertThat(contentOf(open.invoke(controller, "7", second, bob))).isEqualTo("3: by bob");

@@ -32,7 +32,10 @@ class EndlessAdaptersTest {
 
     @Test
     void extendedTasks() throws Exception {
-        EndlessProgram.Job job = (channel, name) -> lock(name).extend(Duration.ofMinutes(2), Duration.ZERO).orElseThrow().unlock();
+        EndlessProgram.Job job = (channel, name) -> lock(name)
+                .extend(Duration.ofMinutes(2), Duration.ZERO)
+                .orElseThrow()
+                .unlock();
 
         program.assertLeavesNothing(job, provider, RtmLockProvider.class);
     }
@@ -50,6 +53,7 @@ class EndlessAdaptersTest {
     }
 
     private SimpleLock lock(String name) {
-        return provider.lock(new LockConfiguration(ClockProvider.now(), name, Duration.ofMinutes(1), Duration.ZERO)).orElseThrow();
+        return provider.lock(new LockConfiguration(ClockProvider.now(), name, Duration.ofMinutes(1), Duration.ZERO))
+                .orElseThrow();
     }
 }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.shedlock;
 
-import io.rtmlocks.client.LockNames;
-import net.javacrumbs.shedlock.support.LockException;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
+import io.rtmlocks.client.LockNames;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 
 /**
  * Lets ShedLock run a scheduled task in only one process at a time.
@@ -124,7 +124,9 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             }
             tasksOfThread = TASKS.get();
             // Nobody unlocks a task whose extension has failed, or that is left to expire.
-            tasksOfThread.removeAll(tasksOfThread.stream().takeWhile(task -> task.grant.validFor().isZero()).toList());
+            tasksOfThread.removeAll(tasksOfThread.stream()
+                    .takeWhile(task -> task.grant.validFor().isZero())
+                    .toList());
             tasksOfThread.add(this);
         }
 
@@ -146,7 +148,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         HeldLock(LockConfiguration configuration, Task task) {
             super(configuration);
             this.task = task;
-            var unused = end.thenCompose(releases -> releases ? task.grant.releaseAsync() : CompletableFuture.completedFuture(null));
+            var unused = end.thenCompose(
+                    releases -> releases ? task.grant.releaseAsync() : CompletableFuture.completedFuture(null));
             endAfter(configuration.getLockAtMostFor());
         }
 
@@ -172,7 +175,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
             try {
-                boolean isExtended = !end.isDone() && task.grant.renewUninterruptibly(terms(configuration)) && end.complete(false);
+                boolean isExtended =
+                        !end.isDone() && task.grant.renewUninterruptibly(terms(configuration)) && end.complete(false);
                 return isExtended ? Optional.of(new HeldLock(configuration, task)) : Optional.empty();
             } catch (LocksException e) {
                 throw new LockException("cannot extend " + configuration.getName() + ": " + e.getMessage(), e);

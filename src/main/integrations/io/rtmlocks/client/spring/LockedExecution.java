@@ -17,13 +17,15 @@ abstract class LockedExecution {
     public abstract Lock obtain(Object lockKey);
 
     /** Runs the task while holding the lock. */
-    public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> task) throws E, InterruptedException {
+    public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> task)
+            throws E, InterruptedException {
         LockRegistry<Lock> registry = this::obtain;
         registry.executeLocked(lockKey, task);
     }
 
     /** Runs the task while holding the lock, and returns its result. */
-    public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> task) throws E, InterruptedException {
+    public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> task)
+            throws E, InterruptedException {
         LockRegistry<Lock> registry = this::obtain;
         return registry.executeLocked(lockKey, task);
     }

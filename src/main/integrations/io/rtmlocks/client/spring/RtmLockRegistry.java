@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.spring;
 
-import java.util.concurrent.TimeUnit;
-import org.springframework.integration.support.locks.ExpirableLockRegistry;
-import io.rtmlocks.client.LockNames;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import io.rtmlocks.client.Grant;
+import io.rtmlocks.client.LockNames;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.concurrent.RtmLock;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
@@ -79,7 +79,8 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
     @Override
     public synchronized void expireUnusedOlderThan(long age) {
         long nowNanos = System.nanoTime();
-        locks.values().removeIf(each -> nowNanos - each.nanos >= TimeUnit.MILLISECONDS.toNanos(age) && !each.lock.isInUse());
+        locks.values()
+                .removeIf(each -> nowNanos - each.nanos >= TimeUnit.MILLISECONDS.toNanos(age) && !each.lock.isInUse());
     }
 
     /** Returns the current thread's grant, with its fencing token, or empty if the thread does not hold the lock or has lost it. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.shedlock;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.rtmlocks.Tags;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -13,18 +15,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The original keeps the contract that {@link RtmLockProviderTest} demands of ours. */
 @Tag(Tags.SLOW)
 class JdbcLockProviderTest extends LockProviderContract {
-    private final JdbcTemplate database =
-            new JdbcTemplate(new SimpleDriverDataSource(new Driver(), "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"));
+    private final JdbcTemplate database = new JdbcTemplate(
+            new SimpleDriverDataSource(new Driver(), "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"));
 
     @BeforeEach
     void createTable() {
-        database.execute("create table shedlock(name varchar(64) primary key, lock_until timestamp(3), locked_at timestamp(3),"
-                + " locked_by varchar(255))");
+        database.execute(
+                "create table shedlock(name varchar(64) primary key, lock_until timestamp(3), locked_at timestamp(3),"
+                        + " locked_by varchar(255))");
     }
 
     @AfterEach
@@ -43,8 +45,12 @@ class JdbcLockProviderTest extends LockProviderContract {
     }
 
     private boolean isLocked(String name) {
-        return database.queryForObject("select count(*) from shedlock where name = ? and lock_until > ?", Integer.class, name,
-                Timestamp.from(Instant.now())) > 0;
+        return database.queryForObject(
+                        "select count(*) from shedlock where name = ? and lock_until > ?",
+                        Integer.class,
+                        name,
+                        Timestamp.from(Instant.now()))
+                > 0;
     }
 
     @Override

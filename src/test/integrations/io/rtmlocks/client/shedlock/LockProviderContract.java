@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.shedlock;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.rtmlocks.Stopwatch;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,8 +12,6 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The contract of a ShedLock provider: ShedLock's own tests, and what its JDBC provider does besides. */
 abstract class LockProviderContract extends AbstractExtensibleLockProviderIntegrationTest {
@@ -20,7 +21,8 @@ abstract class LockProviderContract extends AbstractExtensibleLockProviderIntegr
     /** ShedLock's steps, but they wait with {@link #sleepFor}, in which a provider's timer can catch up. */
     @Override
     protected void doTestTimeout(Duration atMostFor) {
-        assertThat(getLockProvider().lock(lockConfig(LOCK_NAME1, atMostFor, Duration.ZERO))).isPresent();
+        assertThat(getLockProvider().lock(lockConfig(LOCK_NAME1, atMostFor, Duration.ZERO)))
+                .isPresent();
         sleepFor(atMostFor.multipliedBy(2));
         assertUnlocked(LOCK_NAME1);
         getLockProvider().lock(lockConfig(LOCK_NAME1)).orElseThrow().unlock();
@@ -30,7 +32,10 @@ abstract class LockProviderContract extends AbstractExtensibleLockProviderIntegr
     @Override
     protected void doTestShouldLockAtLeastFor(int marginMillis) {
         Stopwatch stopwatch = new Stopwatch();
-        getLockProvider().lock(lockConfig(LOCK_NAME1, Duration.ofMinutes(5), LOCK_AT_LEAST_FOR)).orElseThrow().unlock();
+        getLockProvider()
+                .lock(lockConfig(LOCK_NAME1, Duration.ofMinutes(5), LOCK_AT_LEAST_FOR))
+                .orElseThrow()
+                .unlock();
 
         Optional<SimpleLock> next = getLockProvider().lock(lockConfig(LOCK_NAME1));
         if (next.isEmpty()) {

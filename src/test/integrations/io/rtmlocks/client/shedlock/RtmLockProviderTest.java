@@ -48,7 +48,9 @@ class RtmLockProviderTest extends LockProviderContract {
     /** Waits on the timer with which the provider ends its locks, and then for the releases that it has sent. */
     @Override
     protected void sleepFor(Duration duration) {
-        new CompletableFuture<Void>().completeOnTimeout(null, duration.toMillis(), TimeUnit.MILLISECONDS).join();
+        new CompletableFuture<Void>()
+                .completeOnTimeout(null, duration.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
         client.request("getLock", Map.of("channel", "c")).join();
     }
 

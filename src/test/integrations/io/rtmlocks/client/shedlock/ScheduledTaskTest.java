@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.shedlock;
 
-import net.javacrumbs.shedlock.core.SimpleLock;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.client.Grant;
@@ -13,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -20,6 +19,7 @@ import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockExtender;
 import net.javacrumbs.shedlock.core.LockingTaskExecutor;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -128,7 +128,8 @@ class ScheduledTaskTest {
     void runningTask_keepsItsLock_whenAnotherThreadClosesTheClient() {
         LockConfiguration task = task("t", Duration.ofMinutes(1));
         SimpleLock lock = firstProvider.lock(task).orElseThrow();
-        CompletableFuture<Void> closed = CompletableFuture.supplyAsync(first::closeAsync).join();
+        CompletableFuture<Void> closed =
+                CompletableFuture.supplyAsync(first::closeAsync).join();
         node.advance(Duration.ofSeconds(50));
         assertThat(secondProvider.lock(task)).isEmpty();
         lock.unlock();

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.rtmlocks.Tags;
 import io.rtmlocks.client.DistantService;
 import io.rtmlocks.client.concurrent.LockContract;
@@ -25,8 +28,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.locks.DistributedLock;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** {@link RtmLockRegistry} keeps the contract of Spring's JDBC registry, in Spring Integration 6 and 7. */
 @Tag(Tags.SLOW)
@@ -63,7 +64,9 @@ class RegistryContractTest {
             Thread.currentThread().setContextClassLoader(spring);
             try {
                 for (int i = 0; i < 2; i++) {
-                    apps.add((AutoCloseable) spring.loadClass(SpringApp.class.getName()).getConstructor(String.class).newInstance(url));
+                    apps.add((AutoCloseable) spring.loadClass(SpringApp.class.getName())
+                            .getConstructor(String.class)
+                            .newInstance(url));
                 }
             } finally {
                 Thread.currentThread().setContextClassLoader(SPRING_7);
@@ -105,7 +108,8 @@ class RegistryContractTest {
             Thread.currentThread().interrupt();
             renewal.accept(name);
             lock.unlock();
-            assertThatThrownBy(() -> renewal.accept(name)).isInstanceOfAny(IllegalStateException.class, IllegalMonitorStateException.class);
+            assertThatThrownBy(() -> renewal.accept(name))
+                    .isInstanceOfAny(IllegalStateException.class, IllegalMonitorStateException.class);
         }
 
         @Test
@@ -117,7 +121,8 @@ class RegistryContractTest {
     abstract static class ContractOf7 extends Contract {
         @Test
         void ttlBelowASecond_isAccepted() throws Exception {
-            assertThat(((DistributedLock) lock).tryLock(Duration.ofMillis(100), Duration.ofMillis(500))).isTrue();
+            assertThat(((DistributedLock) lock).tryLock(Duration.ofMillis(100), Duration.ofMillis(500)))
+                    .isTrue();
             ((DistributedLock) lock).lock(Duration.ofSeconds(30));
             lock.unlock();
             lock.unlock();

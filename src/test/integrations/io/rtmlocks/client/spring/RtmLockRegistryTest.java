@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client.spring;
 
-import io.rtmlocks.client.LocksException;
-import io.rtmlocks.client.concurrent.RtmLock;
-import io.rtmlocks.testing.MemoryNode;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.integration.support.locks.ExpirableLockRegistry;
-import org.springframework.integration.support.locks.RenewableLockRegistry;
-import org.springframework.integration.support.locks.LockRegistry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.client.LocksException;
+import io.rtmlocks.client.concurrent.RtmLock;
 import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.testing.MemoryNode;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
@@ -22,7 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.integration.support.locks.ExpirableLockRegistry;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /** The locks of the registry are those of {@code java.util.concurrent}, across threads and processes. */
 class RtmLockRegistryTest {
@@ -76,7 +76,8 @@ class RtmLockRegistryTest {
             Service service = context.getBean(Service.class);
             DistributedLock lock = service.distributed.obtain("l");
             assertThat(lock).isSameAs(service.plain.obtain("l"));
-            long token = service.ours.executeLocked("l", () -> registry.grant("l").orElseThrow().token());
+            long token = service.ours.executeLocked(
+                    "l", () -> registry.grant("l").orElseThrow().token());
             assertThat(token).isPositive();
         }
     }

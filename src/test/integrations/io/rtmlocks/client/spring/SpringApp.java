@@ -30,16 +30,23 @@ public final class SpringApp implements Function<String, Lock>, Supplier<Consume
     /** @param url of a database for Spring's own registry, or of a node for ours */
     public SpringApp(String url) {
         if (url.startsWith("jdbc:")) {
-            // Not through DriverManager, which keeps the drivers of the class loader that uses it first, for the whole JVM.
+            // Not through DriverManager, which keeps the drivers of the class loader that uses it first, for the whole
+            // JVM.
             DataSource database = new SimpleDriverDataSource(new Driver(), url);
-            new ResourceDatabasePopulator(true, true, null, new ClassPathResource("org/springframework/integration/jdbc/schema-h2.sql"))
+            new ResourceDatabasePopulator(
+                            true,
+                            true,
+                            null,
+                            new ClassPathResource("org/springframework/integration/jdbc/schema-h2.sql"))
                     .execute(database);
             context.registerBean(DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(database));
             context.registerBean(DefaultLockRepository.class, () -> new DefaultLockRepository(database));
-            context.registerBean(JdbcLockRegistry.class, () -> new JdbcLockRegistry(context.getBean(DefaultLockRepository.class)));
+            context.registerBean(
+                    JdbcLockRegistry.class, () -> new JdbcLockRegistry(context.getBean(DefaultLockRepository.class)));
         } else {
             context.registerBean(LocksClient.class, () -> LocksClient.connect(url, "app", null));
-            context.registerBean(RtmLockRegistry.class, () -> new RtmLockRegistry(context.getBean(LocksClient.class), "c"));
+            context.registerBean(
+                    RtmLockRegistry.class, () -> new RtmLockRegistry(context.getBean(LocksClient.class), "c"));
         }
         context.refresh();
     }
