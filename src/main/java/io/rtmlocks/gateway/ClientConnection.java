@@ -69,7 +69,6 @@ final class ClientConnection implements ClientSocket.Listener {
     private Timer tokenWarningTimer = Timer.NONE;
     private boolean isTokenDue;
     private @Nullable ClientSession session;
-    private @Nullable DeferredSubscribes deferred;
     private long rightsBytes;
     private long renewals;
     private long acceptedRenewal;
@@ -109,16 +108,6 @@ final class ClientConnection implements ClientSocket.Listener {
         }
     }
 
-    /** The session has been resumed during an {@link OwnerRush}. */
-    void deferSubscribes(ClientSession resumed) {
-        deferred = new DeferredSubscribes(text -> {
-            if (resumed.isConnectedBy(socket) && !resumed.isEnding()) {
-                onText(text);
-            }
-        });
-        gateway.login().rush().defer(deferred::release);
-    }
-
     /** Counts these rights in the node's {@link ConnectionMemory}, in place of the connection's earlier ones. */
     private void countMemoryOf(Rights rights) {
         long bytes = (long) (rights.rules().size() + rights.locksMax().size()) * ConnectionMemory.RULE_BYTES;
@@ -131,9 +120,6 @@ final class ClientConnection implements ClientSocket.Listener {
         int length = text.length();
         try {
             RequestFrame frame = RequestFrame.read(text);
-            if (deferred != null && (deferred.defers(frame.operation(), text) || socket.isClosed())) {
-                return;
-            }
             if (session == null) {
                 onFrameBeforeLogin(frame, length);
             } else if (isAdmitted(session, frame, length)) {
@@ -368,9 +354,6 @@ final class ClientConnection implements ClientSocket.Listener {
 
     @Override
     public void onIdle() {
-        if (deferred != null) {
-            deferred.release();
-        }
         if (session == null || session.isEnding() || socket.isClosed()) {
             return;
         }

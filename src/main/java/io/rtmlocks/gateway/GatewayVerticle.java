@@ -255,12 +255,10 @@ public final class GatewayVerticle extends VerticleBase {
                 authenticator,
                 signOuts,
                 logins,
-                new OwnerRush(timers, shared.settings.resumesMax() / 4),
                 sessions,
                 locator,
                 presence,
                 shardSender,
-                heartbeats,
                 publicUrls,
                 timers,
                 meters);

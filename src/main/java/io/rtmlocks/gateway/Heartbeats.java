@@ -81,8 +81,7 @@ final class Heartbeats {
         List.copyOf(unconfirmed).forEach(this::sendIfConfirmed);
     }
 
-    /** @return whether a heartbeat with a quorum could be sent */
-    boolean sendIfConfirmed(ClientSession session) {
+    private boolean sendIfConfirmed(ClientSession session) {
         ClientSocket socket = session.delivery().socket();
         if (socket == null || socket.isSlowConsumer() || session.shards().isAwaiting()) {
             return false;

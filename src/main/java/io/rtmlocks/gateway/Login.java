@@ -52,12 +52,10 @@ final class Login implements PendingLogin {
             Authenticator authenticator,
             SignOuts signOuts,
             LoginQueue logins,
-            OwnerRush rush,
             SessionRegistry sessions,
             SessionLocator locator,
             Presence presence,
             ShardSender shardSender,
-            Heartbeats heartbeats,
             PublicUrls publicUrls,
             TimerWheel timers,
             GatewayMeters meters) {}
@@ -80,7 +78,6 @@ final class Login implements PendingLogin {
     private Access access;
     private @Nullable ClientSession resumedSession;
     private boolean isTakeover;
-    private boolean isFromLostNode;
 
     /** Whether a gateway or a shard knows the session; one is enough. */
     private boolean isKnown;
@@ -136,27 +133,8 @@ final class Login implements PendingLogin {
         if (resumeToken.isEmpty()) {
             findSession();
         } else {
-            awaitTurn();
+            gateway.logins().add(this, isUrgent);
         }
-    }
-
-    private void awaitTurn() {
-        Claims origin = gateway.sessions().findElsewhere(resumeToken, userId);
-        isFromLostNode = origin != null && gateway.locator().isLost(origin.gatewayAddress());
-        if (isFromLostNode && isUrgent) {
-            gateway.rush().onOwnerArrived();
-        }
-        long sinceMillis = gateway.timers().millis();
-        if (isInRush() && !isUrgent) {
-            onQueued();
-            gateway.rush().defer(() -> gateway.logins().add(this, false, sinceMillis));
-        } else {
-            gateway.logins().add(this, isUrgent, sinceMillis);
-        }
-    }
-
-    private boolean isInRush() {
-        return isFromLostNode && gateway.rush().isUnderWay();
     }
 
     boolean isAbandoned() {
@@ -420,11 +398,6 @@ final class Login implements PendingLogin {
         session.delivery().release();
         gateway.publicUrls().sendTo(session);
         connection.scheduleTokenExpiry(session.access(), false);
-        if (isInRush()) {
-            connection.deferSubscribes(session);
-            // The sooner heartbeats confirm a grant again, the fewer owners ask their shards.
-            gateway.heartbeats().sendIfConfirmed(session);
-        }
         connection.socket().resumeReading();
     }
 }

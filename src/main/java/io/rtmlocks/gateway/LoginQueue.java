@@ -4,10 +4,8 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 
@@ -35,7 +33,7 @@ final class LoginQueue {
     private final int underWayMax;
     private final Set<Login> underWay = new LinkedHashSet<>();
     private final Queue<Waiting> urgent = new ArrayDeque<>();
-    private final Queue<Waiting> others = new PriorityQueue<>(Comparator.comparingLong(Waiting::sinceMillis));
+    private final Queue<Waiting> others = new ArrayDeque<>();
     private boolean isStartScheduled;
 
     LoginQueue(Context context, TimerWheel timers, int underWayMax) {
@@ -44,12 +42,11 @@ final class LoginQueue {
         this.timers = timers;
     }
 
-    /** @param sinceMillis when the login began to wait */
-    void add(Login login, boolean isUrgent, long sinceMillis) {
+    void add(Login login, boolean isUrgent) {
         if (isEmpty() && underWay.size() < underWayMax) {
             start(login);
         } else {
-            (isUrgent ? urgent : others).add(new Waiting(login, sinceMillis));
+            (isUrgent ? urgent : others).add(new Waiting(login, timers.millis()));
             login.onQueued();
         }
     }
@@ -63,10 +60,8 @@ final class LoginQueue {
     }
 
     private void start(Login login) {
-        if (!login.isAbandoned()) {
-            underWay.add(login);
-            login.begin();
-        }
+        underWay.add(login);
+        login.begin();
     }
 
     /** The login needs nothing more from the shards. Does nothing when it is called again. */
@@ -86,7 +81,10 @@ final class LoginQueue {
     private void startWaiting() {
         isStartScheduled = false;
         for (int i = 0; i < STARTS_PER_TURN_MAX && !isEmpty() && underWay.size() < underWayMax; i++) {
-            start((urgent.isEmpty() ? others : urgent).remove().login);
+            Login next = (urgent.isEmpty() ? others : urgent).remove().login;
+            if (!next.isAbandoned()) {
+                start(next);
+            }
         }
         scheduleStart();
     }

@@ -79,17 +79,12 @@ final class SessionLocator {
         search(session);
     }
 
-    /** Whether the node of that gateway has stopped or fallen silent. */
-    boolean isLost(String gateway) {
-        return !bus.liveNodes().isLive(gateway) || bus.pulses().hasFallenSilent(NodeBus.nodeOf(gateway));
-    }
-
     private void takeOver(ClientSession session, Claims origin) {
         String formerGateway = origin.gatewayAddress();
         if (!bus.liveNodes().isLive(formerGateway)) {
             return;
         }
-        if (!isLost(formerGateway)) {
+        if (!bus.pulses().hasFallenSilent(NodeBus.nodeOf(formerGateway))) {
             awaitingConfirmation.put(session, NodeBus.nodeOf(formerGateway));
             timers.after(TAKEOVER_TIMEOUT_MILLIS, () -> onTimeout(session));
         }

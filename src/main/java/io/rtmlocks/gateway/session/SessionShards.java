@@ -146,9 +146,8 @@ public final class SessionShards {
 
     /** Whether each registered shard counts the session as online and meets the condition. Absent shards are left out. */
     public boolean areAllOnline(IntPredicate condition) {
-        return allMatch(
-                registeredShards,
-                shard -> absentShards.get(shard) || (onlineShards.get(shard) && condition.test(shard)));
+        return registeredShards.stream()
+                .allMatch(shard -> absentShards.get(shard) || (onlineShards.get(shard) && condition.test(shard)));
     }
 
     /**
@@ -156,7 +155,7 @@ public final class SessionShards {
      * lower epoch, and a logout from here would end it.
      */
     public boolean haveAllConfirmed() {
-        return uncertainShards.isEmpty() && allMatch(registeredShards, onlineShards::get);
+        return uncertainShards.isEmpty() && registeredShards.stream().allMatch(onlineShards::get);
     }
 
     public void onGranted(int shard) {
@@ -263,19 +262,9 @@ public final class SessionShards {
     /** Runs the action if only dispensable shards are still awaited. */
     public void finishIfComplete() {
         Runnable action = onAllReplied;
-        if (action != null && allMatch(awaitedShards, isDispensable)) {
+        if (action != null && awaitedShards.stream().allMatch(isDispensable)) {
             onAllReplied = null;
             action.run();
         }
-    }
-
-    /** Without a stream, because this runs for each shard of each resumed session, and for each heartbeat. */
-    private static boolean allMatch(BitSet shards, IntPredicate condition) {
-        for (int shard = shards.nextSetBit(0); shard >= 0; shard = shards.nextSetBit(shard + 1)) {
-            if (!condition.test(shard)) {
-                return false;
-            }
-        }
-        return true;
     }
 }
