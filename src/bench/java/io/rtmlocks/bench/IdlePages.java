@@ -12,8 +12,8 @@ record IdlePages(String name, int pages, Page.Owners owners) implements FreshSer
 
     private static final int WARM_UP_PAGES = 500;
 
-    /** Every page gets the same number of heartbeats in this time. */
-    private static final double IDLE_SECONDS = 6 * Times.HEARTBEAT_MILLIS / 1e3;
+    /** Every page gets the same number of heartbeats in this time, and it includes the collections of an idle heap. */
+    private static final double IDLE_SECONDS = 24 * Times.HEARTBEAT_MILLIS / 1e3;
 
     @Override
     public Map<Measure, Double> measure(BenchmarkEnvironment stage, Servers servers) throws Exception {
@@ -24,11 +24,6 @@ record IdlePages(String name, int pages, Page.Owners owners) implements FreshSer
         long heapBefore = servers.liveHeapKib();
         long residentBefore = ProcessStatistics.residentKib(servers.pids());
         show(stage, servers, counts, failure, 0, pages);
-        Map<Measure, Double> values = new EnumMap<>(Measure.class);
-        values.put(Measure.HEAP_KIB_PER_PAGE, (servers.liveHeapKib() - heapBefore) / (double) pages);
-        values.put(
-                Measure.KIB_PER_CONNECTION,
-                (ProcessStatistics.residentKib(servers.pids()) - residentBefore) / (double) pages);
         stage.idle(Times.HEARTBEAT_MILLIS / 1e3);
 
         Usage before = Usage.of(servers);
@@ -36,6 +31,12 @@ record IdlePages(String name, int pages, Page.Owners owners) implements FreshSer
         Usage used = Usage.of(servers).since(before);
         failure.rethrow();
 
+        // Only now, because a full collection shrinks the heap, which changes how often the JVM collects.
+        Map<Measure, Double> values = new EnumMap<>(Measure.class);
+        values.put(Measure.HEAP_KIB_PER_PAGE, (servers.liveHeapKib() - heapBefore) / (double) pages);
+        values.put(
+                Measure.KIB_PER_CONNECTION,
+                (ProcessStatistics.residentKib(servers.pids()) - residentBefore) / (double) pages);
         double nodeSeconds = used.nodes() * used.seconds();
         values.put(Measure.CPU_PERCENT_PER_NODE, used.cpuMillis() / 10 / nodeSeconds);
         if (!servers.managementPorts().isEmpty()) {
