@@ -9,8 +9,8 @@ import java.lang.management.ManagementFactory;
  * Makes the JVM return the heap that a load has left behind, without marking the heap of open pages again and again. Options that the
  * operator has set stay as they are, and other collectors than G1 are left alone.
  *
- * <p>G1 shrinks the heap only after it has marked it. An idle node never does that by itself, so G1 is told to mark after a minute without a
- * collection. Open pages cause young collections more often than that.
+ * <p>G1 shrinks the heap only after it has marked it. An idle node never does that by itself, so G1 is told to mark after a minute without
+ * a collection. Open pages cause young collections more often than that.
  *
  * <p>G1 also keeps marking while more than 45% of the heap is in use, and by default it lets the heap stay 60% full. So it is told to keep
  * more of the heap free.
