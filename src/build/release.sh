@@ -38,6 +38,7 @@ gzip -n < target/classes/sdk/rtm-locks.tar > "$dist/rtm-locks-$version.tgz"
 
 # setuptools records times and owners in an sdist, so it is packed again. The wheel is built from the result.
 sdist=django_rtm_locks-$version
+cp LICENSE src/main/python
 (cd src/main/python && "$python" -c 'from setuptools import build_meta; build_meta.build_sdist("../../../target")' > /dev/null)
 tar -xzf "target/$sdist.tar.gz" -C "$work"
 tar -c -C "$work" --sort=name --mtime=@$SOURCE_DATE_EPOCH --owner=0 --group=0 --numeric-owner "$sdist" | gzip -n > "$dist/$sdist.tar.gz"

@@ -128,7 +128,10 @@
       <filelist dir="." files="NOTICE,src/main/archive/NOTICE"/>
       <filterchain><expandproperties/></filterchain>
     </concat>
-    <copy todir="${home}/django"><fileset dir="src/main/python" excludes="build/,*.egg-info/,**/__pycache__/"/></copy>
+    <copy todir="${home}/django">
+      <fileset dir="src/main/python" excludes="build/,*.egg-info/,**/__pycache__/"/>
+      <fileset file="LICENSE"/>
+    </copy>
     <copy todir="${home}/bin" file="src/main/sh/rtm-locks"/>
     <!-- The sources may have been copied from Windows. -->
     <fixcrlf srcdir="${home}" includes="bin/,conf/" eol="lf" encoding="UTF-8"/>

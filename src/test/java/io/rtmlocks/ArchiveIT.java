@@ -186,6 +186,7 @@ class ArchiveIT {
     void archive_hasItsReadmeAndTheLicenceOfTheRuntime() {
         assertThat(home.resolve("README.md")).content().contains("bin/rtm-locks dev");
         assertThat(home.resolve("LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
+        assertThat(home.resolve("django/LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
         assertThat(home.resolve("NOTICE"))
                 .content()
                 .startsWith(contentOf(Path.of("NOTICE").toFile(), UTF_8))

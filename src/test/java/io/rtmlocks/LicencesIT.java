@@ -78,12 +78,6 @@ class LicencesIT {
         }
     }
 
-    /** pip builds the package from its folder alone, so that has a copy. */
-    @Test
-    void djangoPackage_hasTheLicence() {
-        assertThat(Path.of("src/main/python/LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
-    }
-
     /** The jars on the class path of this test whose classes are also in the packaged jar. */
     private List<Path> libraries() throws IOException {
         List<Path> libraries = new ArrayList<>();
