@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.Rights;
@@ -48,6 +49,7 @@ final class ClientConnection implements ClientSocket.Listener {
     record Services(
             Config config,
             Login.Services login,
+            Authenticator authenticator,
             Admission admission,
             RequestHandler requests,
             Presence presence,
@@ -231,8 +233,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private void renewToken(ClientSession session, RequestFrame frame) throws BadFrameException {
         long renewal = ++renewals;
         long id = frame.id();
-        gateway.login()
-                .authenticator()
+        gateway.authenticator()
                 .renew(session.userId(), frame.token())
                 .onComplete(
                         access -> onRenewed(session, id, renewal, access),

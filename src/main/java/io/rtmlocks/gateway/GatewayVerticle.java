@@ -265,6 +265,7 @@ public final class GatewayVerticle extends VerticleBase {
         ClientConnection.Services services = new ClientConnection.Services(
                 config,
                 login,
+                authenticator,
                 admission,
                 requests,
                 presence,
