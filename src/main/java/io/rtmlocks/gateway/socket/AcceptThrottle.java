@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Resets connections over {@link AcceptRate} as the kernel accepts them, before TLS or HTTP costs anything. Runs on the
  * thread of the listening channel.
  *
- * <p>Passes the others on in small batches, one for each turn of the serving loop: when many connect at once, open
- * connections wait for a batch and not for all of them. A batch is one connection and 1/{@value #BATCH_DIVISOR} of
- * those that wait, up to a limit, so that a loop whose turns are slow catches up.
+ * <p>Hands the other connections to the serving event loop in small batches, one per turn, so that a burst of new connections does not
+ * stall the open ones. A batch is one connection plus 1/{@value #BATCH_DIVISOR} of the backlog, up to a limit, so that a slow loop catches
+ * up.
  */
 final class AcceptThrottle extends ChannelInboundHandlerAdapter {
 
@@ -105,8 +105,8 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Limits how fast TCP connections begin, in all and from each address. The limits are somewhat above those of handshakes, so that a
-     * client that is a little too fast gets an HTTP status.
+     * Limits the rate of new TCP connections, in total and per address. The limits are somewhat above those of handshakes, so that a client
+     * that is a little too fast gets an HTTP status.
      *
      * <p>Forgets an address once its limit has recovered, so memory is bounded by the connections of two seconds. Pure; confined to one
      * thread.

@@ -97,7 +97,7 @@ public final class ClientServer {
      * Starts to accept connections. Fails when the port is taken, or a certificate cannot be used.
      *
      * @param port servers of one {@link Vertx} share it, and its connections, unless it is 0. A negative number stands for a free port
-     * @param isFirst whether no other one listens there yet; the first reads the certificate for all
+     * @param isFirst whether this is the first server on the port, which loads the certificate for all of them
      * @param otherPaths gets the requests for other paths than that of the protocol
      */
     public Future<Void> listen(int port, boolean isFirst, Handler<HttpServerRequest> otherPaths) {
@@ -285,7 +285,7 @@ public final class ClientServer {
         return isAllowed;
     }
 
-    /** The connections of clients that no WebSocket reaches. */
+    /** The connections of clients that cannot use a WebSocket. */
     public HttpConnections httpConnections() {
         return httpConnections;
     }
@@ -295,7 +295,7 @@ public final class ClientServer {
         return Objects.requireNonNull(server).actualPort();
     }
 
-    /** Stops to accept connections, and completes when all are closed. */
+    /** Stops accepting connections, and completes when all are closed. */
     public Future<Void> shutdown() {
         return server == null ? Future.succeededFuture() : server.shutdown();
     }

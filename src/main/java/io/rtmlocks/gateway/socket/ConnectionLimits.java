@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of connections and the rate of handshakes, in all and from each address.
+ * Limits the number of connections and the rate of handshakes, in total and per address.
  *
  * <p>A connection a little over a limit gets an HTTP status in place of the upgrade ({@link #admitHandshake}); far over it, it is closed
  * at once ({@link #admitConnection}). Forgets an address that has no connection once its rate limit has recovered, so memory is bounded
@@ -37,7 +37,7 @@ public final class ConnectionLimits {
     private int openConnections;
     private int idleConnections;
 
-    /** @param connectionsMax in all. The node accepts an eighth more, to refuse them with a reason */
+    /** @param connectionsMax in total. The node accepts an eighth more, to refuse them with a reason */
     public ConnectionLimits(GatewayLimits limits, int connectionsMax, Predicate<String> isProxy, long nowMillis) {
         this.isProxy = isProxy;
         this.limits = limits;

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guards connections until they are WebSockets: applies the {@link NodeLimits}, and gives each a {@link RequestTimeout}.
- * {@link AcceptThrottle} refuses connections that begin too fast before they come here.
+ * Guards connections until they are WebSockets: applies the {@link NodeLimits}, and gives each a {@link RequestTimeout}. {@link
+ * AcceptThrottle} has already refused those over the accept rate.
  */
 final class HandshakeGuard {
 
@@ -106,7 +106,7 @@ final class HandshakeGuard {
         }
     }
 
-    /** The head of a request has come that is no WebSocket handshake. */
+    /** The head of a plain HTTP request has arrived. */
     void onRequest(HttpServerRequest request) {
         ifOpen(request, RequestTimeout::awaitRequest);
     }

@@ -32,7 +32,7 @@ public final class HttpConnections {
     /** What a client gets for a request. */
     public interface Response {
 
-        /** @param lines each with its end; may be empty */
+        /** @param lines each with its line break; may be empty */
         void write(String lines, boolean isLast);
     }
 
@@ -45,7 +45,7 @@ public final class HttpConnections {
         /**
          * Sends a request to the gateway that has its connection.
          *
-         * @return false if that is this one, or none that is up
+         * @return false if the connection belongs to this gateway, or to one that is down
          */
         boolean forward(String connection, Buffer body, Response response);
     }
@@ -103,7 +103,7 @@ public final class HttpConnections {
         this.formBytesMax = FORM_START.length() + (bodyBytesMax + 2) / 3 * 4;
     }
 
-    /** Completes when the clients whose connections the gateway has closed know it, or do not ask any more. */
+    /** Completes when the client of each closed connection has received its close code, or has stopped polling. */
     public Future<Void> allInformed() {
         if (transports.values().stream().noneMatch(HttpTransport::isClosing)) {
             return Future.succeededFuture();

@@ -16,7 +16,7 @@ final class HttpGuard implements ConnectionGuard {
     private final LongSupplier monotonicMillis;
     private final FloodLimit floodLimit;
 
-    /** That of the latest request: a proxy sends those of many clients on one connection. */
+    /** The client of the latest request. A proxy sends the requests of many clients on one connection. */
     private String client;
 
     /** A trusted proxy's own health check is free. If clients could make it wait, the proxy would take the node out for everybody. */

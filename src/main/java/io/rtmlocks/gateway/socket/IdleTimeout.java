@@ -31,10 +31,10 @@ final class IdleTimeout {
     private boolean isVisible;
     private long lastReceivedMillis;
 
-    /** When the last frame came that was no pong. */
+    /** When the last frame other than a pong arrived. */
     private long lastDataMillis;
 
-    /** When the last frame or pong came that counts. */
+    /** When the last frame or pong that counts as activity arrived. */
     private long lastActiveMillis;
 
     private Timer timer = Timer.NONE;

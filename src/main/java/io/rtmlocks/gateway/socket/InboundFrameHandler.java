@@ -40,7 +40,7 @@ final class InboundFrameHandler extends ChannelInboundHandlerAdapter implements 
     private int framesInVertx;
     private long bytesInVertx;
 
-    /** Of the message that is incomplete. */
+    /** The size of the incomplete message so far. */
     private long partialBytes;
 
     private boolean isPaused;

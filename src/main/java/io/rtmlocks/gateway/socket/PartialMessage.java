@@ -23,7 +23,7 @@ final class PartialMessage {
     /**
      * Keeps a fragment, unless it is the final one, which is for {@link #finish}.
      *
-     * @return false if the message has too many bytes or fragments with it
+     * @return false if this fragment takes the message over its limit of bytes or fragments
      */
     boolean add(Buffer fragment, boolean isFinal, int bytesMax) {
         if (fragment.length() + (start == null ? 0 : start.length()) > bytesMax || ++fragmentCount > FRAGMENTS_MAX) {

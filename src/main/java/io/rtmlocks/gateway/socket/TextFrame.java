@@ -63,7 +63,7 @@ public final class TextFrame implements AutoCloseable {
         return length / ++sockets;
     }
 
-    /** Adds a user, who has to {@link #close} this object as well. */
+    /** Adds a reference, which the caller releases with {@link #close}. */
     public TextFrame retain() {
         users++;
         return this;
@@ -141,7 +141,7 @@ public final class TextFrame implements AutoCloseable {
         } while (from < utf8.length);
     }
 
-    /** Ends one use of the texts; writes under way go on. */
+    /** Releases one reference. Writes in progress continue. */
     @Override
     public void close() {
         if (--users == 0 && encoded != null) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The entry points of the SDK for {@code import} from a node, each as one file that is made from its bundle for {@code require}.
+ * Builds the ES modules that pages import from a node. Each entry point of the SDK is one file, which wraps its CommonJS bundle.
  *
- * <p>A browser caches each file by itself, and may get each from another node during an upgrade. The source modules fit together only
+ * <p>A browser caches each file separately, and may get them from different nodes during an upgrade. The source modules fit together only
  * within a release. These files import nothing but the client, the handle and the app's framework, whose interfaces stay compatible.
  */
 final class SdkModules {
@@ -50,7 +50,7 @@ final class SdkModules {
                 + (isClient ? "export { RTM as default };\n" : "");
     }
 
-    /** What a CommonJS module expects to find. It adds no line, so that the source map stays true. */
+    /** Defines the variables that a CommonJS module expects. It adds no line, so the source map stays valid. */
     private static String prelude(List<String> required, String root) {
         StringBuilder code = new StringBuilder(
                 "const exports = {}, module = { exports }, imported = {}, require = (name) => imported[name]; ");

@@ -15,14 +15,13 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The SDK as a package that npm, pnpm and yarn install from a URL. Their lock files keep its checksum, so equal sources give equal bytes.
- * The build makes the tar file; this puts it into the format gzip without compressing it, because the result of that differs between
- * machines.
+ * The SDK as a package that npm, pnpm and yarn install from a URL. Their lock files keep its checksum, so equal sources must give equal
+ * bytes. The build makes the tar file. This class wraps it in gzip without compression, because compressed output differs between machines.
  *
- * @param path names the version and the content: what is there never changes
+ * @param path contains the version and a hash of the content, so the file at this path never changes
  */
 record SdkPackage(String path, Buffer tarball) {
-    /** Where the package of this node is, whatever its version. */
+    /** The path of this node's package, without a version. */
     static final String LATEST = "/sdk/rtm-locks.tgz";
 
     private static final int HASH_BYTES = 6;

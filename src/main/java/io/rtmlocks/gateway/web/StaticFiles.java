@@ -127,7 +127,7 @@ public final class StaticFiles {
         routing.response().setStatusCode(BAD_REQUEST).end();
     }
 
-    /** Without the reason, which names other nodes: the management port has it. */
+    /** Omits the reason, because it names other nodes. The management port reports it. */
     private static void sendHealth(HttpServerResponse response, ServiceState state, Predicate<ServiceState> check) {
         response.setStatusCode(check.test(state) ? OK : UNAVAILABLE)
                 .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"))
@@ -220,7 +220,7 @@ public final class StaticFiles {
             this(content, "");
         }
 
-        /** @param location where exactly this content stays; empty if nowhere */
+        /** @param location the permanent URL of this content; empty if it has none */
         StaticFile(Buffer content, String location) {
             this.location = location;
             this.content = content;
