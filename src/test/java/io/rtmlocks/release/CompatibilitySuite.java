@@ -52,7 +52,7 @@ class CompatibilitySuite {
     }
 
     @Test
-    void settingsMetricsLogEventsAndCommands_stillExist() throws Exception {
+    void settingsMetricsLogEventsHealthRoutesAndCommands_stillExist() throws Exception {
         assertThat(lostNames(PackagedJar.previousRelease(), PackagedJar.PATH)).isEmpty();
     }
 
@@ -115,6 +115,7 @@ class CompatibilitySuite {
         plant("io/rtmlocks/telemetry/Metric.class", "rtm_subscriptions", "rtm_registrations");
         plant("io/rtmlocks/telemetry/Label.class", "direction", "tendency_");
         plant("io/rtmlocks/telemetry/LogEvent.class", "OPERATOR_ACTED", "OPERATOR_MOVED");
+        plant("io/rtmlocks/ops/ManagementVerticle.class", "/health/started", "/health/running");
         plant("io/rtmlocks/cli/DataCommand.class", "backup", "export");
         plant("io/rtmlocks/cli/DevCommand.class", "--nodes", "--count");
 
@@ -125,6 +126,7 @@ class CompatibilitySuite {
                         "metric rtm_subscriptions",
                         "label direction of rtm_frames_total",
                         "log event operator-acted",
+                        "route /health/started",
                         "command rtm-locks data backup",
                         "option --nodes of rtm-locks dev");
     }

@@ -1,24 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.release;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.rtmlocks.Main;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.ops.ManagementVerticle;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.Metric;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /**
- * Lists the settings, metrics, log events, commands and options of a release. It runs on the jar of that release, so it can use only
- * methods that the previous release has too.
+ * Lists the settings, metrics, log events, health routes, commands and options of a release. It runs on the jar of that release, so it can
+ * use only methods that the previous release has too.
  */
 final class Vocabulary {
+    /** A string constant of a class file, which follows its tag and its length. */
+    private static final Pattern ROUTE = Pattern.compile("(?s)\\x01\\x00.(/health/[a-z]+|/metrics)");
+
     private Vocabulary() {}
 
     static List<String> of(Path jar) throws IOException, InterruptedException {
@@ -28,7 +36,7 @@ final class Vocabulary {
                 .toList();
     }
 
-    public static void main(String... arguments) {
+    public static void main(String... arguments) throws IOException {
         for (ConfigKey key : ConfigKey.values()) {
             System.out.println("setting " + key.path());
             System.out.println("variable " + key.environmentVariable());
@@ -41,6 +49,11 @@ final class Vocabulary {
         }
         for (LogEvent event : LogEvent.values()) {
             System.out.println("log event " + event.eventName());
+        }
+        try (InputStream code = ManagementVerticle.class.getResourceAsStream("ManagementVerticle.class")) {
+            ROUTE.matcher(new String(code.readAllBytes(), ISO_8859_1))
+                    .results()
+                    .forEach(route -> System.out.println("route " + route.group(1)));
         }
         print(Main.commandLine(Map.of()));
     }
