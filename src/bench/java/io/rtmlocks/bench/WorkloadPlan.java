@@ -66,7 +66,7 @@ final class WorkloadPlan {
             case "frozen" -> add(new NodeFailover(name, pages, Page.Owners.EVERY_FIFTH, true), List.of(threeNodes));
             case "owners" -> add(new NodeFailover(name, pages, Page.Owners.ALL, false), List.of(threeNodes));
             case "watchers" -> add(new IdlePages(name, pages, Page.Owners.NONE), List.of(inMemory));
-            default -> add(new IdlePages(name, pages, Page.Owners.EVERY_FIFTH), List.of(floor, threeNodes));
+            default -> add(new IdlePages(name, pages, Page.Owners.EVERY_FIFTH), List.of(threeNodes));
         }
     }
 
