@@ -26,8 +26,7 @@ class JarIT {
 
     @Test
     void helpOption_printsOnlyUsage() throws Exception {
-        String java = ProcessHandle.current().info().command().orElse("java");
-        String output = Programs.run(java, "-jar", PackagedJar.PATH.toString(), "--help");
+        String output = Programs.run(PackagedJar.JAVA, "-jar", PackagedJar.PATH.toString(), "--help");
 
         assertThat(output).containsIgnoringCase("usage: ").contains("rtm-locks");
     }
@@ -81,7 +80,7 @@ class JarIT {
                 .toURI());
         String classPath = "target/rtm-locks-testing.jar:target/rtm-locks-client.jar:" + jackson;
 
-        assertThat(Programs.run(System.getProperty("java.home") + "/bin/java", "-cp", classPath, program.toString()))
+        assertThat(Programs.run(PackagedJar.JAVA, "-cp", classPath, program.toString()))
                 .contains("granted seat");
     }
 
@@ -115,7 +114,6 @@ class JarIT {
     /** The client needs none of the libraries of the service, so a jar without them is all that a program gets. */
     @Test
     void clientJar_startsAProgramAlone() throws Exception {
-        String java = ProcessHandle.current().info().command().orElse("java");
         Path program = Files.writeString(directory.resolve("Program.java"), """
                 import io.rtmlocks.client.*;
                 class Program {
@@ -132,7 +130,7 @@ class JarIT {
         // It accepts connections and says nothing.
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = "ws://127.0.0.1:" + silent.getLocalPort();
-            output = Programs.run(java, "-cp", "target/rtm-locks-client.jar", program.toString(), url);
+            output = Programs.run(PackagedJar.JAVA, "-cp", "target/rtm-locks-client.jar", program.toString(), url);
         }
         assertThat(output).contains("could not log in within 1000 ms");
         try (JarFile jar = new JarFile("target/rtm-locks-client.jar")) {

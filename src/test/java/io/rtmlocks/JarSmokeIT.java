@@ -26,8 +26,8 @@ class JarSmokeIT {
         String port = String.valueOf(FreePorts.firstForDevNodes(1));
         String address = "127.0.0.1:" + port;
         Path log = directory.resolve("standard-error.log");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder builder = new ProcessBuilder(java, "-jar", PackagedJar.PATH.toString(), "dev", "--port", port)
+        ProcessBuilder builder = new ProcessBuilder(
+                        PackagedJar.JAVA, "-jar", PackagedJar.PATH.toString(), "dev", "--port", port)
                 .directory(directory.toFile())
                 .redirectError(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));

@@ -4,11 +4,11 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +30,8 @@ class CheckClientCommandTest {
     @Test
     @Tag(Tags.SLOW)
     void javaClient_passes() {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = System.getProperty("java.class.path");
-        int status = check(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, LockKeeper.class.getName());
+        int status = check(PackagedJar.JAVA, "-XX:TieredStopAtLevel=1", "-cp", classPath, LockKeeper.class.getName());
         assertThat(status).as(out.toString()).isZero();
         assertThat(out.toString().lines().filter(line -> line.startsWith("ok"))).hasSize(STEPS);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Main;
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.gateway.RunningNode;
@@ -559,7 +560,7 @@ class ExecCommandTest {
     @Test
     void signal_terminatesCommandAndReleasesLock() throws Exception {
         Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        PackagedJar.JAVA,
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -4,6 +4,7 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.cli.process.InheritedDescriptors;
 import io.rtmlocks.cli.process.NativeCommand;
@@ -264,7 +265,7 @@ class ExecProcessTest {
 
     private List<String> exec(String lock) {
         return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                PackagedJar.JAVA,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),

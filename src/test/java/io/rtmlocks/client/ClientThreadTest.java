@@ -3,8 +3,8 @@ package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.gateway.RunningNode;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +20,7 @@ class ClientThreadTest {
     void busyCommonPool_delaysNothing_andClassesAreThoseOfTheApplication() throws Exception {
         try (RunningNode node = RunningNode.with()) {
             Process program = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
+                            PackagedJar.JAVA,
                             "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
                             "-XX:TieredStopAtLevel=1",
                             "-cp",

@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class Sandbox {
     static int run(Class<?> main, List<String> jvmArguments, List<String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(ProcessHandle.current().info().command().orElse("java"));
+        command.add(PackagedJar.JAVA);
         command.addAll(jvmArguments);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(arguments);

@@ -7,6 +7,7 @@ import static io.rtmlocks.lock.TableFiller.setLock;
 import static io.rtmlocks.lock.TableFiller.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.lock.model.Command;
@@ -23,7 +24,6 @@ import io.rtmlocks.wire.SnapshotWriter;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -197,7 +197,7 @@ class StateBytesTest {
     @Test
     void estimate_isAboveTheRealHeapAndCloseToIt() throws IOException, InterruptedException {
         ProcessBuilder measurement = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        PackagedJar.JAVA,
                         "-Xmx200m",
                         "-XX:+UseSerialGC",
                         "-XX:MarkSweepAlwaysCompactCount=1",

@@ -3,6 +3,7 @@ package io.rtmlocks.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,10 +29,7 @@ class CompilerPriorityTest {
     @CsvSource({"2, 0", "3, 500"})
     void lostNodeOrCrowd_lowersOnlyTheCompiler(int nodes, int clients) throws IOException {
         Process jvm = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        WaitingMain.class.getName())
+                        PackagedJar.JAVA, "-cp", System.getProperty("java.class.path"), WaitingMain.class.getName())
                 .start();
         try {
             assertThat(jvm.getInputStream().read()).isNotNegative();

@@ -4,9 +4,9 @@ package io.rtmlocks.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ class IdleMemoryTest {
     void optionsOfG1_areSet_unlessTheOperatorHasChosenOthers(String options, String interval, String freePercent)
             throws Exception {
         List<String> command = new ArrayList<>(List.of(options.split(" ")));
-        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(0, PackagedJar.JAVA);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Probe.class.getName()));
 
         assertThat(Programs.run(new ProcessBuilder(command)).lines())

@@ -3,11 +3,11 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,7 @@ class SimulationTest {
 
     private static int traceHashInProcess(String option) throws IOException, InterruptedException {
         String output = Programs.run(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                PackagedJar.JAVA,
                 "-XX:+UnlockExperimentalVMOptions",
                 "-XX:TieredStopAtLevel=1",
                 option,
