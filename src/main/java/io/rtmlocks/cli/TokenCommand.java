@@ -61,10 +61,10 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 paramLabel = "PATTERN=OPS",
                 description = {
                     "The rights of the token. Default: auth.defaultAllow. PATTERN is a channel or CHANNEL/LOCK; * matches any "
-                            + "text. OPS is * or a comma-separated list of "
-                            + "subscribe, get, set, acquire, release, revoke, remove, storage.read and "
-                            + "storage.write, and for the HTTP API delegate, journal and signOut. A subscription to "
-                            + "storage also needs storage.read. The option can be repeated."
+                            + "text. OPS is a comma-separated list of subscribe, get, create, set, acquire, release, revoke, "
+                            + "remove, storage.read and storage.write, or * for all of these. The HTTP API also has delegate, "
+                            + "journal and signOut, which * does not include. A subscription to storage also needs "
+                            + "storage.read. The option can be repeated."
                 })
         private @Nullable List<String> allow;
 

@@ -4,6 +4,7 @@ package io.rtmlocks.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.rtmlocks.cli.Commands;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -12,6 +13,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CallFields;
+import java.io.StringWriter;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -38,6 +40,16 @@ class RightsTest {
     @EnumSource
     void allRights_everyOperationIsAllowed(Operation operation) {
         assertThat(Rights.ALL.allows(operation, "room", "door")).isTrue();
+    }
+
+    @Test
+    void helpOfTokenCreate_namesEveryRight() {
+        StringWriter help = new StringWriter();
+        Commands.run(help, new StringWriter(), "token", "create", "--help");
+        String allow = help.toString().split("OPS is|can be\\s+repeated")[1].replaceAll("\\.\\s+(?=[a-z])", ".");
+
+        assertThat(Arrays.stream(allow.split("[\\s,]+")).flatMap(word -> Right.ofTokenName(word).stream()))
+                .contains(Right.values());
     }
 
     @Test
