@@ -2,6 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.PackagedJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ interface Program {
     /** A command of Java with the memory that all have. */
     static List<String> javaCommand(List<String> javaArguments) {
         List<String> command = new ArrayList<>();
-        command.add(ProcessHandle.current().info().command().orElse("java"));
+        command.add(PackagedJar.JAVA);
         command.addAll(JAVA_OPTIONS);
         command.addAll(javaArguments);
         return command;

@@ -4,6 +4,7 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.client.DistantService;
 import java.io.File;
@@ -94,8 +95,8 @@ class FlockContractTest {
 
         @Override
         String locked() {
-            return "'%s/bin/java' -XX:TieredStopAtLevel=1 --add-opens java.base/sun.nio.ch=ALL-UNNAMED -cp '%s' %s exec --url %s --create"
-                    .formatted(System.getProperty("java.home"), classPath(), Main.class.getName(), service.url());
+            return "'%s' -XX:TieredStopAtLevel=1 --add-opens java.base/sun.nio.ch=ALL-UNNAMED -cp '%s' %s exec --url %s --create"
+                    .formatted(PackagedJar.JAVA, classPath(), Main.class.getName(), service.url());
         }
 
         private static String classPath() {

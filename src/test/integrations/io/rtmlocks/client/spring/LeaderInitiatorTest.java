@@ -4,12 +4,12 @@ package io.rtmlocks.client.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.PackagedJar;
 import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.gateway.RunningNode;
 import java.io.BufferedReader;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -155,7 +155,7 @@ class LeaderInitiatorTest {
         eventually(() -> assertThat(news).endsWith("first follows"));
         news.clear();
         Process program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        PackagedJar.JAVA,
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
