@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.rtmlocks.PackagedJar;
@@ -8,6 +9,7 @@ import io.rtmlocks.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Runs a program in new network, process and mount namespaces. They disappear when the program or the test ends. Needs Linux, root,
@@ -39,8 +41,11 @@ final class Sandbox {
                 .doesNotThrowAnyException();
     }
 
-    /** Runs a main class in a sandbox, with the class path of this process. Prints its output and returns its exit status. */
-    static int run(Class<?> main, List<String> jvmArguments, List<String> arguments)
+    /**
+     * Runs a main class in a sandbox, with the class path of this process, and prints its output. If the program fails, so does the test.
+     * Its message then repeats the output, because the log of a build shows nothing else.
+     */
+    static void run(Class<?> main, List<String> jvmArguments, List<String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(PackagedJar.JAVA);
@@ -52,8 +57,11 @@ final class Sandbox {
                 .redirectInput(ProcessBuilder.Redirect.PIPE)
                 .start();
         try {
-            process.inputReader().lines().forEach(System.out::println);
-            return process.waitFor();
+            String output =
+                    process.inputReader().lines().peek(System.out::println).collect(Collectors.joining("\n"));
+            assertThat(process.waitFor())
+                    .as("the exit status after this output:%n%s%n", output)
+                    .isZero();
         } finally {
             process.destroyForcibly();
         }
