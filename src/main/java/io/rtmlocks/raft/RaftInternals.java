@@ -161,6 +161,10 @@ final class RaftInternals {
         return node.state().role() == RaftRole.FOLLOWER;
     }
 
+    boolean isCandidate() {
+        return node.state().role() == RaftRole.CANDIDATE;
+    }
+
     void toFollower(int term) {
         node.toFollower(term);
     }
@@ -254,6 +258,10 @@ final class RaftInternals {
 
     long lastIndex() {
         return log().lastLogOrSnapshotIndex();
+    }
+
+    int lastTerm() {
+        return log().lastLogOrSnapshotTerm();
     }
 
     long snapshotIndex() {

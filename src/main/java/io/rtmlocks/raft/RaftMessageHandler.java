@@ -39,14 +39,14 @@ import java.util.function.BooleanSupplier;
  * <p>Leaders send nothing to a removed endpoint. An endpoint that receives its removal has been added again before it could restart as a
  * new one. Its removal is committed then, because a group changes one member after the other.
  *
- * <p>{@link AppendRejection} replaces MicroRaft's handling of rejected append requests.
+ * <p>{@link AppendRejection} replaces MicroRaft's handling of rejected append requests, and {@link Candidacy} resolves split votes.
  *
  * @param takesEntries whether the replica's storage has room for more entries
  * @param onRemoved called when the group has removed this endpoint; it must not handle another message then
  */
 record RaftMessageHandler(
         RaftInternals raft,
-        PeerLiveness liveness,
+        Candidacy candidacy,
         SpareFollower spare,
         BooleanSupplier takesEntries,
         Runnable onRemoved) {
@@ -64,8 +64,12 @@ record RaftMessageHandler(
             rejection.handle(raft);
         } else if (message instanceof PreVoteResponse response && isTermStale(response)) {
             raft.toFollower(response.getTerm());
-        } else if (message instanceof PreVoteRequest || message instanceof VoteRequest) {
-            liveness.onCandidate(message);
+        } else if (message instanceof PreVoteResponse response) {
+            candidacy.handle(response);
+        } else if (message instanceof PreVoteRequest request) {
+            candidacy.handle(request);
+        } else if (message instanceof VoteRequest request) {
+            candidacy.handle(request);
         } else {
             raft.node().handle(message);
         }

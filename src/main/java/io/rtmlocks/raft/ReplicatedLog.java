@@ -123,7 +123,8 @@ public final class ReplicatedLog {
         this.batcher = new EntryBatcher(raft.node(), settings, ports, this::complete);
         this.spare = new SpareFollower(raft, settings, ports, executor);
         this.liveness = new PeerLiveness(raft, ports, settings, executor);
-        this.messageHandler = new RaftMessageHandler(raft, liveness, spare, this::takesEntries, this::onRemoved);
+        Candidacy candidacy = new Candidacy(raft, ports, settings, liveness);
+        this.messageHandler = new RaftMessageHandler(raft, candidacy, spare, this::takesEntries, this::onRemoved);
         this.readBarrier = new ReadBarrier(raft, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(raft);
         this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());

@@ -101,11 +101,25 @@ final class RaftMessages {
                 .build();
     }
 
+    static RaftMessage preVoteRequest(int term, int lastTerm, long lastIndex) {
+        return MODEL.createPreVoteRequestBuilder()
+                .setGroupId(0)
+                .setSender(B)
+                .setTerm(term)
+                .setLastLogTerm(lastTerm)
+                .setLastLogIndex(lastIndex)
+                .build();
+    }
+
     /** A request of {@link #C}, whose log has one entry. */
     static RaftMessage voteRequest(int term) {
+        return voteRequest(C, term);
+    }
+
+    static RaftMessage voteRequest(ReplicaEndpoint candidate, int term) {
         return MODEL.createVoteRequestBuilder()
                 .setGroupId(0)
-                .setSender(C)
+                .setSender(candidate)
                 .setTerm(term)
                 .setLastLogTerm(1)
                 .setLastLogIndex(1)

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /**
  * One node of three fails under real Java clients, all with the default settings. No grant may end, and each lock must pass to its waiters
  * in their order, whenever its owner releases it. A client has the URLs of all nodes, or that of a balancer that never notices a failure.
+ * The nodes may be far apart, and may have slow disks.
  */
 final class FailoverSimulation {
     static final String NO_GRANT_ENDS = "AFailedNodeCostsNoGrant";
@@ -53,7 +54,9 @@ final class FailoverSimulation {
 
     FailoverSimulation(long seed, Defect defect) {
         random = new SplittableRandom(seed);
-        cluster = SimulatedCluster.started(random.nextLong(), Map.of(), NODES);
+        cluster = random.nextBoolean()
+                ? SimulatedCluster.started(random.nextLong(), Map.of(), NODES, "data.dir", "simulated")
+                : SimulatedCluster.started(random.nextLong(), Map.of(), NODES);
         clients = new RealClients(cluster, random.split(), defect);
         fault = Fault.values()[Math.floorMod(seed, Fault.values().length)];
         victim = random.nextInt(NODES);
@@ -67,6 +70,7 @@ final class FailoverSimulation {
                 cluster.runFor(random.nextInt(100, 300));
             }
         }
+        addLatency();
         cluster.runFor(random.nextInt(SETTLE_MILLIS, 3 * SETTLE_MILLIS));
         clients.trace(toString());
         injectFault();
@@ -77,6 +81,13 @@ final class FailoverSimulation {
         for (int place = 0; place < CLIENTS_PER_LOCK; place++) {
             queues.stream().filter(queue -> !queue.isEmpty()).forEach(this::passOn);
             cluster.runFor(SETTLE_MILLIS);
+        }
+    }
+
+    private void addLatency() {
+        cluster.network().setLatency(random.nextInt(ElectionSimulationTest.NETWORK_MILLIS_MAX + 1));
+        for (int node = 0; node < NODES; node++) {
+            cluster.process(node).setDiskLatency(random.nextInt(ElectionSimulationTest.DISK_MILLIS_MAX + 1));
         }
     }
 

@@ -29,10 +29,16 @@ final class Network {
 
     private final Map<String, Long> lastArrivals = new HashMap<>();
     private FaultRates faultRates = FaultRates.NONE;
+    private int latencyMillis;
 
     Network(VirtualScheduler scheduler, SplittableRandom random) {
         this.scheduler = scheduler;
         this.random = random;
+    }
+
+    /** Every message takes this much longer from now on. */
+    void setLatency(int millis) {
+        latencyMillis = millis;
     }
 
     /** Half of the time all is well then, otherwise messages are lost, doubled and late. */
@@ -127,7 +133,7 @@ final class Network {
     }
 
     private long delayMillis() {
-        long delayMillis = random.nextInt(faultRates.delayMillisMax + 1);
+        long delayMillis = latencyMillis + random.nextInt(faultRates.delayMillisMax + 1);
         return isChosen(faultRates.delayedPerMille) ? delayMillis + random.nextInt(SLOW_MILLIS_MAX) : delayMillis;
     }
 

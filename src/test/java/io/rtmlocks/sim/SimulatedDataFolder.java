@@ -80,7 +80,8 @@ final class SimulatedDataFolder implements LogThreads, StorageListener {
     }
 
     private long durationMillis() {
-        return random.nextInt(random.nextInt(SLOW_TASK_ONE_IN) == 0 ? SLOW_TASK_MILLIS_MAX : TASK_MILLIS_MAX);
+        return process.diskLatencyMillis()
+                + random.nextInt(random.nextInt(SLOW_TASK_ONE_IN) == 0 ? SLOW_TASK_MILLIS_MAX : TASK_MILLIS_MAX);
     }
 
     private void run(Runnable task) {

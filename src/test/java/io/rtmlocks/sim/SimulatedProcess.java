@@ -23,6 +23,7 @@ final class SimulatedProcess {
     private boolean isBusy;
     private boolean isDead;
     private LoadFault fault = LoadFault.NONE;
+    private int diskLatencyMillis;
 
     SimulatedProcess(
             VirtualScheduler scheduler,
@@ -53,6 +54,15 @@ final class SimulatedProcess {
 
     boolean isDead() {
         return isDead;
+    }
+
+    /** Every task of the disk takes this much longer from now on. */
+    void setDiskLatency(int millis) {
+        diskLatencyMillis = millis;
+    }
+
+    int diskLatencyMillis() {
+        return diskLatencyMillis;
     }
 
     LoadFault fault() {
