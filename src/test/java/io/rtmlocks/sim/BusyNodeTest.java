@@ -8,7 +8,6 @@ import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Times;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -67,17 +66,8 @@ class BusyNodeTest {
         }
 
         long millisUntilReplaced() {
-            return millisUntil(
+            return simulation.millisUntil(
                     () -> followers.stream().anyMatch(each -> each.replica().isServing()));
-        }
-
-        long millisUntil(BooleanSupplier condition) {
-            long millis = 0;
-            while (!condition.getAsBoolean() && millis < LONG_MILLIS) {
-                simulation.runFor(10);
-                millis += 10;
-            }
-            return millis;
         }
     }
 
@@ -156,7 +146,8 @@ class BusyNodeTest {
             group.cutOffLeader(true, true);
             long replacedMillis = group.millisUntilReplaced();
             assertThat(replacedMillis
-                            + group.millisUntil(() -> !group.leader.log().isLeader()))
+                            + group.simulation.millisUntil(
+                                    () -> !group.leader.log().isLeader()))
                     .isLessThan(FAILOVER_MILLIS);
         });
     }
@@ -182,7 +173,7 @@ class BusyNodeTest {
     void followersAreStuckForGood_leaderStepsDown() {
         forEachGroup(group -> {
             group.followers.forEach(each -> each.process().block());
-            assertThat(group.millisUntil(() -> !group.leader.log().isLeader()))
+            assertThat(group.simulation.millisUntil(() -> !group.leader.log().isLeader()))
                     .isLessThan(Times.BUSY_REPLICA_MILLIS + 300);
         });
     }

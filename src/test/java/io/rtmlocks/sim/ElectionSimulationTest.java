@@ -14,11 +14,6 @@ import org.junit.jupiter.api.Test;
 /** A shard gets a leader in time although its nodes are far apart and their disks are slow. */
 class ElectionSimulationTest {
 
-    /** In each direction: half of the longest round trip that a cluster allows. */
-    static final int NETWORK_MILLIS_MAX = 50;
-
-    static final int DISK_MILLIS_MAX = 100;
-
     private static final Seeds SEEDS = new Seeds(30, 150, 5_000);
 
     /** An owner has about 6 s left when its node fails, and also needs time to log in again. */
@@ -49,8 +44,8 @@ class ElectionSimulationTest {
                 simulation.append(new Command.Tick());
                 simulation.runFor(STEP_MILLIS);
             }
-            simulation.network().setLatency(random.nextInt(NETWORK_MILLIS_MAX + 1));
-            simulation.nodes().forEach(node -> node.process().setDiskLatency(random.nextInt(DISK_MILLIS_MAX + 1)));
+            Latencies.draw(
+                    random, simulation.network(), simulation.nodes().stream().map(GroupNode::process));
         }
 
         void separateUntilLeaderless() {
@@ -60,13 +55,8 @@ class ElectionSimulationTest {
         }
 
         long millisUntilServedBy(Collection<GroupNode> nodes) {
-            long millis = 0;
-            while (millis < LONG_MILLIS
-                    && nodes.stream().noneMatch(each -> each.replica().isServing())) {
-                simulation.runFor(STEP_MILLIS);
-                millis += STEP_MILLIS;
-            }
-            return millis;
+            return simulation.millisUntil(
+                    () -> nodes.stream().anyMatch(each -> each.replica().isServing()));
         }
     }
 

@@ -70,7 +70,7 @@ final class FailoverSimulation {
                 cluster.runFor(random.nextInt(100, 300));
             }
         }
-        addLatency();
+        Latencies.draw(random, cluster.network(), IntStream.range(0, NODES).mapToObj(cluster::process));
         cluster.runFor(random.nextInt(SETTLE_MILLIS, 3 * SETTLE_MILLIS));
         clients.trace(toString());
         injectFault();
@@ -81,13 +81,6 @@ final class FailoverSimulation {
         for (int place = 0; place < CLIENTS_PER_LOCK; place++) {
             queues.stream().filter(queue -> !queue.isEmpty()).forEach(this::passOn);
             cluster.runFor(SETTLE_MILLIS);
-        }
-    }
-
-    private void addLatency() {
-        cluster.network().setLatency(random.nextInt(ElectionSimulationTest.NETWORK_MILLIS_MAX + 1));
-        for (int node = 0; node < NODES; node++) {
-            cluster.process(node).setDiskLatency(random.nextInt(ElectionSimulationTest.DISK_MILLIS_MAX + 1));
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +124,16 @@ final class GroupSimulation {
             task.run();
             observer.run();
         });
+    }
+
+    /** Runs until the condition holds, but for at most a minute. */
+    long millisUntil(BooleanSupplier condition) {
+        long millis = 0;
+        while (!condition.getAsBoolean() && millis < RECOVERY_MILLIS_MAX) {
+            runFor(10);
+            millis += 10;
+        }
+        return millis;
     }
 
     PlantedFailures failures() {
