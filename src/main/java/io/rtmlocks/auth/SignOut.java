@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
+import static io.rtmlocks.auth.LoginRefusedException.invalid;
+
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlock.RefusedTokens;
-import io.rtmlocks.wire.ErrorCode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +104,7 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
             return null;
         }
         if (nowMillis < tokens.allUntilMillis()) {
-            return refusal("the user is banned until " + time(tokens.allUntilMillis()));
+            return invalid("the user is banned until " + time(tokens.allUntilMillis()));
         }
         if (access.expiresAtUtcMillis() == Access.NEVER) {
             return null;
@@ -111,18 +112,14 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
         String signedOut = "the user was signed out at " + time(block.stampMillis());
         if (access.issuedAtUtcMillis() != Access.UNKNOWN) {
             return access.issuedAtUtcMillis() <= tokens.issuedUntilMillis()
-                    ? refusal(signedOut + ", after this token was issued: get a new one")
+                    ? invalid(signedOut + ", after this token was issued: get a new one")
                     : null;
         }
         boolean mayBeOlder = tokens.lifeMillis() == RefusedTokens.UNKNOWN_LIFE
                 || access.expiresAtUtcMillis() - tokens.lifeMillis() <= block.stampMillis();
         return mayBeOlder
-                ? refusal(signedOut + ", and this token may be older: get a new one that has the claim iat")
+                ? invalid(signedOut + ", and this token may be older: get a new one that has the claim iat")
                 : null;
-    }
-
-    private static LoginRefusedException refusal(String reason) {
-        return new LoginRefusedException(ErrorCode.TOKEN_INVALID, reason);
     }
 
     private static Instant time(long utcMillis) {

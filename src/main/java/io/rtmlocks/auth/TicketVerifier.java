@@ -23,8 +23,7 @@ public final class TicketVerifier {
     private final TokenVerifier tokens;
 
     TicketVerifier(String issuer, Supplier<List<TokenKey>> publicKeys) {
-        tokens = new TokenVerifier(
-                new TokenVerifier.Requirements(Set.of(TokenAlgorithm.ES256), issuer, ""), publicKeys, LEEWAY_MILLIS);
+        tokens = new TokenVerifier(Set.of(TokenAlgorithm.ES256), ClaimRules.of(issuer, ""), publicKeys, LEEWAY_MILLIS);
     }
 
     /**

@@ -21,11 +21,6 @@ public final class TokenBuilder {
         claims.put("sub", userId).put("exp", expiresAt.getEpochSecond());
     }
 
-    public TokenBuilder notBefore(Instant notBefore) {
-        claims.put("nbf", notBefore.getEpochSecond());
-        return this;
-    }
-
     /** @param issuer empty for none */
     public TokenBuilder issuer(String issuer) {
         return issuer.isEmpty() ? this : claim("iss", issuer);

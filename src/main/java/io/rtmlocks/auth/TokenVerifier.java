@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SignatureException;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -36,37 +35,28 @@ import org.jspecify.annotations.Nullable;
  * another library for EdDSA, and be slower on a cold JVM, which is when all clients of a restarted node log in.
  */
 public final class TokenVerifier {
-    /**
-     * The configured requirements for login tokens.
-     *
-     * @param algorithms the accepted signature algorithms
-     */
-    public record Requirements(Set<TokenAlgorithm> algorithms, ClaimRules claims) {
-        public Requirements {
-            algorithms = Collections.unmodifiableSet(EnumSet.copyOf(algorithms));
-        }
-
-        /** See {@link ClaimRules#of}. */
-        public Requirements(Set<TokenAlgorithm> algorithms, String issuer, String audience) {
-            this(algorithms, ClaimRules.of(issuer, audience));
-        }
-    }
 
     /** The accepted difference between the clocks of the signer and of this node. */
     static final long LEEWAY_MS = 5_000;
 
-    private final Requirements requirements;
+    private final Set<TokenAlgorithm> algorithms;
+    private final ClaimRules claimRules;
     private final Supplier<List<TokenKey>> keys;
     private final long leewayMillis;
 
-    /** @param keys supplies the current keys of all algorithms; called for each token */
-    public TokenVerifier(Requirements requirements, Supplier<List<TokenKey>> keys) {
-        this(requirements, keys, LEEWAY_MS);
+    /**
+     * @param algorithms the accepted signature algorithms
+     * @param keys supplies the current keys of all algorithms; called for each token
+     */
+    public TokenVerifier(Set<TokenAlgorithm> algorithms, ClaimRules claimRules, Supplier<List<TokenKey>> keys) {
+        this(algorithms, claimRules, keys, LEEWAY_MS);
     }
 
     /** @param leewayMillis for how long a token is accepted before it begins and after it has expired */
-    TokenVerifier(Requirements requirements, Supplier<List<TokenKey>> keys, long leewayMillis) {
-        this.requirements = requirements;
+    TokenVerifier(
+            Set<TokenAlgorithm> algorithms, ClaimRules claimRules, Supplier<List<TokenKey>> keys, long leewayMillis) {
+        this.algorithms = EnumSet.copyOf(algorithms);
+        this.claimRules = claimRules;
         this.keys = keys;
         this.leewayMillis = leewayMillis;
     }
@@ -115,7 +105,7 @@ public final class TokenVerifier {
         byte[] signed = (parts[0] + '.' + parts[1]).getBytes(StandardCharsets.US_ASCII);
         List<TokenKey> signers = signers(algorithm, keyId, signed, signature);
         JsonObject claims = json("content", content);
-        ClaimRules rules = algorithm.isSymmetric() ? requirements.claims().forSecret() : requirements.claims();
+        ClaimRules rules = algorithm.isSymmetric() ? claimRules.forSecret() : claimRules;
         String user = rules.user(claims);
         rules.checkNotBefore(claims, nowUtcMillis, leewayMillis);
         rules.checkIssuerAndAudience(claims);
@@ -137,11 +127,11 @@ public final class TokenVerifier {
 
     /** Whether any token can be valid. */
     boolean hasUsableKey() {
-        return keys.get().stream().anyMatch(key -> key.isForAnyOf(requirements.algorithms()));
+        return keys.get().stream().anyMatch(key -> key.isForAnyOf(algorithms));
     }
 
     String userClaim() {
-        return requirements.claims().userClaim();
+        return claimRules.userClaim();
     }
 
     private static byte[] bytes(String name, String part) {
@@ -172,9 +162,9 @@ public final class TokenVerifier {
             throw invalid("the token has no algorithm (alg)");
         }
         return TokenAlgorithm.ofName(name)
-                .filter(requirements.algorithms()::contains)
-                .orElseThrow(() -> invalid("this server does not accept the token's algorithm (alg); it accepts "
-                        + requirements.algorithms()));
+                .filter(algorithms::contains)
+                .orElseThrow(() ->
+                        invalid("this server does not accept the token's algorithm (alg); it accepts " + algorithms));
     }
 
     private static String keyId(JsonObject header) {

@@ -108,7 +108,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 builder.claim(auth.audienceClaim(), audienceText);
             }
             if (!notBeforeDelay.isZero()) {
-                builder.notBefore(now.plus(notBeforeDelay));
+                builder.claim("nbf", now.plus(notBeforeDelay).getEpochSecond());
             }
             if (allow != null) {
                 builder.allow(allow);

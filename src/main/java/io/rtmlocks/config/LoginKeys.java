@@ -82,7 +82,7 @@ public final class LoginKeys {
     }
 
     private TokenVerifier verifierWith(Supplier<List<TokenKey>> publicKeys) {
-        return new TokenVerifier(new TokenVerifier.Requirements(auth.algorithms(), auth.claimRules()), () -> {
+        return new TokenVerifier(auth.algorithms(), auth.claimRules(), () -> {
             List<TokenKey> keys = new ArrayList<>(secretKeys);
             keys.addAll(publicKeys.get());
             return keys;

@@ -18,7 +18,7 @@ class AuthenticatorTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_000_000_000);
 
     private final Authenticator authenticator = new TokenAuthenticator(
-            new TokenVerifier(new TokenVerifier.Requirements(Set.of(TokenAlgorithm.HS256), "", ""), () -> List.of(KEY)),
+            new TokenVerifier(Set.of(TokenAlgorithm.HS256), ClaimRules.of("", ""), () -> List.of(KEY)),
             null,
             new ProfileClaims("", ""),
             InstantSource.fixed(NOW));

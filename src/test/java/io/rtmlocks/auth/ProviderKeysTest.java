@@ -47,7 +47,7 @@ class ProviderKeysTest {
             (millis, action) -> timers.add(Map.entry(nowMillis + millis, action)));
 
     private final Authenticator authenticator = new TokenAuthenticator(
-            new TokenVerifier(new TokenVerifier.Requirements(Set.of(TokenAlgorithm.ES256), "", ""), keys::keys),
+            new TokenVerifier(Set.of(TokenAlgorithm.ES256), ClaimRules.of("", ""), keys::keys),
             keys,
             new ProfileClaims("", ""),
             InstantSource.fixed(NOW));

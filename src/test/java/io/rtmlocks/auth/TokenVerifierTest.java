@@ -46,8 +46,8 @@ class TokenVerifierTest {
 
     private static final byte[] RSA_PUBLIC_PEM = KeyPairs.pem(RSA.getPublic()).getBytes(StandardCharsets.US_ASCII);
 
-    private final TokenVerifier verifier = new TokenVerifier(
-            new TokenVerifier.Requirements(EnumSet.allOf(TokenAlgorithm.class), "us", "locks"), () -> KEYS);
+    private final TokenVerifier verifier =
+            new TokenVerifier(EnumSet.allOf(TokenAlgorithm.class), ClaimRules.of("us", "locks"), () -> KEYS);
 
     static Stream<Arguments> good() {
         return Stream.of(
@@ -247,8 +247,8 @@ class TokenVerifierTest {
 
     @Test
     void algorithmNotConfigured_isRefused() {
-        TokenVerifier onlyRsa = new TokenVerifier(
-                new TokenVerifier.Requirements(Set.of(TokenAlgorithm.RS256), "us", "locks"), () -> KEYS);
+        TokenVerifier onlyRsa =
+                new TokenVerifier(Set.of(TokenAlgorithm.RS256), ClaimRules.of("us", "locks"), () -> KEYS);
 
         assertThat(onlyRsa.verify(sign(header("RS256"), claims(), RSA_SIGNER), NOW * 1_000)
                         .algorithm())
@@ -262,8 +262,7 @@ class TokenVerifierTest {
 
     @Test
     void audienceWithoutConfiguredAudience_isRefused() {
-        TokenVerifier any =
-                new TokenVerifier(new TokenVerifier.Requirements(Set.of(TokenAlgorithm.HS256), "", ""), () -> KEYS);
+        TokenVerifier any = new TokenVerifier(Set.of(TokenAlgorithm.HS256), ClaimRules.of("", ""), () -> KEYS);
 
         any.verify(sign(without("aud")), NOW * 1_000);
         assertThat(catchThrowableOfType(LoginRefusedException.class, () -> any.verify(sign(claims()), NOW * 1_000))
@@ -284,7 +283,8 @@ class TokenVerifierTest {
         assertThat(catchThrowableOfType(
                                 LoginRefusedException.class,
                                 () -> new TokenVerifier(
-                                                new TokenVerifier.Requirements(Set.of(TokenAlgorithm.HS256), "joe", ""),
+                                                Set.of(TokenAlgorithm.HS256),
+                                                ClaimRules.of("joe", ""),
                                                 () -> List.of(key))
                                         .verify(token, NOW * 1_000))
                         .reason())

@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rtmlocks.Main;
+import io.rtmlocks.auth.ClaimRules;
 import io.rtmlocks.auth.KeyPairs;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TokenAlgorithm;
@@ -182,9 +183,9 @@ class CommandLineTest {
                         "token create -u bob --ttl 30m --allow room*/door=acquire"))
                 .isEqualTo(ExitStatus.OK);
 
-        TokenVerifier.Requirements requirements = new TokenVerifier.Requirements(Set.of(TokenAlgorithm.HS256), "", "");
-        TokenVerifier.VerifiedToken verified = new TokenVerifier(requirements, () -> List.of(TokenKey.ofSecret(SECRET)))
-                .verify(out.toString().strip(), System.currentTimeMillis());
+        TokenVerifier verifier = new TokenVerifier(
+                Set.of(TokenAlgorithm.HS256), ClaimRules.of("", ""), () -> List.of(TokenKey.ofSecret(SECRET)));
+        TokenVerifier.VerifiedToken verified = verifier.verify(out.toString().strip(), System.currentTimeMillis());
         assertThat(verified.expiresAtUtcMillis()).isBetween(minutesFromNow(29), minutesFromNow(31));
         assertThat(verified.rights()).isEqualTo(Rights.of(List.of("room*/door=acquire")));
     }
