@@ -190,7 +190,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                 .put("replicas", all);
     }
 
-    private static JsonObject select(JsonObject source, String... fields) {
+    static JsonObject select(JsonObject source, String... fields) {
         JsonObject selected = new JsonObject();
         List.of(fields).forEach(field -> selected.put(field, source.getValue(field)));
         return selected;
@@ -213,9 +213,8 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         Comparator<JsonObject> byQueue = Comparator.comparing(lock -> -lock.getInteger("waiters"));
         Comparator<JsonObject> byAge = Comparator.comparing(lock -> lock.getLong("since"));
         return queries.queryAll(NodeQuery.of(Kind.ATTENTION)).map(replies -> {
-            Map<String, List<JsonObject>> lists = leaders(replies).stream()
-                    .flatMap(shard -> objects(shard, "entries"))
-                    .collect(Collectors.groupingBy(lock -> (String) lock.remove("list")));
+            Map<String, List<JsonObject>> lists =
+                    entriesOfLeaders(replies).collect(Collectors.groupingBy(lock -> (String) lock.remove("list")));
             JsonObject body = new JsonObject();
             for (String name : List.of("deadlocks", "queues", "holds")) {
                 body.put(
@@ -239,12 +238,11 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                                 Activity.sum(replies.objects("samples")))));
     }
 
-    /** What the present leader of each shard has replied. */
-    static List<JsonObject> leaders(Replies replies) {
+    /** The entries that the present leader of each shard has replied with. */
+    static Stream<JsonObject> entriesOfLeaders(Replies replies) {
         return replicasByShard(replies).values().stream()
                 .map(ClusterView::currentLeader)
-                .filter(ClusterView::isLeader)
-                .toList();
+                .flatMap(leader -> objects(leader, "entries"));
     }
 
     /** Lists channels or locks. Requests one entry more than it returns, to know whether there is another page. */
@@ -260,8 +258,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     private static JsonObject page(Replies replies, String name, int limit) {
-        List<JsonObject> all = leaders(replies).stream()
-                .flatMap(shard -> objects(shard, "entries"))
+        List<JsonObject> all = entriesOfLeaders(replies)
                 .sorted(Comparator.comparing(NodeQuery::cursor))
                 .toList();
         JsonObject page = new JsonObject().put(name, all.stream().limit(limit).toList());
@@ -350,8 +347,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     /** The oldest first. */
     Future<JsonObject> refusedEvents() {
         return queries.queryAll(NodeQuery.of(Kind.REFUSED_EVENTS)).map(replies -> {
-            List<JsonObject> events = leaders(replies).stream()
-                    .flatMap(shard -> objects(shard, "entries"))
+            List<JsonObject> events = entriesOfLeaders(replies)
                     .sorted(Comparator.comparing(
                             each -> each.getJsonObject("event").getInstant("timestamp")))
                     .toList();

@@ -42,8 +42,7 @@ final class MergedLockHistory {
     }
 
     private static JsonObject summary(JsonObject hold) {
-        JsonObject summary = new JsonObject();
-        List.of("owner", "fencingToken", "from").forEach(field -> summary.put(field, hold.getValue(field)));
+        JsonObject summary = ClusterView.select(hold, "owner", "fencingToken", "from");
         return hold.containsKey("until")
                 ? summary.put("until", hold.getLong("until")).put("ended", hold.getString("cause"))
                 : summary;

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Replies to a {@link NodeQuery} with the state of this node and of its shards. Reads each shard on the context of the shard. */
@@ -71,8 +70,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
             case REMOVE -> execute(query, new Request.RemoveLock(query.channel(), query.lockName(), false));
             case DISCONNECT -> disconnect(sessionFilter(query.parameters()));
             case REFUSED_EVENTS ->
-                queryShards(ShardVerticle::isMember, NodeQueryHandler::refusedEvents)
-                        .map(replicas -> JsonObject.of("shards", replicas));
+                queryReplicas(NodeQueryHandler::refusedEvents).map(replicas -> JsonObject.of("shards", replicas));
             case SKIP_EVENT, RESEND_EVENT -> queryShard(query, shard -> executeOnEvent(shard.webhooks(), query));
             case DRAIN -> {
                 node.drain();
@@ -86,7 +84,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
     }
 
     private Future<JsonObject> nodeStatus() {
-        Future<List<JsonObject>> replicas = queryShards(ShardVerticle::isMember, NodeQueryHandler::replicaStatus);
+        Future<List<JsonObject>> replicas = queryReplicas(NodeQueryHandler::replicaStatus);
         return replicas.compose(done -> node.status())
                 .map(status -> new JsonObject()
                         .put("connections", status.connections())
@@ -159,11 +157,12 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
         return entries.map(found -> replica.put("entries", json(found)));
     }
 
-    private Future<List<JsonObject>> queryShards(
-            Predicate<ShardVerticle> filter, Function<ShardVerticle, JsonObject> query) {
+    private Future<List<JsonObject>> queryReplicas(Function<ShardVerticle, JsonObject> query) {
         return Future.all(shards.callEach(
                         shard -> true,
-                        shard -> Optional.of(shard).filter(filter).map(query)))
+                        shard -> Optional.of(shard)
+                                .filter(ShardVerticle::isMember)
+                                .map(query)))
                 .map(replies -> replies.<Optional<JsonObject>>list().stream()
                         .flatMap(Optional::stream)
                         .toList());

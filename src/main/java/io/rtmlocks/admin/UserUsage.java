@@ -117,7 +117,7 @@ record UserUsage(Config config, AdminNode node, StateBudget stateBudget) {
     /** Adds up the replies of all nodes, by user. */
     static Map<String, JsonObject> merge(Replies replies) {
         Map<String, JsonObject> users = new HashMap<>();
-        Stream<JsonObject> ofShards = ClusterView.leaders(replies).stream().flatMap(shard -> objects(shard, "entries"));
+        Stream<JsonObject> ofShards = ClusterView.entriesOfLeaders(replies);
         Stream.concat(replies.objects("users"), ofShards).forEach(part -> {
             JsonObject user = users.computeIfAbsent(part.getString("userId"), UserUsage::nothing);
             COUNTS.forEach(count -> user.put(count, user.getLong(count) + part.getLong(count, 0L)));
