@@ -15,7 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -75,13 +75,19 @@ final class AdminApiOptions extends ConsoleCommand {
      * @param none the message for a list that is known to be empty
      * @throws FailedException afterwards, as {@link #reportGaps} does
      */
-    void printList(JsonObject reply, String list, boolean isJson, String none, Consumer<List<JsonObject>> table)
+    void printList(
+            JsonObject reply,
+            String list,
+            boolean isJson,
+            String none,
+            List<String> heads,
+            Function<JsonObject, List<String>> row)
             throws FailedException {
         List<JsonObject> entries = objects(reply, list);
         if (isJson) {
             out().printJson(reply);
         } else if (!entries.isEmpty()) {
-            table.accept(entries);
+            printTable(heads, entries, row);
         } else if (Gaps.of(reply).isComplete()) {
             err().println(none);
         }

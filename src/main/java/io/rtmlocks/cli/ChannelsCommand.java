@@ -51,12 +51,7 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
         String query = "contains=" + urlEncode(contains) + (author == null ? "" : "&writtenBy=" + urlEncode(author));
         JsonObject listing = admin.getAll("channels", query, limit);
         List<String> heads = List.of("CHANNEL", "TYPE", "LOCKS", "HELD", "WAITING", "KEYS");
-        admin.printList(
-                listing,
-                "channels",
-                json,
-                "No matching channels.",
-                channels -> printTable(heads, channels, ChannelsCommand::row));
+        admin.printList(listing, "channels", json, "No matching channels.", heads, ChannelsCommand::row);
     }
 
     private static List<String> row(JsonObject channel) {

@@ -107,12 +107,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             throws FailedException, InterruptedException {
         JsonObject listing = admin.getAll("locks", filter.query(), filter.limit);
         List<String> heads = List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN");
-        admin.printList(
-                listing,
-                "locks",
-                json,
-                "No matching locks.",
-                locks -> printTable(heads, locks, LocksCommand::tableRow));
+        admin.printList(listing, "locks", json, "No matching locks.", heads, LocksCommand::tableRow);
     }
 
     private static List<String> tableRow(JsonObject lock) {

@@ -141,8 +141,7 @@ record NodeProcess(
 
     /** A member of a cluster waits for the other nodes without a limit. */
     private int startTimeoutSeconds() {
-        boolean isSingleNode = configs.get(0).cluster().members().isEmpty();
-        return isSingleNode ? START_TIMEOUT_SECONDS : Integer.MAX_VALUE;
+        return configs.get(0).cluster().isSingleNode() ? START_TIMEOUT_SECONDS : Integer.MAX_VALUE;
     }
 
     private void announceReady(List<Node> nodes) {

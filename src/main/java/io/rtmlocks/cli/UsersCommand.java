@@ -53,8 +53,7 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("users?sort=" + urlEncode(order) + "&limit=" + limit);
-        admin.printList(
-                listing, "users", json, "No users.", users -> printTable(USAGE_HEADS, users, UsersCommand::usageRow));
+        admin.printList(listing, "users", json, "No users.", USAGE_HEADS, UsersCommand::usageRow);
     }
 
     private static List<String> usageRow(JsonObject user) {
@@ -148,12 +147,7 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("blocks");
-        admin.printList(
-                listing,
-                "blocks",
-                json,
-                "No blocked users.",
-                blocks -> printTable(BLOCK_HEADS, blocks, UsersCommand::blockRow));
+        admin.printList(listing, "blocks", json, "No blocked users.", BLOCK_HEADS, UsersCommand::blockRow);
     }
 
     private static List<String> blockRow(JsonObject block) {

@@ -31,11 +31,7 @@ final class WebhooksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object, with the whole events.") boolean json)
             throws FailedException, InterruptedException {
         admin.printList(
-                admin.get("webhooks/refused"),
-                "events",
-                json,
-                "No refused events.",
-                events -> printTable(HEADS, events, WebhooksCommand::row));
+                admin.get("webhooks/refused"), "events", json, "No refused events.", HEADS, WebhooksCommand::row);
     }
 
     private static List<String> row(JsonObject refusal) {

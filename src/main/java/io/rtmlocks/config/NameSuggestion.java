@@ -4,6 +4,7 @@ package io.rtmlocks.config;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /** Suggests a known name for a misspelt one. */
 final class NameSuggestion {
@@ -22,10 +23,7 @@ final class NameSuggestion {
     private static int distance(String first, String second) {
         String from = normalize(first);
         String to = normalize(second);
-        int[] row = new int[to.length() + 1];
-        for (int j = 0; j < row.length; j++) {
-            row[j] = j;
-        }
+        int[] row = IntStream.rangeClosed(0, to.length()).toArray();
         for (int i = 1; i <= from.length(); i++) {
             int diagonal = row[0];
             row[0] = i;
