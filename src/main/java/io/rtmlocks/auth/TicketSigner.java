@@ -59,7 +59,7 @@ public final class TicketSigner {
      */
     public static TicketSigner ofSecret(String issuer, String... secrets) {
         List<TokenKey> keys = Stream.of(secrets)
-                .takeWhile(secret -> secret.length() >= TokenKey.SECRET_BYTES_MIN)
+                .takeWhile(TokenKey::isLongSecret)
                 .map(secret -> TokenKey.of(null, TicketKey.derivedFrom(secret)))
                 .toList();
         return new TicketSigner(issuer, () -> keys);

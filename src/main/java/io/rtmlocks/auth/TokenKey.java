@@ -40,11 +40,15 @@ public record TokenKey(
 
     /** @throws IllegalArgumentException if the secret is too short */
     public static TokenKey ofSecret(String secret) {
-        byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
-        if (bytes.length < SECRET_BYTES_MIN) {
+        if (!isLongSecret(secret)) {
             throw new IllegalArgumentException("a secret of at least " + SECRET_BYTES_MIN + " bytes is needed");
         }
+        byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
         return new TokenKey(null, TokenAlgorithm.HS256, new SecretKeySpec(bytes, "HmacSHA256"));
+    }
+
+    public static boolean isLongSecret(String secret) {
+        return secret.getBytes(StandardCharsets.UTF_8).length >= SECRET_BYTES_MIN;
     }
 
     /**

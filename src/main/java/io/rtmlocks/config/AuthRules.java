@@ -2,6 +2,7 @@
 package io.rtmlocks.config;
 
 import static io.rtmlocks.auth.TokenKey.SECRET_BYTES_MIN;
+import static io.rtmlocks.auth.TokenKey.isLongSecret;
 
 import io.rtmlocks.auth.KeyFile;
 import io.rtmlocks.auth.TokenAlgorithm;
@@ -29,7 +30,7 @@ record AuthRules(Config config, ResolvedSettings settings) {
         settings.require(
                 !isLoginRequired
                         || !auth.algorithms().contains(TokenAlgorithm.HS256)
-                        || ConfigRules.isLongSecret(auth.hmacSecret()),
+                        || isLongSecret(auth.hmacSecret()),
                 ConfigKey.AUTH_HMAC_SECRET,
                 "it must have at least " + SECRET_BYTES_MIN + " bytes when auth.algorithms contains HS256",
                 ConfigKey.AUTH_ALGORITHMS);

@@ -2,6 +2,7 @@
 package io.rtmlocks.config;
 
 import static io.rtmlocks.auth.TokenKey.SECRET_BYTES_MIN;
+import static io.rtmlocks.auth.TokenKey.isLongSecret;
 import static io.rtmlocks.config.ValueRule.PORT_MAX;
 
 import io.rtmlocks.config.Config.ClusterSettings;
@@ -10,7 +11,6 @@ import io.rtmlocks.config.Config.TlsFiles;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.tls.Credentials;
 import io.rtmlocks.tls.UnusablePemException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -196,9 +196,5 @@ record ConfigRules(Config config, ResolvedSettings settings) {
     /** Without the port, and without the brackets of an IPv6 address. */
     private Stream<String> memberHosts() {
         return config.cluster().members().stream().map(member -> member.replaceAll("[\\[\\]]|:[0-9]+$", ""));
-    }
-
-    static boolean isLongSecret(String secret) {
-        return secret.getBytes(StandardCharsets.UTF_8).length >= SECRET_BYTES_MIN;
     }
 }

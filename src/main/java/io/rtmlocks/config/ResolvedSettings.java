@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
+import io.rtmlocks.auth.TokenKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -177,7 +178,7 @@ public final class ResolvedSettings {
         Secret secret = secrets.get(ConfigKey.AUTH_HMAC_SECRET);
         if (secret != null
                 && !secret.verbatim().equals(secret.value())
-                && ConfigRules.isLongSecret(secret.verbatim())
+                && TokenKey.isLongSecret(secret.verbatim())
                 && value(ConfigKey.AUTH_HMAC_SECRET_ALSO).text.isEmpty()) {
             set(ConfigKey.AUTH_HMAC_SECRET_ALSO, secret.verbatim(), "auth.hmacSecret, read verbatim");
         }

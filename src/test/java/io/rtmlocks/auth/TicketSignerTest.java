@@ -147,6 +147,14 @@ class TicketSignerTest {
         assertThat(signer.refusal(lock(30, true))).contains("cluster.secret");
     }
 
+    @Test
+    void secretWithEnoughBytesInFewCharacters_givesAKey() throws Exception {
+        TicketSigner signer = TicketSigner.ofSecret("rtm-locks", "ж".repeat(16));
+
+        assertThat(signer.refusal(lock(30, true))).isNull();
+        assertThat(isVerifiedBy(signer, sign(signer))).isTrue();
+    }
+
     /** Both signs of y occur. */
     @Test
     void publicKey_isThatOfThePair() {
