@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -42,15 +42,8 @@ final class PartialMessage {
         start = null;
         fragmentCount = 0;
         String text = message.toString(StandardCharsets.UTF_8);
-        return text.indexOf(REPLACEMENT) < 0 || isUtf8(message) ? text : null;
-    }
-
-    private static boolean isUtf8(Buffer text) {
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(text.getBytes()));
-            return true;
-        } catch (CharacterCodingException e) {
-            return false;
-        }
+        boolean isValid = text.indexOf(REPLACEMENT) < 0
+                || ByteBufUtil.isText(Unpooled.wrappedBuffer(message.getBytes()), StandardCharsets.UTF_8);
+        return isValid ? text : null;
     }
 }

@@ -92,7 +92,7 @@ public final class TextFrame implements AutoCloseable {
         if (connection == null) {
             socket.writeTextMessage(text);
         } else {
-            connection.writeToChannel(new CoalescedWrite(writer, text));
+            connection.writeToChannel(() -> writer.addText(text.getBytes(StandardCharsets.UTF_8)));
         }
     }
 
@@ -114,16 +114,6 @@ public final class TextFrame implements AutoCloseable {
         public void cancel(Throwable cause) {
             bytes.release();
         }
-    }
-
-    private record CoalescedWrite(WriteCoalescer.SocketWriter writer, String text) implements MessageWrite {
-        @Override
-        public void write() {
-            writer.addText(text.getBytes(StandardCharsets.UTF_8));
-        }
-
-        @Override
-        public void cancel(Throwable cause) {}
     }
 
     static void encode(byte[] utf8, ByteBuf out) {

@@ -17,7 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.HexFormat;
+import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,12 +48,6 @@ public final class StaticFiles {
     private static final String TICKET_KEYS = "/.well-known/jwks.json";
     private static final String READINESS = "/health/ready";
     private static final String SERVING = "/health/serving";
-
-    private static final int OK = 200;
-    private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
-    private static final int SERVER_ERROR = 500;
-    private static final int UNAVAILABLE = 503;
 
     /** Serves only files with these endings, so never a directory. */
     private static final Map<String, String> CONTENT_TYPES = Map.ofEntries(
@@ -88,7 +82,7 @@ public final class StaticFiles {
             Vertx vertx, @Nullable Buffer nodesJson, Supplier<JsonObject> ticketKeys, Supplier<ServiceState> service) {
         StaticFiles files = new StaticFiles(vertx);
         Router router = Router.router(vertx);
-        router.errorHandler(SERVER_ERROR, StaticFiles::sendBadRequest);
+        router.errorHandler(HttpURLConnection.HTTP_INTERNAL_ERROR, StaticFiles::sendBadRequest);
         readRoute(router, "/*").handler(StaticFiles::addSecurityHeaders);
         readRoute(router, "/sdk/*").handler(StaticFiles::allowAnyOrigin).handler(routing -> {
             routing.response().putHeader(HttpHeaders.CACHE_CONTROL, SDK_CACHE_CONTROL);
@@ -124,12 +118,12 @@ public final class StaticFiles {
 
     /** Only a malformed request fails before a handler reads a file. */
     private static void sendBadRequest(RoutingContext routing) {
-        routing.response().setStatusCode(BAD_REQUEST).end();
+        routing.response().setStatusCode(HttpURLConnection.HTTP_BAD_REQUEST).end();
     }
 
     /** Omits the reason, because it names other nodes. The management port reports it. */
     private static void sendHealth(HttpServerResponse response, ServiceState state, Predicate<ServiceState> check) {
-        response.setStatusCode(check.test(state) ? OK : UNAVAILABLE)
+        response.setStatusCode(check.test(state) ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE)
                 .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"))
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
                 .end(new JsonObject().put("status", state.status().text()).toBuffer());
@@ -146,27 +140,27 @@ public final class StaticFiles {
         String name = path.endsWith("/") ? path + "index.html" : path;
         String type = CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         if (type == null || name.contains("..")) {
-            routing.fail(NOT_FOUND);
+            routing.fail(HttpURLConnection.HTTP_NOT_FOUND);
             return;
         }
         routing.response().putHeader(HttpHeaders.CONTENT_TYPE, type);
         content(name)
                 .onSuccess(found ->
                         found.ifPresentOrElse(file -> file.send(routing.request()), () -> sendNotFound(routing, name)))
-                .onFailure(e -> routing.fail(UNAVAILABLE, e));
+                .onFailure(e -> routing.fail(HttpURLConnection.HTTP_UNAVAILABLE, e));
     }
 
     /** A lock file may name the package of a release that this node does not have. npm shows the field {@code error}. */
     private void sendNotFound(RoutingContext routing, String name) {
         StaticFile latest = files.get(SdkPackage.LATEST);
         if (latest == null || !name.matches("/sdk/.*[.]tgz")) {
-            routing.fail(NOT_FOUND);
+            routing.fail(HttpURLConnection.HTTP_NOT_FOUND);
             return;
         }
         String error = "this node has the release " + latest.location
                 + ". Keep the package in your project to install it without a node: npm install $(npm pack URL)";
         routing.response()
-                .setStatusCode(NOT_FOUND)
+                .setStatusCode(HttpURLConnection.HTTP_NOT_FOUND)
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
                 .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"))
                 .end(new JsonObject().put("error", error).toBuffer());
@@ -209,7 +203,6 @@ public final class StaticFiles {
 
     /** A file as a browser gets it: compressed if that makes it smaller, and only if the browser does not have the same bytes already. */
     private static final class StaticFile {
-        private static final int NOT_MODIFIED = 304;
 
         private final Buffer content;
         private final Buffer gzip;
@@ -227,8 +220,7 @@ public final class StaticFiles {
             this.gzip = gzip(content);
             CRC32 checksum = new CRC32();
             checksum.update(content.getBytes());
-            this.entityTag = String.format(
-                    Locale.ROOT, "\"%s-%x\"", HexFormat.of().toHexDigits(checksum.getValue(), 8), content.length());
+            this.entityTag = String.format(Locale.ROOT, "\"%08x-%x\"", checksum.getValue(), content.length());
         }
 
         private static Buffer gzip(Buffer content) {
@@ -252,7 +244,7 @@ public final class StaticFiles {
             // A proxy that compresses marks the tag as weak.
             String known = request.getHeader(HttpHeaders.IF_NONE_MATCH);
             if (known != null && List.of(known.replace("W/", "").split(", *")).contains(entityTag)) {
-                response.setStatusCode(NOT_MODIFIED).end();
+                response.setStatusCode(HttpURLConnection.HTTP_NOT_MODIFIED).end();
                 return;
             }
             boolean isCompressed = gzip.length() < content.length() && acceptsGzip(request);
