@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.api;
 
-import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.budget.HttpRequestGate;
 import io.rtmlocks.telemetry.LogEvent;
@@ -92,7 +91,13 @@ public final class HttpApi {
         return backend.authenticate(tokenOf(request), body.length()).compose(access -> {
             HttpRequestGate.onAuthenticated(request);
             try {
-                ApiCall call = callOf(request, route, route.fieldsIn(target), body, access, address);
+                Map<String, Object> urlFields = route.fieldsIn(target);
+                String scopedKey = scopedKeyOf(request, route, urlFields);
+                CallFields fields = CallFields.read(
+                        RequestTarget.utf8(body.getBytes(), "body"),
+                        route.fields().body(),
+                        urlFields);
+                ApiCall call = new ApiCall(backend, callers, access, fields, scopedKey, address);
                 request.response().closeHandler(v -> call.abandon());
                 if (request.response().closed()) {
                     call.abandon();
@@ -145,23 +150,13 @@ public final class HttpApi {
                 : null;
     }
 
-    private ApiCall callOf(
-            HttpServerRequest request,
-            Route route,
-            Map<String, Object> urlFields,
-            Buffer body,
-            Access access,
-            String address)
-            throws BadFrameException {
+    /** @return the idempotency key with the resource, null for none */
+    private static @Nullable String scopedKeyOf(HttpServerRequest request, Route route, Map<String, Object> urlFields) {
         String key = route.method().equals("GET") ? null : request.headers().get("Idempotency-Key");
         if (key != null && (key.isEmpty() || key.length() > KEY_LENGTH_MAX)) {
             throw new Problem(ErrorCode.MALFORMED, "Idempotency-Key must have 1 to " + KEY_LENGTH_MAX + " characters");
         }
-        CallFields fields = CallFields.read(
-                RequestTarget.utf8(body.getBytes(), "body"), route.fields().body(), urlFields);
-        String scopedKey =
-                key == null ? null : String.join("\0", route.name(), new TreeMap<>(urlFields).toString(), key);
-        return new ApiCall(backend, callers, access, fields, scopedKey, address);
+        return key == null ? null : String.join("\0", route.name(), new TreeMap<>(urlFields).toString(), key);
     }
 
     private static Problem problemOf(Throwable failure) {

@@ -63,7 +63,7 @@ record RequestHandler(
         pending.onAdmitted(admission.begin(session.account(), request, cost));
         countUntilReply(connection.socket(), pending, frameLength);
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;
-        timeouts.track(pending, timers.millis(), waitMillis, new ClientSender(connection, session, pending));
+        timeouts.track(pending, timers.millis(), waitMillis, senderOf(connection, session, pending));
         if (!subscriptions.takesRequest(session, pending, frame.isCompact())) {
             shardSender.send(session, pending);
         }
@@ -129,46 +129,40 @@ record RequestHandler(
     }
 
     /** Reports a timeout only on the request's own connection. On a later one the client repeats the request, and that may succeed. */
-    private final class ClientSender implements RequestTimeouts.Sender {
-        private final ClientConnection connection;
-        private final ClientSession session;
-        private final PendingRequest pending;
+    private RequestTimeouts.Sender senderOf(
+            ClientConnection connection, ClientSession session, PendingRequest pending) {
+        return new RequestTimeouts.Sender() {
 
-        ClientSender(ClientConnection connection, ClientSession session, PendingRequest pending) {
-            this.connection = connection;
-            this.session = session;
-            this.pending = pending;
-        }
-
-        @Override
-        public void onUndelivered(ShardStream stream) {
-            boolean isWithheld = stream.hasLeader() && pending.forShard() == null;
-            String reason = isWithheld
-                    ? "the request waited too long behind this session's requests to subscribe to the channel,"
-                            + " so nothing changed: send it again after a pause"
-                    : "no shard accepted the request, so nothing changed: send it again";
-            if (fail(ErrorCode.UNAVAILABLE, reason, isWithheld ? "OVERLOADED" : null)) {
-                subscriptions.onReply(session, pending, true);
+            @Override
+            public void onUndelivered(ShardStream stream) {
+                boolean isWithheld = stream.hasLeader() && pending.forShard() == null;
+                String reason = isWithheld
+                        ? "the request waited too long behind this session's requests to subscribe to the channel,"
+                                + " so nothing changed: send it again after a pause"
+                        : "no shard accepted the request, so nothing changed: send it again";
+                if (fail(ErrorCode.UNAVAILABLE, reason, isWithheld ? "OVERLOADED" : null)) {
+                    subscriptions.onReply(session, pending, true);
+                }
             }
-        }
 
-        @Override
-        public void onOverdue() {
-            session.requests().markOutcomeUnknown(pending.id());
-            String reason = "the request timed out and may have been applied: send it again with the same id";
-            if (fail(ErrorCode.OUTCOME_UNKNOWN, reason, null)) {
-                subscriptions.onOutcomeUnknown(session, pending);
+            @Override
+            public void onOverdue() {
+                session.requests().markOutcomeUnknown(pending.id());
+                String reason = "the request timed out and may have been applied: send it again with the same id";
+                if (fail(ErrorCode.OUTCOME_UNKNOWN, reason, null)) {
+                    subscriptions.onOutcomeUnknown(session, pending);
+                }
             }
-        }
 
-        /** @return false when the request is not pending on that connection */
-        private boolean fail(ErrorCode code, String reason, @Nullable String cause) {
-            boolean isPending = session.isConnectedBy(connection.socket())
-                    && session.requests().fail(pending);
-            if (isPending) {
-                connection.fail(pending.id(), pending.request().operation(), code, reason, cause);
+            /** @return false when the request is not pending on that connection */
+            private boolean fail(ErrorCode code, String reason, @Nullable String cause) {
+                boolean isPending = session.isConnectedBy(connection.socket())
+                        && session.requests().fail(pending);
+                if (isPending) {
+                    connection.fail(pending.id(), pending.request().operation(), code, reason, cause);
+                }
+                return isPending;
             }
-            return isPending;
-        }
+        };
     }
 }

@@ -168,6 +168,10 @@ final class ShardCalls {
                         .toList();
     }
 
+    private List<Attempt> findEpoch(String sessionId, long epoch) {
+        return find(sessionId, caller -> caller.epoch() == epoch);
+    }
+
     private List<Attempt> findRequest(String sessionId, long requestId) {
         return find(sessionId, caller -> Call.isSameRequest(caller.requestId(), requestId));
     }
@@ -220,8 +224,7 @@ final class ShardCalls {
     }
 
     private void onOfflineApplied(Effect.OfflineApplied effect) {
-        find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())
-                .forEach(attempt -> attempt.isBehindBarrier = false);
+        findEpoch(effect.sessionId(), effect.epoch()).forEach(attempt -> attempt.isBehindBarrier = false);
         departuresBySession.computeIfPresent(effect.sessionId(), (id, departures) -> {
             departures.removeIf(departure -> departure.epoch == effect.epoch());
             return departures.isEmpty() ? null : departures;
@@ -269,7 +272,7 @@ final class ShardCalls {
     private void onTakenOver(Effect.SessionTakenOver effect) {
         String reason =
                 "another request with the same Idempotency-Key waits in the place of this one: send it again to learn the outcome";
-        find(effect.sessionId(), caller -> caller.epoch() == effect.epoch())
+        findEpoch(effect.sessionId(), effect.epoch())
                 .forEach(attempt -> fail(attempt, new Problem(ErrorCode.OUTCOME_UNKNOWN, reason)));
     }
 
@@ -282,8 +285,7 @@ final class ShardCalls {
 
     /** The shard cannot take the call yet, and has applied no earlier copy. */
     void onNotSent(Caller caller, String reason, @Nullable String cause) {
-        find(caller.sessionId(), each -> each.epoch() == caller.epoch())
-                .forEach(attempt -> giveUp(attempt, false, reason, cause));
+        findEpoch(caller.sessionId(), caller.epoch()).forEach(attempt -> giveUp(attempt, false, reason, cause));
     }
 
     // Ends without a reply

@@ -46,7 +46,7 @@ record ShardMessageHandler(
         bus.onVersionUsed(announcement.version());
         // A leader of the previous release announces itself also while its table has an older format.
         if (shardSender.hasShard(announcement.shard()) && announcement.version() >= FormatVersion.PREVIOUS) {
-            shardSender.onLeaderAnnouncement(announcement, timers.millis());
+            shardSender.stream(announcement.shard()).onLeaderAnnouncement(announcement, timers.millis());
             signOuts.onAnnouncement(announcement);
         }
     }

@@ -119,8 +119,8 @@ public final class SessionRegistry {
      * @return where the session of the token was; null when the token is not valid for this user, or the session is over
      */
     public @Nullable Claims findElsewhere(String resumeToken, String userId) {
-        Claims claims = verify(resumeToken);
-        if (claims == null || !claims.userId().equals(userId)) {
+        Claims claims = verify(resumeToken, userId);
+        if (claims == null) {
             return null;
         }
         ClientSession localSession = byId.get(claims.sessionId());
@@ -140,8 +140,7 @@ public final class SessionRegistry {
 
     /** Whether the cluster has signed this resume token for this user. Its session may be over. */
     public boolean isIssuedTo(String resumeToken, String userId) {
-        Claims claims = verify(resumeToken);
-        return claims != null && claims.userId().equals(userId);
+        return verify(resumeToken, userId) != null;
     }
 
     private boolean isOwnNode(String gateway) {
@@ -201,8 +200,8 @@ public final class SessionRegistry {
                 + BASE64.encodeToString(macs.get(0).doFinal(content));
     }
 
-    /** @return null when the cluster has not signed the token */
-    private @Nullable Claims verify(String token) {
+    /** @return null when the cluster has not signed the token for this user */
+    private @Nullable Claims verify(String token, String userId) {
         int dot = token.indexOf('.');
         if (dot < 0) {
             return null;
@@ -214,7 +213,7 @@ public final class SessionRegistry {
                 return null;
             }
             String[] fields = new String(content, StandardCharsets.UTF_8).split(SEPARATOR, -1);
-            return fields.length == FIELD_COUNT
+            return fields.length == FIELD_COUNT && fields[1].equals(userId)
                     ? new Claims(fields[0], fields[1], Long.parseLong(fields[2]), fields[3], false)
                     : null;
         } catch (IllegalArgumentException e) {

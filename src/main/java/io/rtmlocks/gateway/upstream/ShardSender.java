@@ -3,7 +3,6 @@ package io.rtmlocks.gateway.upstream;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -225,10 +224,6 @@ public final class ShardSender {
         streams.forEach(ShardStream::flush);
     }
 
-    public void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
-        stream(announcement.shard()).onLeaderAnnouncement(announcement, nowMillis);
-    }
-
     public void onTick(long nowMillis) {
         streams.forEach(stream -> stream.onTick(nowMillis));
         boolean isConnected = bus.liveNodes().hasQuorum() && 2 * unreachableCount() <= streams.size();
@@ -246,9 +241,7 @@ public final class ShardSender {
 
     /** Whether this node reaches so few of the others that clients are better off at another node. */
     public boolean isCutOff(long nowMillis) {
-        long lost = streams.stream()
-                .filter(stream -> stream.isLeaderLost(nowMillis))
-                .count();
+        int lost = count(stream -> stream.isLeaderLost(nowMillis));
         return !bus.liveNodes().hasQuorum() || 2 * lost > streams.size();
     }
 

@@ -255,7 +255,7 @@ public final class ShardStream {
                         bus.stateBudget().freeBytes()));
     }
 
-    void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
+    public void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
         boolean isSameBootstrap = announcement.bootstrapId().equals(bootstrapId);
         boolean isOutdated = isSameBootstrap && announcement.term() < term;
         if (isOutdated
