@@ -22,27 +22,24 @@ public final class StoredTable {
 
     private StoredTable() {}
 
-    /** @param limits the limits that apply until a leader sets its own */
-    public static ReplayedTable read(ShardContents contents, TableLimits limits)
-            throws BadMessageException, StorageException {
+    public static ReplayedTable read(ShardContents contents) throws BadMessageException, StorageException {
         List<ShardLogEntry> entries = new ArrayList<>();
         for (LogEntry entry : contents.entries()) {
             entries.add(ShardLogEntry.read(new BinaryReader(entry.payload())));
         }
-        return replay(contents.snapshotPieces(), entries, limits, true);
+        return replay(contents.snapshotPieces(), entries, true);
     }
 
     /**
      * The state after these entries. Commands that throw are skipped as on a node, which has logged them.
      *
-     * @param snapshotPieces the state before them, none for an empty table
+     * @param snapshotPieces the state before them, none for an empty table, which has the standard limits until a leader sets its own
      * @param isOfSingleNode whether a node without a cluster wrote them
      */
-    public static ReplayedTable replay(
-            List<byte[]> snapshotPieces, List<ShardLogEntry> entries, TableLimits limits, boolean isOfSingleNode)
+    public static ReplayedTable replay(List<byte[]> snapshotPieces, List<ShardLogEntry> entries, boolean isOfSingleNode)
             throws BadMessageException {
         LockTable table = snapshotPieces.isEmpty()
-                ? new LockTable(limits)
+                ? new LockTable(TableLimits.STANDARD)
                 : SnapshotCodec.decode(partsOf(snapshotPieces)).toTable();
         UndoableTable undoable = new UndoableTable(
                 table,

@@ -103,9 +103,7 @@ public final class DataRestore {
                 .orElse(null);
         try {
             if (latest != null && latest.lastIndex() > 0) {
-                return nodes.get(0).isClusterMember()
-                        ? StoredReplica.read(latest, TableLimits.STANDARD)
-                        : StoredTable.read(latest, TableLimits.STANDARD);
+                return nodes.get(0).isClusterMember() ? StoredReplica.read(latest) : StoredTable.read(latest);
             }
         } catch (BadMessageException e) {
             throw NodeState.ofLaterRelease(e);

@@ -2,7 +2,6 @@
 package io.rtmlocks.raft;
 
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.ReplayedTable;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.StoredTable;
@@ -20,13 +19,8 @@ public final class StoredReplica {
 
     private StoredReplica() {}
 
-    /**
-     * Reads the table with all entries of the replica, committed or not.
-     *
-     * @param limits the limits that apply until a leader sets its own
-     */
-    public static ReplayedTable read(ShardContents contents, TableLimits limits)
-            throws BadMessageException, StorageException {
+    /** Reads the table with all entries of the replica, committed or not. */
+    public static ReplayedTable read(ShardContents contents) throws BadMessageException, StorageException {
         List<ShardLogEntry> entries = new ArrayList<>();
         for (LogEntry entry : contents.entries()) {
             if (RaftModelCodec.operation(entry.payload()) instanceof ShardLogEntry commands) {
@@ -35,7 +29,7 @@ public final class StoredReplica {
         }
         // The first piece has the members of the group.
         List<byte[]> tablePieces = contents.snapshotPieces().stream().skip(1).toList();
-        return StoredTable.replay(tablePieces, entries, limits, false);
+        return StoredTable.replay(tablePieces, entries, false);
     }
 
     /**

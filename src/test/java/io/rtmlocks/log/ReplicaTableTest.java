@@ -300,9 +300,7 @@ class ReplicaTableTest {
         restart();
 
         assertThat(replica.table.scan().toSnapshot()).isEqualTo(before);
-        assertThat(StoredTable.replay(List.of(), entries, TableLimits.STANDARD, true)
-                        .snapshot())
-                .isEqualTo(before);
+        assertThat(StoredTable.replay(List.of(), entries, true).snapshot()).isEqualTo(before);
         replica.effects.clear();
         append(new Command.ClientRequest(new Caller("alice", 1, releaseId), Requests.release(CHANNEL, "l")));
         assertThat(repliesTo(releaseId)).singleElement().matches(ReplicaTableTest::isInternalError);
