@@ -18,8 +18,6 @@ import java.util.stream.Collectors;
  */
 public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boolean isComplete) {
 
-    public static final LiveNodes NONE = new LiveNodes(Set.of(), 1);
-
     public LiveNodes(Map<String, Integer> versions, int quorumSize, boolean isComplete) {
         this(Collections.unmodifiableSortedMap(new TreeMap<>(versions)), quorumSize, isComplete);
     }

@@ -316,11 +316,8 @@ final class DataFolder extends VerticleBase {
         @Override
         public void statusChanged(StorageStatus status, String message) {
             boolean isFailure = status == StorageStatus.FAILED;
-            (isFailure ? LogEvent.DATA_FAILED : LogEvent.DATA_STATUS_CHANGED)
-                    .on(LOG)
-                    .addKeyValue("status", status)
-                    .addKeyValue("what", message)
-                    .log();
+            LogEvent event = isFailure ? LogEvent.DATA_FAILED : LogEvent.DATA_STATUS_CHANGED;
+            event.log(LOG, "status", status, "what", message);
             if (isFailure) {
                 failed.tryComplete();
             }

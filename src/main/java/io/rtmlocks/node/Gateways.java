@@ -13,6 +13,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewaySettings;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.GatewayVerticle;
+import io.rtmlocks.gateway.GatewayVerticle.Counts;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.telemetry.Meters;
@@ -25,8 +26,6 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -126,8 +125,9 @@ final class Gateways {
         return first.shardHealth();
     }
 
-    Future<GatewayVerticle.Counts> counts() {
-        return sum(GatewayVerticle::counts, GatewayVerticle.Counts::plus);
+    Future<Counts> counts() {
+        return Future.all(all.stream().map(GatewayVerticle::counts).toList())
+                .map(parts -> parts.<Counts>list().stream().reduce(Counts::plus).orElseThrow());
     }
 
     int clientCount() {
@@ -146,10 +146,5 @@ final class Gateways {
     /** See {@link GatewayVerticle#drain}. */
     Future<Void> drain() {
         return Future.all(all.stream().map(GatewayVerticle::drain).toList()).mapEmpty();
-    }
-
-    private <T> Future<T> sum(Function<GatewayVerticle, Future<T>> part, BinaryOperator<T> plus) {
-        return Future.all(all.stream().map(part).toList())
-                .map(parts -> parts.<T>list().stream().reduce(plus).orElseThrow());
     }
 }

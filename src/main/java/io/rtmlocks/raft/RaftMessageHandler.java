@@ -4,6 +4,7 @@ package io.rtmlocks.raft;
 import static io.rtmlocks.raft.RaftInternals.MODEL;
 
 import io.microraft.MembershipChangeMode;
+import io.microraft.RaftEndpoint;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
@@ -111,13 +112,9 @@ record RaftMessageHandler(
     }
 
     private boolean hasLostVoteIn(InstallSnapshotRequest offer) {
-        return raft.node()
-                        .getCommittedMembers()
-                        .getVotingMembers()
-                        .contains(raft.node().getLocalEndpoint())
-                && !offer.getGroupMembersView()
-                        .getVotingMembers()
-                        .contains(raft.node().getLocalEndpoint());
+        RaftEndpoint self = raft.node().getLocalEndpoint();
+        return raft.node().getCommittedMembers().getVotingMembers().contains(self)
+                && !offer.getGroupMembersView().getVotingMembers().contains(self);
     }
 
     /** An empty append request that follows the snapshot. MicroRaft answers it with this replica's commit index. */
