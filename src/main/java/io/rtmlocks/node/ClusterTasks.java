@@ -8,6 +8,7 @@ import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.log.ReplicaStatus;
+import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.raft.RaftSettings;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.ReplicatedLogFactory;
@@ -17,6 +18,7 @@ import io.vertx.core.Future;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,13 +78,14 @@ final class ClusterTasks {
                 node.self().stateId(),
                 bootstrap::initialMembersOf,
                 cluster::addressOf,
-                RaftSettings.STANDARD.withSnapshotEveryBytes(HeapShares.current()
+                RaftSettings.standard(HeapShares.current()
                         .snapshotEveryBytes(
                                 node.config().cluster().shards(), RaftSettings.STANDARD.snapshotEveryBytes())),
                 node.bus(),
                 NodeClocks.SYSTEM,
                 replicas::get,
-                bootstrap.encode());
+                bootstrap.encode(),
+                new ConcurrentHashMap<>());
         bootstrappedShards.stream().forEach(shard -> {
             pauseGrants(shard, bootstrap);
             node.bus().setBootstrapId(shard, bootstrap.id());
@@ -145,11 +148,11 @@ final class ClusterTasks {
         ClusterMap map = cluster.map();
         map.bootstraps().forEach(this::pauseGrants);
         node.shards().forEach(shard -> {
-            shard.onMembershipChange(stateIds);
-            shard.onPlan(
-                    map.groupOf(shard.shard()),
-                    map.nextNodesOf(shard.shard()),
-                    map.leaders().containsKey(shard.shard()));
+            int number = shard.shard();
+            ShardLog log = shard.log();
+            log.onMembershipChange(stateIds);
+            log.onPlan(
+                    map.groupOf(number), map.nextNodesOf(number), map.leaders().containsKey(number));
         });
     }
 

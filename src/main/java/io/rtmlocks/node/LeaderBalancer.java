@@ -2,7 +2,6 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterMap;
-import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +29,8 @@ record LeaderBalancer(
     /** Starts the transfers that are due, and returns their number. A transfer can fail, so callers repeat the call. */
     Future<Long> rebalance() {
         Map<Integer, String> transfers = map.get().leaderTransfers(isUnfitToLead.negate());
-        return Future.all(node.shards()
-                        .callEach(
-                                shard -> true,
-                                shard -> shard.transferLeadershipTo(nextLeaders(shard.shard(), transfers))))
-                .map(CompositeFuture::<Boolean>list)
+        return node.shards()
+                .callAll(shard -> shard.transferLeadershipTo(nextLeaders(shard.shard(), transfers)))
                 .map(transfersDue ->
                         transfersDue.stream().filter(isDue -> isDue).count());
     }

@@ -301,10 +301,10 @@ public final class Node {
 
     /** The next process need not wait if no client owns a lock of a shard that this node leads. */
     private Future<Void> clearNote() {
-        return Future.all(parts.shards()
-                        .callEach(shard -> true, shard -> shard.counts().table().held()))
+        return parts.shards()
+                .callAll(shard -> shard.counts().table().held())
                 .onSuccess(held -> {
-                    if (held.<Integer>list().stream().allMatch(count -> count == 0)) {
+                    if (held.stream().allMatch(count -> count == 0)) {
                         parts.earlierGrants().clear();
                     }
                 })

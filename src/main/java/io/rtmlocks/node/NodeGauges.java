@@ -14,7 +14,6 @@ import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.Metric;
 import io.rtmlocks.telemetry.ServiceState;
-import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -146,12 +145,12 @@ final class NodeGauges {
 
     /** Takes new readings. Succeeds even if some do not arrive. */
     Future<?> refresh() {
-        Future<CompositeFuture> shards = Future.all(node.shards().callEach(shard -> true, ShardVerticle::counts));
+        Future<List<ShardCounts>> shards = node.shards().callAll(ShardVerticle::counts);
         return Future.join(
                         withTimeout(node.gateways().counts()).onSuccess(counts -> clientCounts = counts),
                         withTimeout(node.gateways().shardHealth())
                                 .onSuccess(health -> shardsWithoutLeader = health.withoutLeader()),
-                        withTimeout(shards).onSuccess(counts -> shardCounts = counts.list()),
+                        withTimeout(shards).onSuccess(counts -> shardCounts = counts),
                         withTimeout(freeBytes()).onSuccess(bytes -> diskFreeBytes = bytes))
                 .otherwiseEmpty();
     }

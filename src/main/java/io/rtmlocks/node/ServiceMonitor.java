@@ -3,11 +3,9 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
-import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.time.NodeClocks;
-import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
@@ -112,10 +110,10 @@ final class ServiceMonitor {
             return;
         }
         Future<ShardHealth> shards = node.gateways().shardHealth();
-        Future<CompositeFuture> loading = Future.all(node.shards().callEach(shard -> true, ShardVerticle::isLoading));
+        Future<List<Boolean>> loading =
+                node.shards().callAll(shard -> shard.log().isCatchingUp());
         Future.all(shards, loading)
-                .map(done ->
-                        observation(shards.result(), loading.result().list().contains(true)))
+                .map(done -> observation(shards.result(), loading.result().contains(true)))
                 .onComplete(observation -> {
                     if (endObservation(observation.result())) {
                         served.tryComplete();

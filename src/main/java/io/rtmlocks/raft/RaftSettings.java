@@ -35,8 +35,7 @@ public record RaftSettings(
         int snapshotChunkBytes,
         int learnerLagEntriesMax) {
 
-    public static final RaftSettings STANDARD = new RaftSettings(
-            4, ShardLog.PENDING_COMMANDS_MAX, 500, 64 * 1024, 64, 8_000, 2 * 1024 * 1024, 128 * 1024, 100);
+    public static final RaftSettings STANDARD = standard(2 * 1024 * 1024);
 
     static final int HEARTBEAT_PERIOD_SECONDS = 1;
 
@@ -44,17 +43,9 @@ public record RaftSettings(
     private static final int HEARTBEAT_TIMEOUT_SECONDS = 3;
     private static final int REPORT_PERIOD_SECONDS = 2;
 
-    public RaftSettings withSnapshotEveryBytes(int bytes) {
+    public static RaftSettings standard(int snapshotEveryBytes) {
         return new RaftSettings(
-                timeScale,
-                pendingCommandsMax,
-                batchCommandsMax,
-                batchBytesMax,
-                entriesPerMessageMax,
-                snapshotEveryEntries,
-                bytes,
-                snapshotChunkBytes,
-                learnerLagEntriesMax);
+                4, ShardLog.PENDING_COMMANDS_MAX, 500, 64 * 1024, 64, 8_000, snapshotEveryBytes, 128 * 1024, 100);
     }
 
     /** How long a peer may be silent before it counts as failed, in real time. */

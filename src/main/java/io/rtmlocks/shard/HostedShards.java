@@ -8,6 +8,7 @@ import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.webhook.Webhooks;
+import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
@@ -97,6 +98,11 @@ public final class HostedShards {
                 .filter(each -> shards.test(each.shard()))
                 .map(each -> each.call(call))
                 .toList();
+    }
+
+    /** Calls each shard that has a replica here, on its context, and collects the results. */
+    public <T> Future<List<T>> callAll(Function<ShardVerticle, T> call) {
+        return Future.all(callEach(shard -> true, call)).map(CompositeFuture::list);
     }
 
     /** Calls each shard that has a replica here, on its context. */

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,15 +58,13 @@ final class ShardLeader {
     private final BlockPublisher blockPublisher;
     private final EarliestTimer timer;
     private final SettingsKeeper settings;
-    private LeaderWebhooks webhooks;
+    private final LeaderWebhooks webhooks;
     private boolean isAppending;
     private boolean isFlushScheduled;
     private boolean isTickPending;
     private boolean isClosed;
     private long indexAtLastSweep;
 
-    /** @param nanos the monotonic clock of this process, which goes on when that of the shard stands still */
-    @SuppressWarnings("NullAway.Init") // start sets the webhooks
     ShardLeader(
             int shard,
             int term,
@@ -76,7 +73,7 @@ final class ShardLeader {
             ShardLog log,
             NodeBus bus,
             ShardClock clock,
-            LongSupplier nanos,
+            Webhooks configured,
             Context context) {
         this.shard = shard;
         this.term = term;
@@ -91,7 +88,7 @@ final class ShardLeader {
         this.blockPublisher = new BlockPublisher(shard, table, gatewayStreams, bus);
         this.quota = new QuotaKeeper(shard, bus.stateBudget());
         this.effectRouter =
-                new EffectRouter(table, history, nanos, () -> clock.now().utcMillis(), gatewayStreams::send);
+                new EffectRouter(table, history, clock::nanos, () -> clock.now().utcMillis(), gatewayStreams::send);
         this.lostGateways = new LostGateways(
                 table,
                 Slices.on(context.owner()),
@@ -99,13 +96,13 @@ final class ShardLeader {
                 command -> !isClosed && log.room() > 0 && tryAppendOwn(command));
         this.settings = new SettingsKeeper(table, bus, gatewayStreams, this::appendOwn);
         this.timer = new EarliestTimer(context.owner(), this::onTimer);
-    }
-
-    void start(Webhooks configured) {
         Executor onContext = task -> context.runOnContext(v -> task.run());
-        webhooks = new LeaderWebhooks(
+        this.webhooks = new LeaderWebhooks(
                 configured,
                 new WebhookDelivery.Shard(shard, table, this::appendOwn, onContext, Slices.on(context.owner())));
+    }
+
+    void start() {
         settings.start();
         announce();
         flush();

@@ -21,7 +21,6 @@ import io.rtmlocks.lock.model.Search;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.LoadedTable;
-import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.log.ReplicaTable;
 import io.rtmlocks.log.ShardLog;
@@ -33,8 +32,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -291,8 +288,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         @Override
         public void onSettledLeader(int term) {
             meters.onLeadershipGained();
-            leader = new ShardLeader(shard, term, table(), history, log, bus, clock, meters.nanos(), context);
-            leader.start(webhooks);
+            leader = new ShardLeader(shard, term, table(), history, log, bus, clock, webhooks, context);
+            leader.start();
         }
 
         @Override
@@ -337,24 +334,9 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return log.isMember();
     }
 
-    /** Whether the table lacks something that the log has committed, as it does while it is loaded after a start. */
-    public boolean isLoading() {
-        return log.isCatchingUp();
-    }
-
     /** The replica at the last refresh. */
     public ReplicaStatus replica() {
         return replica;
-    }
-
-    /** @param incarnations of all nodes that are up, by name */
-    public void onMembershipChange(Map<String, String> incarnations) {
-        log.onMembershipChange(incarnations);
-    }
-
-    /** See {@link ShardLog#onPlan}. */
-    public void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {
-        log.onPlan(latest, nextNodes, hasLeader);
     }
 
     /**

@@ -15,6 +15,7 @@ import io.rtmlocks.version.FormatVersion;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node of {@link GroupSimulation}: a replica, and what the node knows of the others. */
@@ -57,7 +58,8 @@ final class GroupNode {
                 bus,
                 clocks,
                 number -> storage,
-                Simulation.BOOTSTRAP.encode());
+                Simulation.BOOTSTRAP.encode(),
+                new ConcurrentHashMap<>());
         this.replica = new ReplicaNode(
                 shard,
                 simulation.failures(),

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -112,11 +113,12 @@ class IdleTrafficTest {
                 node.bus,
                 node.clocks,
                 number -> null,
-                new byte[0]));
+                new byte[0],
+                new ConcurrentHashMap<>()));
         ReplicaGroup latest = new ReplicaGroup(9, names.subList(1, 4), List.of());
         node.process.every(500, () -> {
-            shard.onMembershipChange(incarnations);
-            shard.onPlan(latest, latest.nodes(), true);
+            shard.log().onMembershipChange(incarnations);
+            shard.log().onPlan(latest, latest.nodes(), true);
         });
         return node.idleBytes();
     }

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
@@ -103,9 +104,12 @@ final class ScriptedNode {
         });
         core.shards().forEach(shard -> {
             int number = shard.shard();
-            shard.onMembershipChange(membership.stateIds());
-            shard.onPlan(
-                    map.groupOf(number), map.nextNodesOf(number), map.leaders().containsKey(number));
+            shard.log().onMembershipChange(membership.stateIds());
+            shard.log()
+                    .onPlan(
+                            map.groupOf(number),
+                            map.nextNodesOf(number),
+                            map.leaders().containsKey(number));
         });
     }
 
@@ -120,7 +124,8 @@ final class ScriptedNode {
                 core.bus(),
                 clocks,
                 replicas::get,
-                bootstrap.encode());
+                bootstrap.encode(),
+                new ConcurrentHashMap<>());
         core.bus().setBootstrapId(shard, bootstrap.id());
         core.shards().host(IntStream.of(shard), logs);
     }

@@ -110,7 +110,8 @@ final class SimulatedNode {
                 bus,
                 clocks,
                 replicas::get,
-                Simulation.BOOTSTRAP.encode());
+                Simulation.BOOTSTRAP.encode(),
+                new ConcurrentHashMap<>());
         TableLimits limits = limits(nodeId).withJournal(simulation.receiver().settingsOf(nodeId));
         Webhooks webhooks = new Webhooks(simulation.receiver().endpointsFor(process), METERS, clocks);
         bus.setLimits(limits);
@@ -208,11 +209,12 @@ final class SimulatedNode {
             Map<String, String> stateIds = membership.stateIds();
             ClusterMap map = cluster().map();
             forEachShard(shard -> {
-                shard.onMembershipChange(stateIds);
-                shard.onPlan(
-                        map.groupOf(shard.shard()),
-                        map.nextNodesOf(shard.shard()),
-                        map.leaders().containsKey(shard.shard()));
+                shard.log().onMembershipChange(stateIds);
+                shard.log()
+                        .onPlan(
+                                map.groupOf(shard.shard()),
+                                map.nextNodesOf(shard.shard()),
+                                map.leaders().containsKey(shard.shard()));
             });
         });
         process.every(LEADER_BALANCE_MILLIS, this::balanceLeaders);
