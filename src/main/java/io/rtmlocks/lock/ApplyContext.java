@@ -50,7 +50,6 @@ final class ApplyContext {
     Revocation revocation;
 
     private final int version;
-    private final ReplyBudget replies;
     final List<Effect> effects = new ArrayList<>(4);
 
     private @Nullable Settlement settlement;
@@ -66,7 +65,6 @@ final class ApplyContext {
         this.deadlines = table.deadlines;
         this.channels = table.channels;
         this.ledger = table.ledger;
-        this.replies = table.sessions.replies;
         this.sessions = table.sessions;
         this.openScans = table.openScans;
         this.journal = table.journal();
@@ -157,7 +155,7 @@ final class ApplyContext {
 
     private void cache(Session session, long requestId, Operation operation, String lockName, StampedReply reply) {
         long nowMillis = moment.monotonicMillis();
-        replies.put(session, new Snapshot.CachedReply(requestId, operation, lockName, nowMillis, reply), this);
+        sessions.replies.put(session, new Snapshot.CachedReply(requestId, operation, lockName, nowMillis, reply), this);
     }
 
     StampedReply stamp(Reply reply) {

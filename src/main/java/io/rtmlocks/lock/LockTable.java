@@ -164,7 +164,7 @@ public final class LockTable {
 
     /** Replaces the state by that of a snapshot, whatever a command that threw has left of it. A hold on grants, and open scans, stay. */
     public void reset(Snapshot snapshot) {
-        LockTable restored = snapshot.toTable(rules);
+        LockTable restored = SnapshotRestorer.restore(snapshot, rules);
         forgottenBeforeReset = forgottenReplies();
         channels = restored.channels;
         deadlines = restored.deadlines;

@@ -234,7 +234,7 @@ final class RequestExecution {
 
     private void writeMetadata(Request.WriteMetadata request) {
         Channel channel = channels.getOrNew(request.channel());
-        Rejection rejection = Metadata.checkKeys(request.items());
+        Rejection rejection = Metadata.checkKeys(Metadata.changesOf(request));
         if (rejection == null) {
             rejection = channel.checkGuard(request.guard(), session);
         }

@@ -365,11 +365,7 @@ public record Snapshot(
 
     /** @return a table in this state */
     public LockTable toTable() {
-        return toTable(new LockRules());
-    }
-
-    LockTable toTable(LockRules rules) {
-        return SnapshotRestorer.restore(this, rules);
+        return SnapshotRestorer.restore(this, new LockRules());
     }
 
     private static @Nullable DeadlineState deadlineState(@Nullable Deadline deadline) {

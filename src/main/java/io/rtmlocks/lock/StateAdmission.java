@@ -7,7 +7,6 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TextBytes;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +90,7 @@ final class StateAdmission {
     private static boolean addsStorage(Request.WriteMetadata request, Session session, Channels channels) {
         StoredItems storage = channels.getOrNew(request.channel()).metadata;
         long growth = 0;
-        for (Metadata.Change change : request.items() == null ? List.<Metadata.Change>of() : request.items()) {
+        for (Metadata.Change change : Metadata.changesOf(request)) {
             Metadata.Item former = storage.items().get(change.key());
             growth += StateBytes.item(change.key(), change.value(), request.authorFor(session.userId));
             growth -= former == null ? 0 : StateBytes.item(change.key(), former);

@@ -49,7 +49,7 @@ final class StoredItems {
     Reply write(Request.WriteMetadata request, String author, long utcMillis, int bytesMax) {
         Map<String, Item> newItems = request.items() == null ? Map.of() : new LinkedHashMap<>(items);
         Map<String, Revision> newRevisions = new LinkedHashMap<>();
-        List<Change> changes = request.items() == null ? List.of() : request.items();
+        List<Change> changes = Metadata.changesOf(request);
         Revision revision = new Revision(majorRevision + 1, utcMillis, author);
         for (Change change : changes) {
             if (request.operation() == Operation.REMOVE_METADATA) {

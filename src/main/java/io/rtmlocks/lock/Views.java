@@ -24,7 +24,7 @@ final class Views {
     static LockView lock(
             Lock lock, @Nullable Session viewer, @Nullable List<LockView.WaiterView> queue, @Nullable Long nowMillis) {
         Owner owner = lock.owner();
-        boolean isShared = owner != null && owner.terms.isShared();
+        boolean isShared = lock.isShared();
         return new LockView(
                 lock.name(),
                 owner == null ? OwnerView.NONE : owner(owner, true, nowMillis),

@@ -111,7 +111,7 @@ final class RandomRun {
 
     private List<Effect> execute(Step step) {
         if (steps.size() % SNAPSHOT_EVERY_STEPS == 0 && checks.contains(Check.RESTORED_TABLE)) {
-            restored = table.snapshot().toTable(subject.rules.get());
+            restored = SnapshotRestorer.restore(table.snapshot(), subject.rules.get());
             expectSameBytes(restored);
         }
         steps.add(step);

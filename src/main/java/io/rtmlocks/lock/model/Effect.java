@@ -55,11 +55,6 @@ public sealed interface Effect {
         ChannelKey channel();
     }
 
-    private static Described.FieldWriter writeGrant(
-            Described.FieldWriter out, ChannelKey channel, String lockName, long fencingToken) {
-        return out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
-    }
-
     /**
      * The reply to a request.
      *
@@ -209,7 +204,7 @@ public sealed interface Effect {
             } else {
                 out.text("type", "LOCK_ENDING");
             }
-            writeGrant(out, channel, lockName, fencingToken)
+            out.fieldsOf(new GrantRef(channel, lockName, fencingToken))
                     .optionalNumber("endsInMs", endsInMillis == 0 ? holdLeftMillis : endsInMillis)
                     .fieldsOf(revocation)
                     .number("timestamp", utcMillis);
@@ -231,7 +226,7 @@ public sealed interface Effect {
         @Override
         public void describe(FieldWriter out) {
             out.text("event", "session").text("type", "LOCK_WANTED");
-            writeGrant(out, queue.channel(), queue.lockName(), fencingToken)
+            out.fieldsOf(new GrantRef(queue.channel(), queue.lockName(), fencingToken))
                     .text("next", next)
                     .number("waiters", queue.waiters())
                     .list("queue", queue.firstWaiters());
@@ -295,7 +290,7 @@ public sealed interface Effect {
         @Override
         public void describe(FieldWriter out) {
             out.text("event", "session").text("type", "LOCK_LOST");
-            writeGrant(out, channel, lockName, fencingToken)
+            out.fieldsOf(new GrantRef(channel, lockName, fencingToken))
                     .text("cause", cause.name())
                     .fieldsOf(revocation)
                     .number("timestamp", utcMillis);

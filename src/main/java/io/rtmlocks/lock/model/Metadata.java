@@ -63,9 +63,9 @@ public final class Metadata {
      *
      * @return the rejection, null for none
      */
-    public static @Nullable Rejection checkKeys(@Nullable List<Change> changes) {
+    public static @Nullable Rejection checkKeys(List<Change> changes) {
         Set<String> seenKeys = new HashSet<>();
-        for (Change change : changes == null ? List.<Change>of() : changes) {
+        for (Change change : changes) {
             if (!isLegalKey(change.key)) {
                 String reason =
                         "key " + (seenKeys.size() + 1) + " of this write must be 1 to 32 printable ASCII characters";

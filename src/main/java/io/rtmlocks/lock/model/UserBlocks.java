@@ -56,18 +56,17 @@ public final class UserBlocks {
 
     /** Whether the user has a block in force that the gateway did not know when it announced the session. */
     public boolean isMissedBy(Command.SessionOnline announcement, long nowUtcMillis) {
-        UserBlock block = byUser.get(announcement.userId());
-        return block != null && block.isInForce(nowUtcMillis) && block.stampMillis() > announcement.blockStampMillis();
+        return hasNewerBlock(announcement.userId(), announcement.blockStampMillis(), nowUtcMillis);
     }
 
     /** A backend cannot act for a user who is banned, and a gateway not for one whose sign-out it has missed. */
     public boolean refuses(Call call, long nowUtcMillis) {
-        UserBlock block = byUser.get(call.userId());
-        boolean isMissed = block != null
-                && block.tokens() != null
-                && block.isInForce(nowUtcMillis)
-                && block.stampMillis() > call.blockStampMillis();
-        return isMissed || bans(call.userId(), nowUtcMillis);
+        return hasNewerBlock(call.userId(), call.blockStampMillis(), nowUtcMillis) || bans(call.userId(), nowUtcMillis);
+    }
+
+    private boolean hasNewerBlock(String userId, long knownStampMillis, long nowUtcMillis) {
+        UserBlock block = byUser.get(userId);
+        return block != null && block.isInForce(nowUtcMillis) && block.stampMillis() > knownStampMillis;
     }
 
     public boolean bans(String userId, long nowUtcMillis) {
