@@ -65,7 +65,7 @@ final class LogWriter {
 
     private record ShardStep(int shard, LogStep step) {}
 
-    LogWriter(LogContext log, SpaceKeeper space, LogOpening opening) throws IOException {
+    LogWriter(LogContext log, SpaceKeeper space, LogOpening opening) {
         this.log = log;
         this.space = space;
         this.current = opening.current();

@@ -155,11 +155,7 @@ record FrameFields(
         if (list.isEmpty()) {
             return List.of();
         }
-        String[] names = new String[list.size()];
-        for (int i = 0; i < names.length; i++) {
-            names[i] = list.get(i).toString();
-        }
-        return List.of(names);
+        return list.stream().map(Object::toString).toList();
     }
 
     @SuppressWarnings("unchecked") // the reader makes no other maps
