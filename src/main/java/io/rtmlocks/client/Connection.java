@@ -125,23 +125,26 @@ final class Connection {
         if (current != null || isOver()) {
             return;
         }
-        URI url = urls.get(attempts % urls.size());
-        Attempt attempt = new Attempt(url);
+        Attempt attempt = new Attempt(selectedUrl());
         current = attempt;
         attempt.limitTo(attemptMillis());
         become(LinkState.CONNECTING, "connecting", 0);
         attempt.open();
     }
 
+    private URI selectedUrl() {
+        return urls.get(attempts % urls.size());
+    }
+
     /** Replaces the spare, if there is one. */
     void openSpare() {
         closeSpare();
-        if (isLoggedIn() && current != null && current.url.equals(urls.get(attempts % urls.size()))) {
+        if (isLoggedIn() && current != null && current.url.equals(selectedUrl())) {
             shuffleOtherUrls();
         } else {
             attempts++;
         }
-        spare = new Attempt(urls.get(attempts % urls.size()));
+        spare = new Attempt(selectedUrl());
         spare.open();
     }
 
@@ -171,7 +174,7 @@ final class Connection {
      */
     void setNamedUrls(List<URI> named) {
         boolean isTlsOnly = settings.urls().stream().allMatch(Connection::hasTls);
-        URI latest = urls.get(attempts % urls.size());
+        URI latest = selectedUrl();
         urls = Stream.concat(settings.urls().stream(), named.stream().filter(url -> !isTlsOnly || hasTls(url)))
                 .distinct()
                 .toList();
@@ -233,7 +236,7 @@ final class Connection {
         if (isLoggedIn() && current != null && urls.contains(current.url)) {
             attempts = urls.indexOf(current.url);
         }
-        LoginToken.Refusal refusal = code == TOKEN_REFUSED ? session.onTokenRefused() : LoginToken.Refusal.TRY_LATER;
+        LoginToken.Refusal refusal = code == TOKEN_REFUSED ? session.token().onRefused() : LoginToken.Refusal.TRY_LATER;
         boolean isFinal = FINAL_CODES.contains(code) || refusal == LoginToken.Refusal.IS_FINAL;
         boolean isShardBack = code == OVERLOADED && isLoggedIn() && isLoginPartial;
         boolean isAtOnce =
@@ -364,7 +367,7 @@ final class Connection {
                 return;
             }
             if (code == TOKEN_REFUSED) {
-                session.onTokenRefused();
+                session.token().onRefused();
             }
             closeSpare();
             failover.onSpareFailed();
@@ -401,7 +404,8 @@ final class Connection {
                     limitTo(Math.max(limitMillis, passedMillis() + LOGIN_MILLIS));
                 }
                 failover.onOpen();
-                session.loginToken()
+                session.token()
+                        .forLogin()
                         .whenComplete((token, failure) -> ifCurrent(() -> {
                             if (failure != null) {
                                 fail(COMES_BACK, "could not get a login token: " + failure.getMessage());

@@ -71,10 +71,6 @@ public record Frame(Map<String, Object> fields) {
         if (value instanceof Collection<?> items) {
             return items.stream().map(Frame::write).collect(Collectors.joining(",", "[", "]"));
         }
-        return scalar(value);
-    }
-
-    private static String scalar(Object value) {
         return value instanceof Number || value instanceof Boolean ? value.toString() : quoted(value.toString());
     }
 

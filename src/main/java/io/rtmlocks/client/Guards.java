@@ -47,12 +47,8 @@ final class Guards {
         return BY_OPERATION.getOrDefault(operation, Set.of()).contains(field);
     }
 
-    /** Whether the field is a guard, and the unknown name or one in its value looks like an attempt to give it. */
-    static boolean mayBeMeant(String operation, String field, String unknown, Object value) {
-        return isGuard(operation, field) && resembles(field, unknown, value);
-    }
-
-    private static boolean resembles(String guard, String name, Object value) {
+    /** Whether an unknown name, or one in its value, looks like an attempt to give the guard. */
+    static boolean resembles(String guard, String name, Object value) {
         return isWithin(TYPOS_MAX, lowerCase(guard), lowerCase(name))
                 || WORD_BOUNDARY
                         .splitAsStream(name)

@@ -293,7 +293,7 @@ final class LockTurns {
 
     /** Releases the lock if this is still its grant. Completes when the service has replied. */
     CompletableFuture<Void> release(Grant released) {
-        return released.equals(grant) ? release(released, released.fields()) : CompletableFuture.completedFuture(null);
+        return has(released) ? release(released, released.fields()) : CompletableFuture.completedFuture(null);
     }
 
     /** Releases the lock, whichever grant it has. */
@@ -351,7 +351,7 @@ final class LockTurns {
 
     /** Releases the grant to a user who waits. Fails if the user does not wait; the client then keeps the lock. */
     CompletableFuture<Frame> handOver(Grant given, String userId) {
-        if (!given.equals(grant)) {
+        if (!has(given)) {
             String reason = "this client no longer owns the lock";
             return CompletableFuture.failedFuture(
                     new LocksException("releaseLock", LocksException.NOT_OWNER, reason, ""));
@@ -375,7 +375,7 @@ final class LockTurns {
 
     /** A commit that has failed may have left the lock with this client. */
     void onCommitEnded(Grant committed, boolean isDone) {
-        if (isDone && committed.equals(grant)) {
+        if (isDone && has(committed)) {
             free();
         } else {
             var unused = release(committed);
@@ -386,7 +386,7 @@ final class LockTurns {
 
     /** Asks the service for new terms of the grant. Completes with whether they are in force. */
     CompletableFuture<Boolean> renew(Grant renewed, AcquireOptions terms) {
-        if (!renewed.equals(grant) || !isHeld()) {
+        if (!has(renewed) || !isHeld()) {
             return CompletableFuture.completedFuture(false);
         }
         pendingChanges++;

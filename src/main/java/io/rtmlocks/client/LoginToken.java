@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ final class LoginToken {
     }
 
     /** The token for a login: nothing if the client has none. Fails as the supplier does. */
-    CompletableFuture<Optional<String>> forLogin() {
+    CompletionStage<Optional<String>> forLogin() {
         if (supplier == null || !isOutdated) {
             return CompletableFuture.completedFuture(Optional.ofNullable(current));
         }

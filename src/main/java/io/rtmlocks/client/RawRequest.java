@@ -124,7 +124,7 @@ final class RawRequest {
 
     private void onUnknown(String name, Object value, List<String> absent) {
         for (String field : absent) {
-            if (Guards.mayBeMeant(operation, field, name, value)) {
+            if (Guards.isGuard(operation, field) && Guards.resembles(field, name, value)) {
                 throw refusal("'" + name + "' is unknown and would be ignored: did you mean '" + field + "'?");
             }
         }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +60,10 @@ final class SessionProtocol {
         return locks;
     }
 
+    LoginToken token() {
+        return token;
+    }
+
     ChannelListeners listeners() {
         return listeners;
     }
@@ -76,10 +79,6 @@ final class SessionProtocol {
     }
 
     // Login
-
-    CompletionStage<Optional<String>> loginToken() {
-        return token.forLogin();
-    }
 
     String loginFrame(Optional<String> loginToken) {
         Map<String, Object> frame = new LinkedHashMap<>();
@@ -98,10 +97,6 @@ final class SessionProtocol {
         }
         loginToken.ifPresent(text -> frame.put("token", text));
         return Frame.write(frame);
-    }
-
-    LoginToken.Refusal onTokenRefused() {
-        return token.onRefused();
     }
 
     /** Whether the client has a lock or waits for one, and so needs a connection soon. */

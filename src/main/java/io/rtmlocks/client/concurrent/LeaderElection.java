@@ -100,7 +100,7 @@ public final class LeaderElection implements AutoCloseable {
                 if (!e.isRetryable()) {
                     throw e;
                 }
-                pause();
+                TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
             }
         }
     }
@@ -121,7 +121,7 @@ public final class LeaderElection implements AutoCloseable {
             var unused = acquired.releaseAsync();
         }
         if (hasFailed) {
-            pause();
+            TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
         }
     }
 
@@ -142,10 +142,6 @@ public final class LeaderElection implements AutoCloseable {
         if (wasInterrupted && isClosed) {
             thread.interrupt();
         }
-    }
-
-    private static void pause() throws InterruptedException {
-        TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
     }
 
     /**
