@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { apiPath, get, lockPath, post, setToken } from "./api.js";
 import { createCharts } from "./charts.js";
-import { setText, showGaps } from "./dom.js";
+import { byId, setText, showGaps } from "./dom.js";
 import { LockView } from "./lock-view.js";
 import { blocksTable, NEAR_LIMIT_PERCENT, usersTable, UserView } from "./user-view.js";
 import {
@@ -16,7 +16,6 @@ const USERS_SHOWN = 10;
 const UNAUTHORIZED = 401;
 const NOT_FOUND = 404;
 
-const byId = (id) => document.getElementById(id);
 const tables = {
   attention: attentionTable(),
   nearLimit: usersTable(byId("near-limit"), "Users near a limit", "No user is near a limit."),
@@ -148,7 +147,7 @@ function showSections({ kind, channel, isInvalid = false }) {
   byId("only-channel").hidden = kind !== "channel";
   byId("wrong-address").hidden = !isInvalid;
   if (kind === "channel") setText(byId("only-channel").querySelector("b"), channel);
-  document.documentElement.dataset.ready = kind ?? "";
+  document.documentElement.dataset.ready = kind;
 }
 
 function showConnected() {
@@ -200,7 +199,7 @@ function explanation() {
 }
 
 /** @param {{ why?: boolean, ban?: boolean }} asks the fields that the dialog has */
-async function run(title, text, verb, path, body, asks = {}) {
+async function run(title, text, verb, path, body = {}, asks = {}) {
   if (!(await confirmed(title, text, verb, asks))) return;
   try {
     await post(path, { ...body, ...(asks.why && explanation()), ...(asks.ban && { banSeconds: Number(byId("ban").value) }) });
@@ -217,7 +216,6 @@ function drain(node) {
     "The node hands over its shards and disconnects its clients, which reconnect to other nodes. It serves no clients until it restarts.",
     "Drain",
     apiPath("nodes/{node}/drain", { node }),
-    {},
   );
 }
 
@@ -227,7 +225,6 @@ function remove(node) {
     "Its replicas move to other nodes while it keeps serving clients. You can then shut it down for good. A restart cancels the removal.",
     "Remove",
     apiPath("nodes/{node}/remove", { node }),
-    {},
   );
 }
 

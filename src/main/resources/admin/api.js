@@ -5,7 +5,7 @@ const TOKEN = "rtm-locks.management.token";
 const TIMEOUT_MS = 8_000;
 
 /** A failed request. `status` is the HTTP status, or 0 if the node could not be reached. */
-export class ApiError extends Error {
+class ApiError extends Error {
   constructor(status, message) {
     super(message);
     this.status = status;
@@ -37,7 +37,7 @@ export function get(path, query = {}) {
   return request(parameters.length ? `${path}?${new URLSearchParams(parameters)}` : path);
 }
 
-export function post(path, body = {}) {
+export function post(path, body) {
   return request(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
 }
 

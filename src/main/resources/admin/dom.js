@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+export const byId = (id) => document.getElementById(id);
+
 /** Creates an element: `el("button.main", { onclick, "aria-label": "…" }, "text", child)`. */
 export function el(tag, props = {}, ...children) {
   const [name, ...classes] = tag.split(".");
@@ -10,7 +12,7 @@ export function el(tag, props = {}, ...children) {
     else if (key.includes("-") || key === "role" || key === "scope") node.setAttribute(key, value);
     else node[key] = value;
   }
-  node.append(...children.filter((child) => child !== undefined && child !== false));
+  node.append(...children);
   return node;
 }
 

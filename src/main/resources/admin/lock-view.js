@@ -123,8 +123,7 @@ export class LockView {
     );
   }
 
-  show(reply) {
-    const { channelType, channel, lockName, lock, history, holds } = reply;
+  show({ channelType, channel, lockName, lock, history, holds }) {
     this.#key = { channelType, channel, lockName };
     this.#lock = lock;
     setText(this.name, lockName);
@@ -179,7 +178,6 @@ export class LockView {
       `${loser}${refused}The lock does not exist until a client sets it again.`,
       "Remove",
       lockPath(this.#key, "/remove"),
-      {},
     );
   }
 

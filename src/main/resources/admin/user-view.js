@@ -99,6 +99,6 @@ export class UserView {
 
   #unblock(run) {
     const path = apiPath("users/{userId}/unblock", { userId: this.#userId });
-    run(`Unblock ${this.#userId}?`, "The ban ends, and earlier tokens are accepted again.", "Unblock", path, {});
+    run(`Unblock ${this.#userId}?`, "The ban ends, and earlier tokens are accepted again.", "Unblock", path);
   }
 }

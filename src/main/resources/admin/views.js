@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { apiPath } from "./api.js";
-import { duration, el, setText, Table, time } from "./dom.js";
+import { byId, duration, el, setText, Table, time } from "./dom.js";
 
-const byId = (id) => document.getElementById(id);
 export const link = (text, href) => ({ node: el("a", { href }, text) });
 export const hash = (...parts) => `#/${parts.map(encodeURIComponent).join("/")}`;
 const place = ({ channelType, channel, lockName = "" }) => JSON.stringify([channelType, channel, lockName]);
+const channelColumn = { label: "Channel", node: ({ channelType, channel }) => link(channel, hash("channel", channelType, channel)) };
 const type = { label: "Type", text: ({ channelType }) => channelType };
 
 export const ownerText = ({ owner, ownerOnline, holderCount = 1 }) => {
@@ -15,7 +15,7 @@ export const ownerText = ({ owner, ownerOnline, holderCount = 1 }) => {
 
 const LOCK_COLUMNS = [
   { label: "Lock", node: ({ channelType, channel, lockName }) => link(lockName, hash("lock", channelType, channel, lockName)) },
-  { label: "Channel", node: ({ channelType, channel }) => link(channel, hash("channel", channelType, channel)) },
+  channelColumn,
   type,
   { label: "Owner", text: ownerText },
   { label: "For", number: true, text: ({ owner, since }) => (owner ? duration(Date.now() - since) : "") },
@@ -60,7 +60,7 @@ export function showWebhooks(shards) {
 export function channelsTable(parent, run) {
   const deleteStorage = (key) => {
     const text = "All its keys are deleted, whoever wrote them. Subscribers are told. The locks of the channel stay.";
-    run(`Delete the storage of ${key.channel}?`, text, "Delete", apiPath("channels/{channelType}/{channel}/delete-storage", key), {});
+    run(`Delete the storage of ${key.channel}?`, text, "Delete", apiPath("channels/{channelType}/{channel}/delete-storage", key));
   };
   const deleteButton = (key) => {
     const label = `Delete storage of ${key.channel}`;
@@ -71,7 +71,7 @@ export function channelsTable(parent, run) {
     parent,
     "Channels",
     [
-      { label: "Channel", node: ({ channelType, channel }) => link(channel, hash("channel", channelType, channel)) },
+      channelColumn,
       type,
       { label: "Locks", number: true, text: ({ locks }) => locks },
       { label: "Held", number: true, text: ({ held }) => held },
@@ -172,7 +172,7 @@ export function actionsTable() {
 }
 
 /** The problems of the cluster, the worst first. */
-export function problems(nodes, shards) {
+function problems(nodes, shards) {
   const withoutLeader = shards.shards.filter(({ leader }) => leader === "").length;
   const replicas = shards.shards.flatMap(({ replicas: all }) => all);
   const thin = shards.shards.filter(({ replicas: all }) => all.length < Math.min(REPLICAS, nodes.size)).length;
