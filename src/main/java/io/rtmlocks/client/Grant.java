@@ -119,7 +119,8 @@ public final class Grant implements AutoCloseable {
     /**
      * Calls the listener when the lock is lost, or immediately if it has been lost already. The listener receives the cause:
      * {@code REVOKED}, {@code REMOVED}, {@code OFFLINE}, {@code MAX_HOLD}, {@code DEADLINE}, {@code CLOSED}, {@code SESSION_LOST} if the
-     * service no longer knows this client's session, or {@code UNCERTAIN} if the service has been silent for about the lock's ttl.
+     * service no longer knows this client's session, {@code TAKEN_OVER} if another connection has resumed it, or {@code UNCERTAIN} if the
+     * service has been silent for about the lock's ttl.
      *
      * <p>When {@link #endsIn} runs out, the listener is called without waiting for a message from the service. Other listeners cannot delay
      * it, and it is not called after {@link #close}.
