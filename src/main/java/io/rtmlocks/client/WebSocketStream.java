@@ -144,7 +144,8 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
     void read(Transport.Listener listener) throws IOException {
         while (true) {
             int first = in.readUnsignedByte();
-            byte[] payload = in.readNBytes(readLength());
+            byte[] payload = new byte[readLength()];
+            in.readFully(payload);
             switch (first & OPCODE) {
                 case TEXT, CONTINUATION -> onFragment(payload, (first & FINAL) != 0, listener);
                 case PING -> write(PONG, payload);

@@ -3,6 +3,8 @@ package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
 import io.rtmlocks.tls.TestCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -10,6 +12,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
+import io.vertx.core.internal.http.WebSocketInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -115,6 +118,19 @@ class SocketTransportTest {
             peer.writePing(Buffer.buffer("three"));
         }));
         assertThat(next()).isEqualTo("one two three");
+    }
+
+    @Test
+    void truncatedFrame_isReportedAsABrokenConnection() throws Exception {
+        byte[] twoOfFiveBytes = {(byte) 0x81, 5, 'h', 'e'};
+        open(listen(peer -> {
+            ChannelHandlerContext tcp = ((WebSocketInternal) peer)
+                    .channelHandlerContext()
+                    .pipeline()
+                    .firstContext();
+            tcp.writeAndFlush(Unpooled.wrappedBuffer(twoOfFiveBytes)).addListener(written -> tcp.close());
+        }));
+        assertThat(next()).startsWith("1006 the connection to").contains("is broken");
     }
 
     @Test
