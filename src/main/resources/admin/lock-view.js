@@ -172,7 +172,7 @@ export class LockView {
   #remove(run) {
     const { owner, waiters } = this.#lock;
     const loser = owner ? `${owner} loses the lock. ` : "";
-    const refused = waiters ? `${waiters} waiting requests are refused. ` : "";
+    const refused = waiters ? `${waiters} waiting ${waiters === 1 ? "request is" : "requests are"} refused. ` : "";
     run(
       `Remove ${this.#key.lockName}?`,
       `${loser}${refused}The lock does not exist until a client sets it again.`,
