@@ -123,7 +123,7 @@ public final class Grant implements AutoCloseable {
      * service has been silent for about the lock's ttl.
      *
      * <p>When {@link #endsIn} runs out, the listener is called without waiting for a message from the service. Other listeners cannot delay
-     * it, and it is not called after {@link #close}.
+     * it, and it is not called after {@link #close}. Close a lost grant too, because the service may still keep the lock for this client.
      */
     public void onLost(Consumer<String> listener) {
         validity.onLost(cause -> locks.scheduler().callListenerAtOnce(() -> listener.accept(cause)));
