@@ -158,14 +158,9 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
     }
 
     private Future<List<JsonObject>> queryReplicas(Function<ShardVerticle, JsonObject> query) {
-        return Future.all(shards.callEach(
-                        shard -> true,
-                        shard -> Optional.of(shard)
-                                .filter(ShardVerticle::isMember)
-                                .map(query)))
-                .map(replies -> replies.<Optional<JsonObject>>list().stream()
-                        .flatMap(Optional::stream)
-                        .toList());
+        return shards.callAll(shard ->
+                        Optional.of(shard).filter(ShardVerticle::isMember).map(query))
+                .map(replies -> replies.stream().flatMap(Optional::stream).toList());
     }
 
     private static JsonObject lockDetails(ShardVerticle shard, NodeQuery query) {
