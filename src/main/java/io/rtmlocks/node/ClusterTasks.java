@@ -18,7 +18,6 @@ import io.vertx.core.Future;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,8 +83,7 @@ final class ClusterTasks {
                 node.bus(),
                 NodeClocks.SYSTEM,
                 replicas::get,
-                bootstrap.encode(),
-                new ConcurrentHashMap<>());
+                bootstrap.encode());
         bootstrappedShards.stream().forEach(shard -> {
             pauseGrants(shard, bootstrap);
             node.bus().setBootstrapId(shard, bootstrap.id());

@@ -15,7 +15,6 @@ import io.rtmlocks.version.FormatVersion;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node of {@link GroupSimulation}: a replica, and what the node knows of the others. */
@@ -58,8 +57,7 @@ final class GroupNode {
                 bus,
                 clocks,
                 number -> storage,
-                Simulation.BOOTSTRAP.encode(),
-                new ConcurrentHashMap<>());
+                Simulation.BOOTSTRAP.encode());
         this.replica = new ReplicaNode(
                 shard,
                 simulation.failures(),

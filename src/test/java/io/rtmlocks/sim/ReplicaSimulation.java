@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -208,8 +207,7 @@ final class ReplicaSimulation {
                         bus,
                         clocks,
                         shard -> storage,
-                        BOOTSTRAP_ID.getBytes(StandardCharsets.UTF_8),
-                        new ConcurrentHashMap<>())
+                        BOOTSTRAP_ID.getBytes(StandardCharsets.UTF_8))
                 .open(ReplicaNode.SHARD, platform.asVertx(), context, clock, node);
     }
 

@@ -22,7 +22,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
@@ -124,8 +123,7 @@ final class ScriptedNode {
                 core.bus(),
                 clocks,
                 replicas::get,
-                bootstrap.encode(),
-                new ConcurrentHashMap<>());
+                bootstrap.encode());
         core.bus().setBootstrapId(shard, bootstrap.id());
         core.shards().host(IntStream.of(shard), logs);
     }

@@ -110,8 +110,7 @@ final class SimulatedNode {
                 bus,
                 clocks,
                 replicas::get,
-                Simulation.BOOTSTRAP.encode(),
-                new ConcurrentHashMap<>());
+                Simulation.BOOTSTRAP.encode());
         TableLimits limits = limits(nodeId).withJournal(simulation.receiver().settingsOf(nodeId));
         Webhooks webhooks = new Webhooks(simulation.receiver().endpointsFor(process), METERS, clocks);
         bus.setLimits(limits);
