@@ -48,6 +48,7 @@ final class Client implements SimulatedConnection.ClientHandler {
     private long stableSinceMillis;
     private long loginId;
     private long loginMillis;
+    private long renewalId;
     private long lastId;
     private long lastReceivedMillis;
 
@@ -233,7 +234,8 @@ final class Client implements SimulatedConnection.ClientHandler {
 
     void renewToken() {
         nextToken();
-        sendRequest(JsonObject.of("op", "renewToken", "id", ++lastId, "token", logins.tokenWithTime()));
+        renewalId = ++lastId;
+        sendRequest(JsonObject.of("op", "renewToken", "id", renewalId, "token", logins.tokenWithTime()));
     }
 
     /** Gets the token for the next login or renewal. */
@@ -384,6 +386,10 @@ final class Client implements SimulatedConnection.ClientHandler {
         }
         if (reply.containsKey("partial")) {
             simulation.count("partial logins");
+        }
+        if (reply.getLong("id") == renewalId && reply.getInteger("errorCode") != 0) {
+            logins.onRenewalRefused();
+            requests.onRightsChanged();
         }
         if (reply.getLong("id") != loginId) {
             requests.onReply(reply, text);

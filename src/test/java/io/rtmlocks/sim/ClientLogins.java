@@ -48,6 +48,7 @@ final class ClientLogins {
     private final boolean announcesLeave;
     private final boolean hasChangingRights;
     private String token = ALL_RIGHTS;
+    private boolean isRenewalRefused;
     private @Nullable String resumeToken;
     private long issuedUtcMillis = 1;
     private int attempt;
@@ -83,8 +84,14 @@ final class ClientLogins {
         return announcesLeave;
     }
 
+    /** Whether the session has all rights, as far as the client knows. */
     boolean hasAllRights() {
-        return token.equals(ALL_RIGHTS);
+        return token.equals(ALL_RIGHTS) && !isRenewalRefused;
+    }
+
+    /** An earlier token stays in force, so the client has to renew again. */
+    void onRenewalRefused() {
+        isRenewalRefused = true;
     }
 
     String tokenWithTime() {
@@ -117,7 +124,9 @@ final class ClientLogins {
                         .filter(each -> random.nextInt(3) > 0)
                         .collect(Collectors.joining("", RIGHTS_TO_READ_AND_WRITE, ""))
                 : ALL_RIGHTS;
-        return !token.equals(former);
+        boolean hasOtherRights = isRenewalRefused || !token.equals(former);
+        isRenewalRefused = false;
+        return hasOtherRights;
     }
 
     /** @param newResumeToken null when the client gives its session up */
