@@ -15,6 +15,12 @@ final class ExitStatus {
     /** Invalid arguments or settings. A restart does not help. */
     static final int BAD_CONFIGURATION = 2;
 
+    /** A node ran out of memory or threads. Java uses the same status with {@code -XX:+ExitOnOutOfMemoryError}. */
+    static final int OUT_OF_MEMORY = 3;
+
+    /** A node cannot go on after an internal error, or without a part that it has lost. A restart helps. */
+    static final int INTERNAL_ERROR = 70;
+
     /** A port or the data folder is in use, or a host name does not resolve. A later restart may help. */
     static final int RESOURCE_IN_USE = 69;
 

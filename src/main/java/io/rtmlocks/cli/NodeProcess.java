@@ -9,6 +9,7 @@ import io.rtmlocks.ops.BlockedLoopWatchdog;
 import io.rtmlocks.ops.CompilerPriority;
 import io.rtmlocks.ops.IdleMemory;
 import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs one or more nodes in this process: starts them, prints {@code ready}, and drains them on SIGTERM or SIGINT. The process then ends
- * with {@link ExitStatus#OK}, even if draining has failed or took longer than {@value #DRAIN_TIMEOUT_SECONDS} seconds.
+ * with {@link ExitStatus#OK}, even if draining has failed or took longer than {@value #DRAIN_TIMEOUT_SECONDS} seconds. See
+ * {@link ProcessExit} for failures.
  *
  * @param configs the configuration of each node
  * @param demoNodes the nodes that the demo page lists
@@ -71,11 +73,13 @@ record NodeProcess(
             config.cluster().tls().awaitValid();
         }
         List<Future<Node>> startingNodes = new CopyOnWriteArrayList<>();
-        Thread shutdownHook = new Thread(() -> drainAndHalt(startingNodes), "drain");
-        Runtime.getRuntime().addShutdownHook(shutdownHook);
-        int status = serve(startingNodes);
-        Runtime.getRuntime().removeShutdownHook(shutdownHook);
-        return status;
+        try (ProcessExit exit = ProcessExit.install()) {
+            Thread shutdownHook = new Thread(() -> drainAndHalt(startingNodes, exit), "drain");
+            Runtime.getRuntime().addShutdownHook(shutdownHook);
+            int status = serve(startingNodes);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+            return status;
+        }
     }
 
     private int serve(List<Future<Node>> startingNodes) throws InterruptedException {
@@ -91,6 +95,9 @@ record NodeProcess(
         } catch (TimeoutException e) {
             command.err().println("The node did not start within " + START_TIMEOUT_SECONDS + " s. See the log.");
             return ExitStatus.FAILED;
+        } catch (RuntimeException | Error e) {
+            Failures.endProcess("the main thread has failed", e);
+            throw e;
         }
     }
 
@@ -114,14 +121,10 @@ record NodeProcess(
         }
     }
 
-    /** Logs on another thread, because a log that takes nothing may be what blocks the loop. */
-    private static void logBlocked(Thread blocked) throws InterruptedException {
+    private static void logBlocked(Thread blocked) {
         Exception stack = new IllegalStateException(blocked.getName() + " is blocked here");
         stack.setStackTrace(blocked.getStackTrace());
-        Thread logger = new Thread(
-                () -> LogEvent.EVENT_LOOP_BLOCKED.on(LOG).setCause(stack).log());
-        logger.start();
-        logger.join(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_SECONDS));
+        LogEvent.EVENT_LOOP_BLOCKED.on(LOG).setCause(stack).log();
     }
 
     private int reportStartFailure(ExecutionException failure) {
@@ -184,7 +187,7 @@ record NodeProcess(
     }
 
     /** Runs as shutdown hook. Halts, because the JVM would otherwise end with the status of the signal. */
-    private static void drainAndHalt(List<Future<Node>> startingNodes) {
+    private static void drainAndHalt(List<Future<Node>> startingNodes, ProcessExit exit) {
         LogEvent.DRAINING.log(LOG);
         List<Node> nodes = startingNodes.stream()
                 .filter(Future::succeeded)
@@ -196,8 +199,10 @@ record NodeProcess(
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             LogEvent.NOT_DRAINED.log(LOG, "why", e);
         }
+        // The parts that close now are not lost.
+        Failures.setExit((reason, cause) -> {});
         nodes.forEach(node -> closeQuietly(node.vertx()));
-        Runtime.getRuntime().halt(ExitStatus.OK);
+        exit.halt(ExitStatus.OK);
     }
 
     private List<PortDiagnosis.PortProblem> portProblems() {

@@ -6,18 +6,22 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.SessionRegistry;
+import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.NameRules;
 
 /**
  * Passes each effect of a shard to the part of the gateway that it concerns. To a shard, a call of the HTTP API is a session too, but its
  * id is never that of a client's session. So an effect for a session that is not in the registry goes to {@link ShardCalls}.
+ *
+ * <p>An effect that fails for a session ends its connection, and the batch goes on. Any other failure is thrown, and ends the stream.
  */
 record EffectHandler(
         SessionRegistry sessions,
@@ -56,7 +60,8 @@ record EffectHandler(
         if (effect instanceof Effect.SubscriptionStarted snapshot) {
             subscriptions.onSnapshot(session, snapshot);
         } else if (session != null) {
-            handle(effect, session, batch.shard());
+            FailureScope.CONNECTION.run(
+                    () -> handle(effect, session, batch.shard()), failure -> endConnection(session, batch.shard()));
         } else if (effect instanceof Effect.ChannelEvent published) {
             publish(published.event(), batch.committedNanos());
         } else if (effect instanceof Effect.ChannelRead answer) {
@@ -96,6 +101,15 @@ record EffectHandler(
             reports.onNotOnline(session, shard, refusal.caller(), refusal.knownEpoch(), refusal.knownGateway());
         } else {
             throw new IllegalArgumentException("no handler for " + effect.getClass());
+        }
+    }
+
+    /** The session may have missed a grant or a loss, so nothing of the shard counts as confirmed until it reports the session again. */
+    private static void endConnection(ClientSession session, int shard) {
+        session.shards().onStreamStarted(shard);
+        ClientSocket socket = session.delivery().socket();
+        if (socket != null) {
+            socket.closeAfterFailure();
         }
     }
 

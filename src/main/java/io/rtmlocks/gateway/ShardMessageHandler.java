@@ -11,8 +11,10 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.version.FormatVersion;
+import java.util.function.Consumer;
 
 /** Passes each message from a shard or another gateway to the part of this gateway that it concerns. */
 record ShardMessageHandler(
@@ -26,36 +28,43 @@ record ShardMessageHandler(
         RequestForwarder requestForwarder)
         implements GatewayEndpoint {
 
-    @Override
-    public void onEffects(EffectBatch batch) {
-        if (shardSender.hasShard(batch.shard())
-                && shardSender.stream(batch.shard()).acceptNext(batch)) {
-            effects.handle(batch, shardSender.stream(batch.shard()));
+    /** Handles a message of a shard. A failure ends the stream with that shard. */
+    private void inStream(int shard, Consumer<ShardStream> step) {
+        if (shardSender.hasShard(shard)) {
+            ShardStream stream = shardSender.stream(shard);
+            stream.run(() -> step.accept(stream));
         }
     }
 
     @Override
+    public void onEffects(EffectBatch batch) {
+        inStream(batch.shard(), stream -> {
+            if (stream.acceptNext(batch)) {
+                effects.handle(batch, stream);
+            }
+        });
+    }
+
+    @Override
     public void onRefused(CommandBatch.Refused refused) {
-        if (shardSender.hasShard(refused.shard())) {
-            shardSender.stream(refused.shard()).onRefused(refused);
-        }
+        inStream(refused.shard(), stream -> stream.onRefused(refused));
     }
 
     @Override
     public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
         bus.onVersionUsed(announcement.version());
         // A leader of the previous release announces itself also while its table has an older format.
-        if (shardSender.hasShard(announcement.shard()) && announcement.version() >= FormatVersion.PREVIOUS) {
-            shardSender.stream(announcement.shard()).onLeaderAnnouncement(announcement, timers.millis());
-            signOuts.onAnnouncement(announcement);
+        if (announcement.version() >= FormatVersion.PREVIOUS) {
+            inStream(announcement.shard(), stream -> {
+                stream.onLeaderAnnouncement(announcement, timers.millis());
+                signOuts.onAnnouncement(announcement);
+            });
         }
     }
 
     @Override
     public void onBlocks(BlockList blocks) {
-        if (shardSender.hasShard(blocks.shard())) {
-            signOuts.onBlocks(blocks);
-        }
+        inStream(blocks.shard(), stream -> signOuts.onBlocks(blocks));
     }
 
     @Override

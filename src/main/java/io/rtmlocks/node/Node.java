@@ -20,6 +20,7 @@ import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.ops.ManagementVerticle;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.Meters;
@@ -63,6 +64,7 @@ public final class Node {
     private Node(NodeParts parts, @Nullable ClusterTasks clusterTasks) {
         this.parts = parts;
         this.clusterTasks = clusterTasks;
+        Stream.of(vertx(), gatewayVertx()).distinct().forEach(Failures::reportUncaught);
         Config config = parts.config();
         service = new ServiceMonitor(parts, clusterTasks);
         NodeGauges gauges = new NodeGauges(parts, clusterTasks == null ? null : clusterTasks.cluster(), service::state);

@@ -10,7 +10,10 @@ import io.rtmlocks.lock.OperatorView.UserBytes;
 import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.shard.ShardCounts;
 import io.rtmlocks.shard.ShardVerticle;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.Label;
+import io.rtmlocks.telemetry.LogQueue;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.Metric;
 import io.rtmlocks.telemetry.ServiceState;
@@ -46,6 +49,10 @@ final class NodeGauges {
                     Metric.CONDITION, () -> service.get().has(condition) ? 1 : 0, Label.lowerCaseName(condition));
         }
         flag(Metric.ANONYMOUS, node.config()::isOpenToAnonymous);
+        for (FailureScope scope : FailureScope.values()) {
+            meters.observe(Metric.INTERNAL_ERRORS, () -> Failures.count(scope), Label.lowerCaseName(scope));
+        }
+        meters.observe(Metric.LOG_LINES_DROPPED, LogQueue::droppedLines);
         observeCluster(node.bus(), cluster);
         observeClients();
         observeShards();

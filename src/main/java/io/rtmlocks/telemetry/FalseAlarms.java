@@ -41,7 +41,7 @@ public final class FalseAlarms extends Filter<ILoggingEvent> {
         return isHarmless ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 
-    private static boolean isPromiseCompletedTwice(@Nullable IThrowableProxy exception) {
+    static boolean isPromiseCompletedTwice(@Nullable IThrowableProxy exception) {
         if (exception == null
                 || !EXCEPTION_CLASS.equals(exception.getClassName())
                 || !MESSAGE.equals(exception.getMessage())) {

@@ -27,6 +27,7 @@ public enum Label {
     EVENT_TYPE("type", valuesOf(LockEvent.Type.values(), Label::lowerCaseName)),
     CAUSE("cause", valuesOf(LockEvent.Cause.values(), Label::lowerCaseName)),
     CONDITION("condition", valuesOf(ServiceState.Condition.values(), Label::lowerCaseName)),
+    SCOPE("scope", valuesOf(FailureScope.values(), Label::lowerCaseName)),
     CHANGE("change", List.of(Label.GAINED, Label.LOST)),
     MESSAGE("kind", List.of(Label.NODE, Label.REPLICA, Label.REPORT));
 

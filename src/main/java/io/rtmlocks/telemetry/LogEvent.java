@@ -16,6 +16,9 @@ public enum LogEvent {
     NODE_NOT_READY(Level.WARN, "the node is not ready to serve clients"),
     NODE_SERVES_AGAIN(Level.INFO, "the node is serving clients again"),
     NODE_START_FAILED(Level.ERROR, "the node failed to start"),
+    NODE_FAILED(Level.ERROR, "the node cannot go on, so the process exits for its supervisor to start it again"),
+    INTERNAL_ERROR(Level.ERROR, "internal error: the node ended what it affected, and goes on; report the stack trace"),
+    LOG_LINES_DROPPED(Level.WARN, "the reader of the log was too slow, so lines before this one were dropped"),
     FEW_DESCRIPTORS(
             Level.WARN,
             "the open file limit is lower than limits.connections: raise LimitNOFILE in systemd, or ulimit -n"),

@@ -178,6 +178,15 @@ public enum Metric {
     CLUSTER_SIZE(Kind.GAUGE, "rtm_cluster_size", "Nodes that belong to the cluster, including those that are down"),
     READY(Kind.GAUGE, "rtm_ready", "1 if /health/ready answers 200, even if the node grants no locks at the moment"),
     CONDITION(Kind.GAUGE, "rtm_condition", "1 for each problem that /health/ready reports", Label.CONDITION),
+    INTERNAL_ERRORS(
+            Kind.COUNTER,
+            "rtm_internal_errors_total",
+            "Unexpected failures outside commands, by what they ended",
+            Label.SCOPE),
+    LOG_LINES_DROPPED(
+            Kind.COUNTER,
+            "rtm_log_lines_dropped_total",
+            "Log lines dropped because the reader of the log was too slow"),
     MESSAGES_DROPPED(
             Kind.COUNTER,
             "rtm_node_messages_dropped_total",

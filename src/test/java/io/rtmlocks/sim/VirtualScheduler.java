@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,20 @@ public final class VirtualScheduler {
 
     /** @param runner runs each task, and can measure it */
     public void runUntil(long millis, Consumer<Runnable> runner) {
+        Failures.observe(this::onReported, () -> runTasksUntil(millis, runner));
+    }
+
+    /** A node survives an unexpected failure, which must not hide a bug from the test. */
+    private void onReported(FailureScope scope, Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof InjectedFailure) {
+                return;
+            }
+        }
+        fail(failure);
+    }
+
+    private void runTasksUntil(long millis, Consumer<Runnable> runner) {
         while (!scheduledTasks.isEmpty() && scheduledTasks.peek().atMillis <= millis) {
             ScheduledTask next = scheduledTasks.remove();
             nowMillis = next.atMillis;

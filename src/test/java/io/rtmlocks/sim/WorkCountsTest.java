@@ -38,7 +38,7 @@ class WorkCountsTest {
     /** With its log commands, the syncs of three nodes together, and the bytes that a single node allocates. */
     enum Work {
         /** An acquire and a release. */
-        PAIR(2, 6, 13_800),
+        PAIR(2, 6, 9_800),
         /** A page logs in, subscribes, takes a lock, and logs out. */
         PAGE_VIEW(3, 7.4, 56_000),
         /** A backend takes a lease and ends it. */

@@ -72,7 +72,7 @@ class ArchitectureTest {
             api:               auth budget lock.model telemetry text wire
             gateway.socket:    api budget config lock.model telemetry time tls wire
             gateway.session:   auth budget bus gateway.socket lock.model telemetry text time version wire
-            gateway.upstream:  auth bus gateway.session gateway.socket lock.model time version wire
+            gateway.upstream:  auth bus gateway.session gateway.socket lock.model telemetry time version wire
             gateway.fanout:    auth budget bus config gateway.session gateway.socket gateway.upstream lock.model telemetry time wire
             gateway:           api auth budget bus config gateway.fanout gateway.session gateway.socket gateway.upstream gateway.web
                                lock.model telemetry time version wire

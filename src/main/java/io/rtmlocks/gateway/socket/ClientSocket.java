@@ -116,7 +116,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Begins to read. */
     public void open(Listener newListener) {
-        listener = newListener;
+        listener = new ScopedListener(newListener, this);
         meters.connectionOpened();
         transport.open(this, Math.min(WRITE_QUEUE_BYTES_MAX, config.limits().queuedBytesPerConnection()));
         heartbeatTimer = timers.every(config.session().heartbeatMs(), this::onHeartbeatDue);
@@ -378,6 +378,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
             report(limit);
             close(code);
         }
+    }
+
+    /** Closes the connection after an unexpected failure, with the code upon which every client resumes its session after a pause. */
+    public void closeAfterFailure() {
+        close(CloseCode.OVERLOADED);
     }
 
     /** Closes the connection; calls {@link Listener#onClosed} before it returns. */

@@ -13,6 +13,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * CONNECTED | the leader has not received all messages yet        | CONNECTED  | an empty one, which reveals a gap
  * CONNECTED | the node refuses: it does not lead, or found a gap  | NO LEADER  |
  * CONNECTED | no announcement for too long, see {@link #onTick}   | NO LEADER  |
+ * any       | an unexpected failure, see {@link #run}             | NO LEADER  | later messages of the stream are ignored
  * </pre>
  *
  * <p>A message that is merely late never starts a new stream. That would add a resync and new snapshots to the load that made it late.
@@ -110,6 +112,18 @@ public final class ShardStream {
         this.monotonicMillis = monotonicMillis;
         this.resync = resync;
         this.onNotSent = onNotSent;
+    }
+
+    /**
+     * Runs a step that handles or sends messages of this stream. If it fails, the leader's next announcement starts a new stream. Starting
+     * one at once would repeat a lasting failure without a pause.
+     */
+    public void run(Runnable step) {
+        FailureScope.STREAM.run(step, failure -> {
+            leader = null;
+            stream++;
+            startBatch();
+        });
     }
 
     public boolean hasLeader() {
@@ -194,6 +208,12 @@ public final class ShardStream {
 
     /** Sends the commands since the last flush as one message. */
     void flush() {
+        if (!(commands.isEmpty() && rights.isEmpty())) {
+            run(this::sendBatch);
+        }
+    }
+
+    private void sendBatch() {
         boolean mayRefuse = leader != null && (version < FormatVersion.CURRENT || bus.areGrantsPaused(shard));
         List<Command.ClientRequest> refused = mayRefuse ? removeRefused() : List.of();
         if (leader != null && !(commands.isEmpty() && rights.isEmpty())) {

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cli;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import io.rtmlocks.telemetry.Failures;
+import io.rtmlocks.telemetry.LogQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/**
+ * Ends a process that runs nodes, after the last lines of its log. Until {@link #close} it is the exit of {@link Failures}, and gets the
+ * failures that end a thread.
+ *
+ * <p>It halts on the thread that has failed. A shutdown hook would need a new thread, and would let the node go on meanwhile.
+ */
+final class ProcessExit implements Failures.Exit, AutoCloseable {
+
+    private static final int RESERVE_BYTES = 1 << 20;
+
+    private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
+    private final LogQueue log = LogQueue.install(logging);
+    private final TurboFilter outOfMemory = new LoggedOutOfMemory();
+    private final Thread.@Nullable UncaughtExceptionHandler formerHandler = Thread.getDefaultUncaughtExceptionHandler();
+
+    /** Freed for the last line, in case the heap is exhausted. Null once the process is ending. */
+    private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
+
+    private ProcessExit() {}
+
+    static ProcessExit install() {
+        ProcessExit exit = new ProcessExit();
+        Failures.setExit(exit);
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> Failures.onUncaught(failure));
+        exit.logging.addTurboFilter(exit.outOfMemory);
+        // An exhausted heap has no room to load the classes that ending the process needs.
+        Failures.endProcessIfError(new Exception());
+        return exit;
+    }
+
+    /** Other threads that fail wait here until the process has ended. */
+    @Override
+    public synchronized void now(String reason, @Nullable Throwable cause) {
+        if (reserve == null) {
+            return;
+        }
+        reserve = null;
+        try {
+            Failures.logExit(reason, cause);
+        } finally {
+            halt(Failures.isOutOfMemory(cause) ? ExitStatus.OUT_OF_MEMORY : ExitStatus.INTERNAL_ERROR);
+        }
+    }
+
+    void halt(int status) {
+        try {
+            log.flush();
+        } finally {
+            Runtime.getRuntime().halt(status);
+        }
+    }
+
+    @Override
+    public void close() {
+        Failures.setExit(null);
+        Thread.setDefaultUncaughtExceptionHandler(formerHandler);
+        logging.getTurboFilterList().remove(outOfMemory);
+        log.close();
+    }
+
+    /** Netty, Hazelcast and MicroRaft catch an {@link OutOfMemoryError}, log it, and go on. */
+    private static final class LoggedOutOfMemory extends TurboFilter {
+        @Override
+        public FilterReply decide(
+                Marker marker, Logger logger, Level level, String format, Object[] values, Throwable failure) {
+            Object last = values == null || values.length == 0 ? null : values[values.length - 1];
+            Throwable logged = failure == null && last instanceof Throwable asValue ? asValue : failure;
+            if (Failures.isOutOfMemory(logged)) {
+                Failures.endProcessIfError(logged);
+            }
+            return FilterReply.NEUTRAL;
+        }
+    }
+}

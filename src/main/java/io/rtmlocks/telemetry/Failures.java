@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.telemetry;
+
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.FutureInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs and counts the unexpected failures of this process, and ends it when no {@link FailureScope} is enough. Thread-safe.
+ *
+ * <p>The process ends only if it has {@linkplain #setExit set an exit}. Nodes that run within another program, such as a test, go on.
+ */
+public final class Failures {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+
+    /** Causes can form a cycle. */
+    private static final int CAUSES_MAX = 16;
+
+    private static final AtomicLongArray COUNTS = new AtomicLongArray(FailureScope.values().length);
+    private static final LogThrottle THROTTLE = new LogThrottle(System::nanoTime);
+    private static final ThreadLocal<BiConsumer<FailureScope, Throwable>> OBSERVER = new ThreadLocal<>();
+    private static volatile @Nullable Exit exit;
+
+    /** Ends the process. Called on any thread, possibly without memory to spare. */
+    @FunctionalInterface
+    public interface Exit {
+        void now(String reason, @Nullable Throwable cause);
+    }
+
+    private Failures() {}
+
+    /** @param newExit null for none */
+    public static void setExit(@Nullable Exit newExit) {
+        exit = newExit;
+    }
+
+    /**
+     * Ends the process at once, with a status that makes its supervisor start it again. For the loss of a part that the node cannot work
+     * without. Returns only if no exit is set.
+     *
+     * @param reason for the log, such as "Hazelcast has shut down"
+     */
+    public static void endProcess(String reason, @Nullable Throwable cause) {
+        Exit current = exit;
+        if (current == null) {
+            logExit(reason, cause);
+        } else {
+            current.now(reason, cause);
+        }
+    }
+
+    /** Writes the line that says why the process ends. */
+    public static void logExit(String reason, @Nullable Throwable cause) {
+        LogEvent.NODE_FAILED.on(LOG).addKeyValue("why", reason).setCause(cause).log();
+    }
+
+    /** Ends the process if the failure is an {@link Error} or was caused by one. For failures that are otherwise expected. */
+    public static void endProcessIfError(@Nullable Throwable failure) {
+        if (hasCause(failure, Error.class)) {
+            endProcess(isOutOfMemory(failure) ? "Java ran out of memory or threads" : "an internal error", failure);
+        }
+    }
+
+    /** Java also reports a thread that it cannot start in this way. */
+    public static boolean isOutOfMemory(@Nullable Throwable failure) {
+        return hasCause(failure, OutOfMemoryError.class);
+    }
+
+    private static boolean hasCause(@Nullable Throwable failure, Class<? extends Throwable> type) {
+        Throwable cause = failure;
+        for (int i = 0; i < CAUSES_MAX && cause != null && !type.isInstance(cause); i++) {
+            cause = cause.getCause();
+        }
+        return type.isInstance(cause);
+    }
+
+    static void report(FailureScope scope, Throwable failure) {
+        endProcessIfError(failure);
+        COUNTS.incrementAndGet(scope.ordinal());
+        BiConsumer<FailureScope, Throwable> observer = OBSERVER.get();
+        StackTraceElement[] stack = failure.getStackTrace();
+        if (observer != null) {
+            observer.accept(scope, failure);
+        } else if (THROTTLE.shouldLog(scope + " " + failure.getClass() + (stack.length == 0 ? "" : stack[0]))) {
+            LogEvent.INTERNAL_ERROR
+                    .on(LOG)
+                    .addKeyValue("scope", Label.lowerCaseName(scope))
+                    .setCause(failure)
+                    .log();
+        }
+    }
+
+    /** How many failures all nodes of this process have had in a scope. */
+    public static long count(FailureScope scope) {
+        return COUNTS.get(scope.ordinal());
+    }
+
+    /** Reports what reaches this Vert.x outside any scope. Without a handler, it drops what the listener of a plain promise throws. */
+    public static void reportUncaught(Vertx vertx) {
+        vertx.exceptionHandler(Failures::onUncaught);
+        ((VertxInternal) vertx)
+                .eventLoopGroup()
+                .forEach(loop -> loop.execute(
+                        () -> FutureInternal.exceptionHandler(Thread.currentThread(), Failures::onUncaught)));
+    }
+
+    /** Reports a failure that has reached an event loop or ended a thread. */
+    public static void onUncaught(Throwable failure) {
+        endProcessIfError(failure);
+        if (!FalseAlarms.isPromiseCompletedTwice(new ThrowableProxy(failure))) {
+            report(FailureScope.TASK, failure);
+        }
+    }
+
+    /** Runs a simulation, whose observer gets the failures of this thread in place of the log. */
+    public static void observe(BiConsumer<FailureScope, Throwable> observer, Runnable simulation) {
+        BiConsumer<FailureScope, Throwable> outer = OBSERVER.get();
+        OBSERVER.set(observer);
+        try {
+            simulation.run();
+        } finally {
+            OBSERVER.set(outer);
+        }
+    }
+}
