@@ -4,7 +4,7 @@
 set -eu
 cd "$(dirname "$0")/../.."
 
-commit=395ada9c
+commit=020011f4
 jar=$PWD/target/releases/$commit.jar
 
 if [ ! -f "$jar" ]; then

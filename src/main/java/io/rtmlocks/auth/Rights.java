@@ -4,7 +4,6 @@ package io.rtmlocks.auth;
 import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.version.Since;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,19 +154,6 @@ public record Rights(
     public Rights onAllLocks() {
         return new Rights(
                 isUnrestricted, rules.stream().map(RightsRule::onAllLocks).toList(), locksMax);
-    }
-
-    /**
-     * These rights for a leader of the given format. One that does not know {@code create} gets {@code set} instead, so that it accepts the
-     * acquires. The gateway checks every request first, and still refuses {@code setLock}.
-     */
-    public Rights forShard(int version) {
-        return version >= FormatVersion.CREATE_RIGHT
-                ? this
-                : new Rights(
-                        isUnrestricted,
-                        rules.stream().map(RightsRule::withSetForCreate).toList(),
-                        locksMax);
     }
 
     /** The rules as in a token, or "everything". */

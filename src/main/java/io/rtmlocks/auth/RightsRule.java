@@ -39,15 +39,6 @@ record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
         return channelPattern.matchesAll() && lockPattern.matchesAll() && rights.containsAll(Right.OF_SESSIONS);
     }
 
-    RightsRule withSetForCreate() {
-        return new RightsRule(
-                channelPattern,
-                lockPattern,
-                rights.stream()
-                        .map(right -> right == Right.CREATE ? Right.SET : right)
-                        .toList());
-    }
-
     RightsRule onAllLocks() {
         return new RightsRule(channelPattern, Glob.ANY, rights);
     }

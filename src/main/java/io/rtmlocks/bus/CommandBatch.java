@@ -69,7 +69,6 @@ public record CommandBatch(
     /**
      * The gateway has no subscriber of this channel any more. The leader ignores this if a later batch has overtaken it.
      *
-     * @param stream 0 from the previous release
      * @param sentMessages how many batches of the stream the gateway had sent
      */
     public record NoSubscribers(

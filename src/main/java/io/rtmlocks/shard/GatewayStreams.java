@@ -53,9 +53,7 @@ final class GatewayStreams {
     /** Whether a later batch of the gateway has already arrived, which may have subscribed to the channel again. */
     boolean isOvertaken(CommandBatch.NoSubscribers message) {
         GatewayStream stream = byGateway.get(message.gateway());
-        return stream != null
-                && message.stream() > 0
-                && (stream.id != message.stream() || stream.receivedMessages > message.sentMessages());
+        return stream != null && (stream.id != message.stream() || stream.receivedMessages > message.sentMessages());
     }
 
     /**

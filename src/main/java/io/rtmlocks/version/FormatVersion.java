@@ -15,17 +15,17 @@ public final class FormatVersion {
      * The format of this build. It equals the last released format, which is frozen, until a change opens the next one by adding 1 here.
      * {@code src/test/resources/wire/released-formats.txt} lists the released formats; add-a-field.md explains the steps.
      */
-    public static final int CURRENT = 17;
+    public static final int CURRENT = 18;
 
     /**
      * The format of the previous release, and the oldest that shares a cluster with this build. A leader raises an older table to it before
      * it serves, so only the table itself and its log need to know earlier formats.
      */
-    public static final int PREVIOUS = 16;
+    public static final int PREVIOUS = 17;
 
     /** What an operator does about an older format. */
     public static final String UPGRADE_ROUTE = "a rolling upgrade starts from format " + PREVIOUS
-            + " (release 0.3.0): upgrade all nodes to that format first, or stop all nodes and upgrade them together";
+            + " (release 1.0.0): upgrade all nodes to that format first, or stop all nodes and upgrade them together";
 
     /** The oldest version that can stand in the header of a message or a stored record. */
     public static final int OLDEST = 11;
@@ -59,9 +59,6 @@ public final class FormatVersion {
 
     /** The version since which a temporary lock stays temporary when its holder acquires it again. */
     public static final int TEMPORARY_RENEWAL = 17;
-
-    /** The version since which a leader knows the right {@code create}. */
-    public static final int CREATE_RIGHT = 17;
 
     /** The version that this process uses. Tests make a node behave like one of an earlier release. */
     public static final int OWN = Integer.getInteger("rtm.format.version", CURRENT);

@@ -10,7 +10,6 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CallFields;
 import java.io.StringWriter;
@@ -236,8 +235,6 @@ class RightsTest {
                 .allMatch(rule -> Rights.of(List.of(rule)).allowsRequest(acquire));
         assertThat(List.of("room=create", "room=acquire", "room/gate=create,acquire"))
                 .noneMatch(rule -> Rights.of(List.of(rule)).allowsRequest(acquire));
-        assertThat(creator.forShard(FormatVersion.CURRENT).allows(Operation.SET_LOCK, "room", "door"))
-                .isFalse();
-        assertThat(creator.forShard(FormatVersion.CREATE_RIGHT - 1)).hasToString("[room=acquire,set]");
+        assertThat(creator.allows(Operation.SET_LOCK, "room", "door")).isFalse();
     }
 }

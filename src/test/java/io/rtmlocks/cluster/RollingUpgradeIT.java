@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.TestSize;
-import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,7 +69,6 @@ class RollingUpgradeIT {
                 cluster.awaitReady(node);
 
                 alice = resume(cluster, node, alice, tokens);
-                checkNewRequest(new ApiClient(cluster.webPort(node), null), node == cluster.size() - 1);
                 for (int other = 0; other < cluster.size(); other++) {
                     useEveryOperation(cluster.login(other, "u" + other), "after" + node + "at" + other);
                 }
@@ -94,14 +91,6 @@ class RollingUpgradeIT {
                 .forEach(lock ->
                         assertThat(lock.getLong("fencingToken")).isEqualTo(tokens.get(lock.getString("channel"))));
         return client;
-    }
-
-    /** Only the current format can set a temporary lock. The shards use it within a second after the upgrade. */
-    private static void checkNewRequest(ApiClient backend, boolean allNodesHaveIt) {
-        Awaitility.await().untilAsserted(() -> {
-            ApiClient.Answer answer = backend.send("PUT", "channels/c/locks/new", JsonObject.of("temporary", true));
-            assertThat(answer.body()).contains(allNodesHaveIt ? "\"ttl\"" : "UPGRADING");
-        });
     }
 
     private static void useEveryOperation(TestClient client, String channel) {

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(VertxExtension.class)
 class GatewayStreamsTest {
 
-    /** A message that was stuck on a broken link must not end a newer subscription. Stream 0 is from the previous release. */
+    /** A message that was stuck on a broken link must not end a newer subscription. */
     @ParameterizedTest
-    @CsvSource({"7, 2, false", "7, 1, true", "6, 9, true", "0, 0, false"})
+    @CsvSource({"7, 2, false", "7, 1, true", "6, 9, true"})
     void noSubscribers_countsOnlyIfNoLaterBatchHasArrived(long stream, long sent, boolean isOvertaken, Vertx vertx) {
         GatewayStreams streams = new GatewayStreams(0, new NodeBus(vertx, "leader"));
         for (int number = 0; number < 2; number++) {

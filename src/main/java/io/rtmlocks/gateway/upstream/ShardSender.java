@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.upstream;
 
-import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
@@ -202,8 +201,7 @@ public final class ShardSender {
     }
 
     private void addRights(int shard, ClientSession session) {
-        Rights rights = session.rights().forShard(stream(shard).version());
-        stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), rights));
+        stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), session.rights()));
     }
 
     private void add(int shard, Command command, @Nullable PendingRequest pending) {

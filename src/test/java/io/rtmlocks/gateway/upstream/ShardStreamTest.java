@@ -16,6 +16,7 @@ import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Vertx;
@@ -192,6 +193,22 @@ class ShardStreamTest {
     private void receiveEffects(long number) {
         assertThat(stream.acceptNext(new EffectBatch(SHARD, 1, number, List.of(), EffectBatch.UNKNOWN_COMMIT_TIME)))
                 .isTrue();
+    }
+
+    @Test
+    void requestOfALaterFormat_isRefusedUntilTheShardKnowsIt() {
+        Command.ClientRequest sinceFormat17 =
+                new Command.ClientRequest(CALLER, new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, true));
+        bus.setBootstrapId(SHARD, "a");
+
+        for (int format : List.of(16, 17)) {
+            stream.onLeaderAnnouncement(new LeaderAnnouncement(SHARD, "a", 1, "node.a", List.of(), format), nowMillis);
+            stream.add(sinceFormat17, null);
+            stream.add(new Command.ClientRequest(CALLER, Requests.release(CHANNEL, "l")), null);
+            stream.flush();
+
+            assertThat(refused).containsExactly(sinceFormat17);
+        }
     }
 
     /** Former owners may trust locks that the shard does not know any more. */
