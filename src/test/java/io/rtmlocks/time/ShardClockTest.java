@@ -61,4 +61,18 @@ class ShardClockTest {
         long later = advance(1);
         assertThat(clock.now()).isEqualTo(new Moment(utcMillis, later));
     }
+
+    @Test
+    void pauseDuringTheGracePeriod_restartsItWithoutAddingToIt() {
+        long paused = advance(5_000);
+        for (int i = 0; i < 10; i++) {
+            advance(500);
+            assertThat(advance(5_000)).isEqualTo(paused);
+        }
+        for (int i = 0; i < 14; i++) {
+            assertThat(advance(1_000)).isEqualTo(paused);
+        }
+
+        assertThat(advance(1_000)).isEqualTo(paused + 1_000);
+    }
 }
