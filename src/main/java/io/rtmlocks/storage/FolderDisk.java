@@ -159,7 +159,7 @@ public final class FolderDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(pathOf(from), pathOf(to), ATOMIC_MOVE, REPLACE_EXISTING);
+        withSpace(0, () -> Files.move(pathOf(from), pathOf(to), ATOMIC_MOVE, REPLACE_EXISTING));
     }
 
     @Override

@@ -195,7 +195,7 @@ final class LogWriter {
             try {
                 Objects.requireNonNull(current).sync(group);
             } catch (Disk.NoSpaceException e) {
-                space.retryLater();
+                space.onWriteRefused();
                 return false;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -4,18 +4,23 @@ package io.rtmlocks.storage;
 import io.rtmlocks.storage.Segment.OpenSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Preallocates the next segment and a reserve file. While either is missing, the log counts as full and this class keeps retrying.
  *
- * <p>On a full disk, part of the reserve is freed for a segment, and the rest for a snapshot, which lets the log delete old files.
+ * <p>On a full disk, part of the reserve is freed for a segment, and the rest for a snapshot, which lets the log delete old files. On a
+ * copy-on-write file system, such as ZFS or btrfs, even a write into a preallocated segment needs space, and then frees the whole reserve.
  *
  * <p>Files are created by the background thread; {@link #takeSegment} belongs to the thread that writes the log.
  */
 final class SpaceKeeper {
     /** Files are synced in slices, so that the log's own syncs do not wait for a large file. */
     static final int SLICE_BYTES = 1024 * 1024;
+
+    private static final String HEADROOM = "headroom" + LogFile.UNFINISHED;
 
     private final LogContext log;
     private Runnable onSpace = () -> {};
@@ -32,6 +37,9 @@ final class SpaceKeeper {
     private @Nullable Segment created;
     private long reservedBytes;
     private boolean retrying;
+
+    /** Whether a write into a preallocated segment has ever found no space. */
+    private boolean isCopyOnWrite;
 
     /** @param next an empty segment that exists already */
     SpaceKeeper(LogContext log, long nextNumber, @Nullable OpenSegment next) {
@@ -75,10 +83,16 @@ final class SpaceKeeper {
         return null;
     }
 
-    /** Notes that a write found no space, and has it repeated later. */
-    void retryLater() {
+    /** A write into a segment found no space. It is repeated at once if there is a reserve to free, and otherwise later. */
+    void onWriteRefused() {
         log.full(true);
-        log.backgroundRetry(this::fill);
+        log.background(() -> {
+            isCopyOnWrite = true;
+            if (freeReserve()) {
+                log.threads.commit(onSpace);
+            }
+            fillLater();
+        });
     }
 
     /** Gives the reserve back to the disk. Returns false if that was done already. On the background thread. */
@@ -116,25 +130,53 @@ final class SpaceKeeper {
     private void fill() throws IOException {
         try {
             if (reservedBytes == 0 && log.disk.list().contains(LogFile.RESERVE)) {
-                reservedBytes = LogReader.size(log.disk, LogFile.RESERVE);
+                adoptReserve();
             }
             createOrdered();
             if (reservedBytes < log.settings.reserveBytes()) {
-                reserve(log.settings.reserveBytes());
+                restoreReserve();
             }
             log.full(false);
-            log.threads.commit(onSpace);
         } catch (Disk.NoSpaceException e) {
             log.full(true);
             fillLater();
             useReserve();
+        }
+        // A write may need less space than was missing here.
+        log.threads.commit(onSpace);
+    }
+
+    /** Earlier releases wrote a reserve of zeros. */
+    private void adoptReserve() throws IOException {
+        ByteBuffer start = ByteBuffer.allocate(Long.BYTES);
+        try (Disk.File file = log.disk.open(LogFile.RESERVE)) {
+            file.read(start, 0);
+            reservedBytes = start.getLong(0) == 0 ? 0 : file.size();
+        }
+        if (reservedBytes == 0) {
+            log.disk.delete(LogFile.RESERVE);
+        }
+    }
+
+    /** Where every write needs space, the reserve must leave some, or the log would be full again with its next record. */
+    private void restoreReserve() throws IOException {
+        if (!isCopyOnWrite) {
+            reserve(log.settings.reserveBytes());
+            return;
+        }
+        try {
+            writeFile(HEADROOM, ByteBuffer.allocate(0), log.settings.segmentBytes(), SpaceKeeper::noise);
+            reserve(log.settings.reserveBytes());
+        } finally {
+            log.disk.delete(HEADROOM);
         }
     }
 
     private void createOrdered() throws IOException {
         Segment segment = ordered;
         if (segment != null && segment != created) {
-            write(segment.name, new LogFile(segment.number, segment.bytes, log.owner).header(), segment.bytes);
+            ByteBuffer header = new LogFile(segment.number, segment.bytes, log.owner).header();
+            create(segment.name, header, segment.bytes, ByteBuffer::allocate);
             Disk.File file = log.disk.open(segment.name);
             created = segment;
             log.threads.commit(() -> log.run(() -> arrived(segment, file)));
@@ -157,8 +199,15 @@ final class SpaceKeeper {
     }
 
     private void reserve(long bytes) throws IOException {
-        write(LogFile.RESERVE, ByteBuffer.allocate(0), bytes);
+        create(LogFile.RESERVE, ByteBuffer.allocate(0), bytes, SpaceKeeper::noise);
         reservedBytes = bytes;
+    }
+
+    /** Zeros would occupy no space on a file system that compresses. */
+    private static ByteBuffer noise(int bytes) {
+        byte[] noise = new byte[bytes];
+        ThreadLocalRandom.current().nextBytes(noise);
+        return ByteBuffer.wrap(noise);
     }
 
     private void fillLater() {
@@ -181,23 +230,32 @@ final class SpaceKeeper {
         }
     }
 
-    /** Writes a header and zeros under a temporary name and then renames the file, so that it is never seen incomplete. */
-    private void write(String name, ByteBuffer header, long bytes) throws IOException {
+    /** Writes a file under a temporary name and then renames it, so that it is never seen incomplete. */
+    private void create(String name, ByteBuffer header, long bytes, IntFunction<ByteBuffer> filling)
+            throws IOException {
         String unfinished = name + LogFile.UNFINISHED;
-        try (Disk.File file = log.disk.create(unfinished)) {
-            long position = header.remaining();
-            file.write(header, 0);
-            while (position < bytes) {
-                int slice = (int) Math.min(SLICE_BYTES, bytes - position);
-                file.write(ByteBuffer.allocate(slice), position);
-                file.sync();
-                position += slice;
-            }
+        try {
+            writeFile(unfinished, header, bytes, filling);
+            log.disk.rename(unfinished, name);
         } catch (Disk.NoSpaceException e) {
             log.disk.delete(unfinished);
             throw e;
         }
-        log.disk.rename(unfinished, name);
         log.disk.syncFolder();
+    }
+
+    /** @param filling gives so many of the bytes that follow the header */
+    private void writeFile(String name, ByteBuffer header, long bytes, IntFunction<ByteBuffer> filling)
+            throws IOException {
+        try (Disk.File file = log.disk.create(name)) {
+            long position = header.remaining();
+            file.write(header, 0);
+            while (position < bytes) {
+                int slice = (int) Math.min(SLICE_BYTES, bytes - position);
+                file.write(filling.apply(slice), position);
+                file.sync();
+                position += slice;
+            }
+        }
     }
 }

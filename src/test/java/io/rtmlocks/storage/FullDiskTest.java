@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a full disk nothing is lost or confused, and the log goes on by itself when there is room. */
 class FullDiskTest {
@@ -101,5 +103,59 @@ class FullDiskTest {
         test.threads.advance(1_000);
 
         assertThat(durable).containsExactly(2L, 3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void overwritingNeedsSpace_entriesUseTheReserveAndTheLogStaysFull(boolean isCompressed) throws Exception {
+        disk.copyOnWrite(isCompressed);
+        TestLog test = new TestLog(disk);
+        ShardStorage log = test.shard(0);
+        disk.setCapacity(disk.usedBytes());
+
+        for (int index = 1; index <= 5; index++) {
+            append(log, index, index);
+            test.threads.runAll();
+            assertThat(durable).hasSize(index);
+            test.threads.advance(1_000);
+        }
+        assertThat(test.statuses).containsExactly(StorageStatus.FULL);
+
+        disk.setCapacity(ROOMY);
+        test.threads.advance(1_000);
+
+        assertThat(test.statuses).containsExactly(StorageStatus.FULL, StorageStatus.OPEN);
+        assertThat(disk.list()).contains("reserve").noneMatch(name -> name.endsWith(LogFile.UNFINISHED));
+        assertThat(new TestLog(disk.afterKill()).shard(0).restore().entries()).hasSize(5);
+    }
+
+    @Test
+    void overwritingNeedsSpaceAndTheReserveIsTaken_entriesWaitForAnyRoom() throws Exception {
+        disk.copyOnWrite(false);
+        TestLog test = new TestLog(disk);
+        disk.setCapacity(0);
+        append(test.shard(0), 1, 3);
+        test.threads.advance(5_000);
+        assertThat(durable).isEmpty();
+
+        disk.setCapacity(disk.usedBytes() + 1_000);
+        test.threads.advance(1_000);
+
+        assertThat(durable).hasSize(3);
+        assertThat(test.statuses).containsExactly(StorageStatus.FULL);
+    }
+
+    @Test
+    void reserveOfZeros_isReplacedByOneThatCompressionCannotShrink() throws Exception {
+        TestLog earlier = new TestLog(disk);
+        earlier.threads.runAll();
+        int reserveBytes = disk.bytes("reserve").length;
+        disk.setBytes("reserve", new byte[reserveBytes]);
+        SimulatedDisk restarted = disk.afterKill();
+        restarted.copyOnWrite(true);
+
+        new TestLog(restarted).threads.runAll();
+
+        assertThat(restarted.usedBytes()).isGreaterThan(reserveBytes * 9L / 10);
     }
 }

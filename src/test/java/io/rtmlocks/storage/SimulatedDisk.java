@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,8 @@ public final class SimulatedDisk implements Disk {
     private final Map<String, Content> durableNames;
     private final List<NameChange> nameChanges = new ArrayList<>();
     private long capacityBytes = Long.MAX_VALUE;
+    private boolean isCopyOnWrite;
+    private boolean storesZeros = true;
     private long callsLeft = Long.MAX_VALUE;
     private @Nullable Random syncFailure;
     private long syncs;
@@ -104,8 +107,28 @@ public final class SimulatedDisk implements Disk {
         capacityBytes = bytes;
     }
 
+    /**
+     * Overwriting needs free space too, as on btrfs and ZFS.
+     *
+     * @param isCompressed whether zeros take no space
+     */
+    void copyOnWrite(boolean isCompressed) {
+        isCopyOnWrite = true;
+        storesZeros = !isCompressed;
+    }
+
     public long usedBytes() {
-        return names.values().stream().mapToLong(file -> file.bytes.length).sum();
+        return names.values().stream()
+                .mapToLong(file -> spaceFor(ByteBuffer.wrap(file.bytes)))
+                .sum();
+    }
+
+    private long spaceFor(ByteBuffer bytes) {
+        return storesZeros
+                ? bytes.remaining()
+                : IntStream.range(bytes.position(), bytes.limit())
+                        .filter(at -> bytes.get(at) != 0)
+                        .count();
     }
 
     /** All syncs of this process fail from now on. */
@@ -281,10 +304,11 @@ public final class SimulatedDisk implements Disk {
         @Override
         public void write(ByteBuffer from, long position) throws IOException {
             int end = (int) position + from.remaining();
+            long neededBytes = isCopyOnWrite ? spaceFor(from) : end - content.bytes.length;
+            if (neededBytes > 0 && usedBytes() + neededBytes > capacityBytes) {
+                throw new NoSpaceException("disk full");
+            }
             if (end > content.bytes.length) {
-                if (usedBytes() + end - content.bytes.length > capacityBytes) {
-                    throw new NoSpaceException("disk full");
-                }
                 content.bytes = Arrays.copyOf(content.bytes, end);
             }
             if (callsLeft == 0) {
