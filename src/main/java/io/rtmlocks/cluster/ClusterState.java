@@ -105,6 +105,7 @@ public final class ClusterState {
             throw new BadMessageException("the report has the format of an older release");
         }
         beginSizes.put(report.member(), report.beginSize());
+        boolean hearsThisNode = statusExchange.acknowledgesMore(report.member(), changes);
         Map<Integer, MemberReport.ShardStatus> changed = statusExchange.onChanges(report.member(), changes);
         for (int shard = 0; shard < protocols.size(); shard++) {
             MemberReport.ShardStatus status = changed.get(shard);
@@ -113,10 +114,7 @@ public final class ClusterState {
             }
         }
         roster.onReport(report);
-        boolean hearsThisNode = changes.received() > 0;
-        if (hearsThisNode) {
-            healthExchange.onReport(report);
-        }
+        healthExchange.onReport(report, hearsThisNode);
         if (report.isDraining()) {
             drainingMembers.add(report.member());
         } else {

@@ -33,12 +33,20 @@ final class HealthExchange {
         byMember.keySet().retainAll(members);
     }
 
-    /** A node whose release reports no health counts as ready. A node that is draining or has a disk problem never does. */
-    void onReport(MemberReport report) {
+    /**
+     * A node whose release reports no health counts as ready. A node that is draining or has a disk problem never does.
+     *
+     * @param hearsThisNode whether the report proves that; only then does it keep its sender's health from expiring
+     */
+    void onReport(MemberReport report, boolean hearsThisNode) {
         Health reported = Objects.requireNonNullElse(report.health(), new Health(true, 0, List.of()));
         Health health = new Health(
                 reported.isReady() && !report.isDraining(), reported.servedShards(), reported.laggingVoters());
-        byMember.put(report.member(), new Received(health, tickMillis));
+        if (hearsThisNode) {
+            byMember.put(report.member(), new Received(health, tickMillis));
+        } else {
+            byMember.computeIfPresent(report.member(), (member, earlier) -> new Received(health, earlier.atMillis));
+        }
     }
 
     ClusterHealth onTick(long nowMillis, String self, ClusterMap map, Collection<ReplicaStatus> replicas) {

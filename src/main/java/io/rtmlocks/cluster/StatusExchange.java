@@ -14,8 +14,8 @@ import java.util.Map;
  * Keeps the other members informed of the status of this node's shards by sending them only what has changed, so that the reports of an
  * idle cluster do not grow with the number of shards.
  *
- * <p>Each change raises this node's revision, and each report says which revision of its receiver the sender has. A node repeats a change
- * until it is acknowledged in that way, so reports may be lost, duplicated or reordered. Pure; confined to one context.
+ * <p>Each report and each change raises this node's revision, and each report says which revision of its receiver the sender has. A node
+ * repeats a change until it is acknowledged in that way, so reports may be lost, duplicated or reordered. Pure; confined to one context.
  */
 final class StatusExchange {
 
@@ -67,7 +67,13 @@ final class StatusExchange {
                 changes.add(ShardChange.of(shard, status, bootstraps));
             }
         }
-        return new Changes(since, revision, peer == null ? 0 : peer.received, bootstraps, changes);
+        return new Changes(since, ++revision, peer == null ? 0 : peer.received, bootstraps, changes);
+    }
+
+    /** Whether the sender has received another report of this node since its previous one. Ask before {@link #onChanges}. */
+    boolean acknowledgesMore(Member sender, Changes changes) {
+        Peer peer = peersByName.get(sender.name());
+        return peer != null && peer.member.equals(sender) && changes.received() > peer.acknowledged;
     }
 
     /** @return the new status of the sender's shards by their number; nothing if an earlier change is missing, or a later one is known */

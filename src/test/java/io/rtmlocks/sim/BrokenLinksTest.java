@@ -113,4 +113,15 @@ class BrokenLinksTest {
         inMemory.settle();
         assertThat(inMemory.login(0, "bob").lockView("kept")).isNotEmpty();
     }
+
+    @Test
+    void nodeIsNoLongerHeard_itLosesItsConfirmation() {
+        cluster.await("confirmation", () -> cluster.node(0).health().isConfirmed() && mayStop(0));
+        List.of(1, 2).forEach(other -> cluster.breakLink(0, other, FAULT_MILLIS));
+
+        cluster.runFor(3_000);
+
+        assertThat(cluster.node(0).health().isConfirmed()).isFalse();
+        assertThat(cluster.node(0).health().stopProblem()).contains("only 0 of 3 nodes");
+    }
 }
