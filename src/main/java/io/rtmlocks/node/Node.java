@@ -19,6 +19,7 @@ import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.ops.ManagementVerticle;
 import io.rtmlocks.shard.HostedShards;
+import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.Label;
@@ -301,12 +302,12 @@ public final class Node {
         return (clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain()).compose(v -> clearNote());
     }
 
-    /** The next process need not wait if no client owns a lock of a shard that this node leads. */
+    /** The next process need not wait if no client owns a lock of a shard with a replica on this node. */
     private Future<Void> clearNote() {
         return parts.shards()
-                .callAll(shard -> shard.counts().table().held())
-                .onSuccess(held -> {
-                    if (held.stream().allMatch(count -> count == 0)) {
+                .callAll(ShardVerticle::mayHaveGrants)
+                .onSuccess(mayHaveGrants -> {
+                    if (!mayHaveGrants.contains(true)) {
                         parts.earlierGrants().clear();
                     }
                 })

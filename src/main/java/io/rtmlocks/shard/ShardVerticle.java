@@ -368,6 +368,12 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                         log.status());
     }
 
+    /** Whether a client may trust a grant that this replica has applied, as a leader or not. One that has given up its table cannot tell. */
+    public boolean mayHaveGrants() {
+        ShardLog.LogStatus status = log.status();
+        return table().counts().held() > 0 || (!log.isVoter() && status.restarts() + status.failures() > 0);
+    }
+
     /** @return the term in which this node leads the shard, 0 if it does not */
     public int leadingTerm() {
         return leader == null ? 0 : leader.term();
