@@ -69,6 +69,55 @@ test("behindOneUrl_attemptsThatHangAreReplaced", inWorld(async (world) => {
   assert.deepEqual([unopened.closedWith, unanswered.closedWith, world.last.closedWith], [4000, 4000, undefined]);
 }));
 
+test("newLineIsSlowerThanTheOldOne_secondAttemptHasTimeToOpen", inWorld(async (world) => {
+  const { grant } = await owner(world, URLS[0]);
+  await spareAfter(world, 4900);
+  const slow = await spareAfter(world, 500);
+  await world.time.advance(1800);
+  const login = await loginOf(world, slow);
+  await world.time.advance(600);
+  await resume(slow, login);
+  assert.deepEqual([world.server.spares.length, grant.validForMs()], [2, 7150]);
+}));
+
+test("longAttemptHangsToo_theNextOnesAreShortAgain", inWorld(async (world) => {
+  await owner(world, URLS[0]);
+  for (const ms of [4900, 500, 2000, 500, 500]) await spareAfter(world, ms);
+}));
+
+test("attemptsThatAreRefused_doNotUseUpTheLongOne", inWorld(async (world) => {
+  await owner(world, URLS[0]);
+  await (await spareAfter(world, 4900)).hangUp(1006);
+  await spareAfter(world, 500);
+  await (await spareAfter(world, 500)).hangUp(1006);
+  await spareAfter(world, 500);
+  await spareAfter(world, 2000);
+}));
+
+test("onlyTokenIsRefusedOnASpare_clientFails", inWorld(async (world) => {
+  const { rtm } = await owner(world);
+  const spare = await spareAfter(world, 4900);
+  await spare.refuse(await loginOf(world, spare), -10009);
+  assert.deepEqual([rtm.linkState, world.last.closedWith], ["FAILED", 4000]);
+}));
+
+// Its id is above that of the login, so the new node takes it for a first copy.
+test("requestAfterTheLoginIsRefusedAtTheNewNode_itsOutcomeIsUnknown", inWorld(async (world) => {
+  const { rtm } = await owner(world);
+  const spare = await spareAfter(world, 4900);
+  const login = await loginOf(world, spare);
+  let code;
+  rtm.lock.removeLock({ ...LOCK, lockName: "m" }).catch((error) => (code = error.code));
+  await turn();
+  assert.ok(world.last.received.find(({ op }) => op === "removeLock").id > login.id);
+  await resume(spare, login);
+  while (!code) {
+    for (const frame of spare.received.splice(0)) await spare.refuse(frame, -14009);
+    await world.time.advance(100);
+  }
+  assert.equal(code, -14002);
+}));
+
 test("clientsOfACrowdedNode_giveEachAttemptLonger", inWorld(async (world) => {
   await owner(world, URLS[0]);
   await world.last.say({ event: "heartbeat", n: 1, acked: 0, quorum: true, spreadMs: 4000 });

@@ -334,10 +334,10 @@ export function createConnection(options, hooks) {
     });
   };
 
-  const onSpareReply = (/** @type {Json} */ { errorCode }) => {
-    if (TOKEN_REFUSED.includes(errorCode)) hooks.token.discard();
-    if (errorCode) loseSpare();
-    else switchToSpare(MOVING);
+  const onSpareReply = (/** @type {Json} */ reply) => {
+    if (!reply.errorCode) return switchToSpare(MOVING);
+    loseSpare();
+    if (TOKEN_REFUSED.includes(reply.errorCode) && !hooks.token.discard()) onLoginRefused(new RtmError(reply));
   };
 
   const loseSilent = () => lose(BROKEN, "silent");

@@ -55,6 +55,9 @@ export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripM
   let isCommitted = false;
   let overdueSince = Infinity;
   let attemptAt = 0;
+  let isOpening = false;
+  /** The longest time for which a socket of this move has failed to open, 0 if none has hung. */
+  let hungMs = 0;
   let nextAttemptAt = 0;
   /** Sends the login of the open spare. @type {(() => void) | undefined} */
   let logIn;
@@ -95,19 +98,26 @@ export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripM
     reviewBy(nextAttemptAt);
   };
 
+  const endMove = () => {
+    overdueSince = Infinity;
+    isOpening = false;
+    hungMs = 0;
+  };
+
   function review() {
     stop();
     const moment = dueAt();
     if (now() < moment) {
       nextAttemptAt = Math.min(nextAttemptAt, overdueSince);
-      overdueSince = Infinity;
+      endMove();
       logIn = undefined;
       closeSpare();
       return reviewBy(moment);
     }
     overdueSince = Math.min(overdueSince, now());
-    if (now() < nextAttemptAt) reviewBy(nextAttemptAt);
-    else (logIn ?? openSpare)();
+    if (now() < nextAttemptAt) return reviewBy(nextAttemptAt);
+    if (isOpening) hungMs = Math.max(hungMs, since(attemptAt));
+    (logIn ?? openSpare)();
   }
 
   const reviewSoon = () => reviewBy(now() + REVIEW_MS);
@@ -119,15 +129,27 @@ export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripM
     /** Whether a login was sent beside the connection. */
     isCommitted: () => isCommitted && isLoggedIn(),
 
-    /** A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. */
+    /**
+     * A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. After one has hung, the
+     * client may also be on a slower line than it has measured. One long attempt finds that out, and leaves time for further short ones.
+     */
     onAttempt() {
       attemptAt = now();
-      wait(Math.min(2, urls.length) * stepMs());
+      isOpening = true;
+      const mayBeSlowLine = hungMs > 0 && hungMs < SLOW_STEP_MS;
+      wait(Math.max(Math.min(2, urls.length) * stepMs(), mayBeSlowLine ? SLOW_STEP_MS : 0));
     },
 
     /** The login waits for its token, which another socket would not get sooner. */
-    onOpen: () => wait(STEPS_PER_LOGIN * SLOW_STEP_MS),
-    onSpareFailed: () => wait(stepMs() - since(attemptAt)),
+    onOpen() {
+      isOpening = false;
+      wait(STEPS_PER_LOGIN * SLOW_STEP_MS);
+    },
+
+    onSpareFailed() {
+      isOpening = false;
+      wait(stepMs() - since(attemptAt));
+    },
 
     /** After a stall or an election, the old node can answer a question sooner than its heartbeats prove anything. */
     onSpareReady(/** @type {() => void} */ sendLogin) {
@@ -145,7 +167,7 @@ export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripM
       quorumAt = servedAt = now();
       hasQuorum = true;
       isCommitted = false;
-      overdueSince = Infinity;
+      endMove();
       wait(REVIEW_MS);
     },
 

@@ -366,8 +366,9 @@ final class Connection {
                 lose(code, reason);
                 return;
             }
-            if (code == TOKEN_REFUSED) {
-                session.token().onRefused();
+            if (code == TOKEN_REFUSED && session.token().onRefused() == LoginToken.Refusal.IS_FINAL) {
+                disconnect(code, reason);
+                return;
             }
             closeSpare();
             failover.onSpareFailed();

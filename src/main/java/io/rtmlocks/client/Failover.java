@@ -68,6 +68,11 @@ final class Failover {
     private boolean isCommitted;
     private long overdueSinceMillis = NEVER;
     private long attemptMillis;
+    private boolean isOpening;
+
+    /** The longest time for which a socket of this move has failed to open, 0 if none has hung. */
+    private long hungMillis;
+
     private long nextAttemptMillis;
 
     /** Sends the login of the open spare. */
@@ -87,14 +92,20 @@ final class Failover {
         return isCommitted && connection.isLoggedIn();
     }
 
-    /** A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. */
+    /**
+     * A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. After one has hung, the
+     * client may also be on a slower line than it has measured. One long attempt finds that out, and leaves time for further short ones.
+     */
     void onAttempt(int urlCount) {
         attemptMillis = loop.nowMillis();
-        waitFor(Math.min(2, urlCount) * stepMillis(), null);
+        isOpening = true;
+        boolean mayBeSlowLine = hungMillis > 0 && hungMillis < SLOW_STEP_MILLIS;
+        waitFor(Math.max(Math.min(2, urlCount) * stepMillis(), mayBeSlowLine ? SLOW_STEP_MILLIS : 0), null);
     }
 
     /** The login waits for its token, which another socket would not get sooner. */
     void onOpen() {
+        isOpening = false;
         waitFor(STEPS_PER_LOGIN * SLOW_STEP_MILLIS, null);
     }
 
@@ -107,6 +118,7 @@ final class Failover {
     }
 
     void onSpareFailed() {
+        isOpening = false;
         waitFor(attemptMillis + stepMillis() - loop.nowMillis(), null);
     }
 
@@ -123,7 +135,7 @@ final class Failover {
         servedMillis = nowMillis;
         hasQuorum = true;
         isCommitted = false;
-        overdueSinceMillis = NEVER;
+        endMove();
         waitFor(REVIEW_MILLIS, null);
     }
 
@@ -195,7 +207,7 @@ final class Failover {
         long nowMillis = loop.nowMillis();
         if (nowMillis < dueMillis) {
             nextAttemptMillis = Math.min(nextAttemptMillis, overdueSinceMillis);
-            overdueSinceMillis = NEVER;
+            endMove();
             logIn = null;
             connection.closeSpare();
             reviewBy(dueMillis);
@@ -207,7 +219,14 @@ final class Failover {
         } else if (logIn != null) {
             logIn.run();
         } else {
+            hungMillis = Math.max(hungMillis, isOpening ? nowMillis - attemptMillis : 0);
             connection.openSpare();
         }
+    }
+
+    private void endMove() {
+        overdueSinceMillis = NEVER;
+        isOpening = false;
+        hungMillis = 0;
     }
 }

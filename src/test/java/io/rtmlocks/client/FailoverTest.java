@@ -2,10 +2,13 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.client.ScriptedNode.Connected;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,10 +23,10 @@ class FailoverTest {
         return node.acquire(node.loggedIn(), 7, 10);
     }
 
-    private void ownerWithOneUrl() {
+    private Grant ownerWithOneUrl() {
         LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
         node.welcome(false);
-        node.acquire(client, 7, 10);
+        return node.acquire(client, 7, 10);
     }
 
     /** The spare that opens after exactly this time. */
@@ -80,6 +83,75 @@ class FailoverTest {
         assertThat(loginOf(spareAfter(2_000)).getInteger("attempt")).isEqualTo(2);
         assertThat(unanswered.closedWith).isEqualTo(4000);
         assertThat(old.closedWith).isZero();
+    }
+
+    @Test
+    void newLineIsSlowerThanTheOldOne_secondAttemptHasTimeToOpen() {
+        Grant grant = ownerWithOneUrl();
+        spareAfter(4_900);
+        Connected slow = spareAfter(500);
+        node.loop.advance(1_800);
+        JsonObject login = loginOf(slow);
+        node.loop.advance(600);
+        node.welcome(login, true, HELD);
+        assertThat(node.spares).hasSize(2);
+        assertThat(grant.validFor()).hasMillis(7_150);
+    }
+
+    @Test
+    void longAttemptHangsToo_theNextOnesAreShortAgain() {
+        ownerWithOneUrl();
+        LongStream.of(4_900, 500, 2_000, 500, 500).forEach(this::spareAfter);
+    }
+
+    @Test
+    void attemptsThatAreRefused_doNotUseUpTheLongOne() {
+        ownerWithOneUrl();
+        spareAfter(4_900).close("no network");
+        spareAfter(500);
+        spareAfter(500).close("no network");
+        spareAfter(500);
+        spareAfter(2_000);
+    }
+
+    @Test
+    void onlyTokenIsRefusedOnASpare_clientFails() {
+        LocksClient client = node.open(node.settings().token("expired"));
+        node.welcome(false);
+        node.acquire(client, 7, 10);
+        Connected old = node.last();
+        node.refuse(loginOf(spareAfter(4_900)), -10_009);
+        CompletableFuture<Grant> later = client.acquireAsync("c", "m", AcquireOptions.EXISTING);
+        node.loop.run();
+        assertThat(later).isCompletedExceptionally();
+        assertThat(old.closedWith).isEqualTo(4000);
+    }
+
+    /** Its id is above that of the login, so the new node takes it for a first copy. */
+    @Test
+    void requestAfterTheLoginIsRefusedAtTheNewNode_itsOutcomeIsUnknown() {
+        LocksClient client = node.loggedIn();
+        node.acquire(client, 7, 10);
+        Connected old = node.last();
+        Connected spare = spareAfter(4_900);
+        JsonObject login = loginOf(spare);
+        node.turnTo(old);
+        node.expect("getLock");
+        CompletableFuture<?> removal = client.request("removeLock", Map.of("channel", "c", "lockName", "m"));
+        assertThat(node.expect("removeLock").getLong("id")).isGreaterThan(login.getLong("id"));
+        node.turnTo(spare);
+        node.welcome(login, true, HELD);
+        while (!removal.isDone()) {
+            for (JsonObject frame = node.poll(); frame != null; frame = node.poll()) {
+                node.refuse(frame, -14_009, "OVERLOADED");
+            }
+            node.loop.advance(100);
+        }
+        assertThatThrownBy(removal::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        LocksException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(-14_002));
     }
 
     @Test
