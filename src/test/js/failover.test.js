@@ -97,8 +97,11 @@ test("attemptsThatAreRefused_doNotUseUpTheLongOne", inWorld(async (world) => {
 test("onlyTokenIsRefusedOnASpare_clientFails", inWorld(async (world) => {
   const { rtm } = await owner(world);
   const spare = await spareAfter(world, 4900);
+  const old = world.last;
+  const states = [];
+  rtm.addEventListener("linkState", ({ currentState }) => states.push(currentState));
   await spare.refuse(await loginOf(world, spare), -10009);
-  assert.deepEqual([rtm.linkState, world.last.closedWith], ["FAILED", 4000]);
+  assert.deepEqual([states[0], old.closedWith], ["FAILED", 4000]);
 }));
 
 // Its id is above that of the login, so the new node takes it for a first copy.

@@ -245,6 +245,8 @@ final class Connection {
         failures += OVERLOAD_CODES.contains(code) && !isShardBack ? FAILURES_OF_OVERLOAD : 0;
         if (!isLoggedIn()) {
             attempts++;
+            // Spares have moved on in the list, possibly to just before the URL that has failed.
+            attempts += current != null && current.url.equals(selectedUrl()) ? 1 : 0;
         } else if (!isShardBack) {
             shuffleOtherUrls();
         }
