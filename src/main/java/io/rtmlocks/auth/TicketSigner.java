@@ -116,10 +116,10 @@ public final class TicketSigner {
      * @param mayWriteStorage whether the user has the right to write to the storage of the channel
      * @return signs the ticket, on any thread; it takes a millisecond or more
      */
-    public Callable<String> prepare(
-            String userId, ChannelKey channel, LockView lock, long utcMillis, boolean mayWriteStorage) {
+    public Callable<String> prepare(ChannelKey channel, LockView lock, long utcMillis, boolean mayWriteStorage) {
         TokenKey key = keys().get(0).signer();
-        TokenBuilder ticket = new TokenBuilder(userId, Instant.ofEpochMilli(utcMillis + lifeMillis(lock)))
+        TokenBuilder ticket = new TokenBuilder(
+                        lock.owner().userId(), Instant.ofEpochMilli(utcMillis + lifeMillis(lock)))
                 .issuer(issuer)
                 .claim("iat", TimeUnit.MILLISECONDS.toSeconds(utcMillis))
                 .claim("channel", channel.name())

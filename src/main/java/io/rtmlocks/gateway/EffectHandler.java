@@ -79,9 +79,9 @@ record EffectHandler(
         } else if (effect instanceof Effect.GrantChanged change) {
             reports.onGrantChanged(session, shard, change);
         } else if (effect instanceof Effect.RequestForbidden forbidden) {
-            replies.onForbidden(session, forbidden.requestId());
+            replies.onForbidden(session, forbidden);
         } else if (effect instanceof Effect.NotAccepted refusal) {
-            replies.onNotAccepted(session, refusal.requestId(), Shortage.of(refusal));
+            replies.onNotAccepted(session, refusal);
         } else if (effect instanceof Effect.LockLost lost) {
             subscriptions.beforeReply(session, lost.loss().channel());
             session.delivery().sendLockLost(lost.loss());

@@ -88,7 +88,7 @@ record PresenceReports(
 
     /** @param requestId 0 for what the gateway asked by itself: the snapshot of a channel */
     private void resend(ClientSession session, long requestId) {
-        PendingRequest pending = session.requests().get(requestId);
+        PendingRequest pending = session.requests().sentAs(requestId);
         if (requestId == 0) {
             subscriptions.renewSnapshots(session);
         } else if (session.isOnline() && pending != null) {

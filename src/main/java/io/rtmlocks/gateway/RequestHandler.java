@@ -59,7 +59,8 @@ record RequestHandler(
                 || !isStorable(connection, session, frame, request)) {
             return false;
         }
-        PendingRequest pending = session.requests().add(frame.id(), request, meters.nowNanos());
+        PendingRequest pending =
+                session.requests().add(frame.id(), request, shardSender::nextReadNumber, meters.nowNanos());
         pending.onAdmitted(admission.begin(session.account(), request, cost));
         countUntilReply(connection.socket(), pending, frameLength);
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;

@@ -61,7 +61,8 @@ final class SessionReplies {
 
     /** Drops a reply to a request that is not pending, unless it ends a wait that the session has brought from another gateway. */
     void onReplied(ClientSession session, int shard, Effect.Replied effect) {
-        if (subscriptions.takesReply(session, effect)) {
+        PendingRequest pending = session.requests().answeredBy(effect);
+        if (pending != null && subscriptions.takesReply(session, pending, effect)) {
             return;
         }
         if (session.shards().isUnreported(shard)
@@ -70,9 +71,9 @@ final class SessionReplies {
             // locks.
             return;
         }
-        PendingRequest pending = session.requests().complete(effect.requestId());
         PendingLogin login = session.pendingLogin();
         if (pending != null) {
+            session.requests().complete(pending);
             onReply(session, shard, pending, effect.stampedReply());
         } else if (login != null && login.isTakeover() && effect.isDeferred()) {
             session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
@@ -95,12 +96,12 @@ final class SessionReplies {
     }
 
     /**
-     * Signs the ticket on a worker thread, because signing would block the event loop.
+     * Signs the ticket on a worker thread, because signing would block the event loop. All that it says of the grant comes from the reply.
      *
      * @param stampedReply the lock, which its shard shows to the owner only
      */
     private void sendTicket(ClientSession session, PendingRequest pending, StampedReply stampedReply) {
-        ChannelKey channel = pending.request().channel();
+        ChannelKey channel = stampedReply.reply().channel();
         LockView lock = ((Reply.LockList) stampedReply.reply()).locks().get(0);
         long utcMillis = stampedReply.utcMillis();
         String refusal = tickets.refusal(lock);
@@ -109,7 +110,7 @@ final class SessionReplies {
             return;
         }
         boolean mayWriteStorage = session.rights().allows(Operation.SET_METADATA, channel.name(), "");
-        vertx.executeBlocking(tickets.prepare(session.userId(), channel, lock, utcMillis, mayWriteStorage), false)
+        vertx.executeBlocking(tickets.prepare(channel, lock, utcMillis, mayWriteStorage), false)
                 .onSuccess(ticket -> {
                     Described fields = out -> out.channel(channel)
                             .text("lockName", lock.lockName())
@@ -126,9 +127,9 @@ final class SessionReplies {
         complete(session, pending, ErrorCode.FAILED, frame);
     }
 
-    void onForbidden(ClientSession session, long requestId) {
-        PendingRequest pending = session.requests().complete(requestId);
-        if (pending != null) {
+    void onForbidden(ClientSession session, Effect.RequestForbidden refusal) {
+        PendingRequest pending = session.requests().answeredBy(refusal);
+        if (pending != null && session.requests().complete(pending)) {
             refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
         }
     }
@@ -137,24 +138,27 @@ final class SessionReplies {
      * The outcome is unknown if another copy of the request may be applied: one that the shard got earlier, or one that the client sends
      * on its next connection before it reads this refusal.
      */
-    void onNotAccepted(ClientSession session, long requestId, Shortage shortage) {
+    void onNotAccepted(ClientSession session, Effect.NotAccepted refusal) {
+        Shortage shortage = Shortage.of(refusal);
         admission.onNotAccepted(session.userId(), shortage);
-        PendingRequest pending = session.requests().complete(requestId);
-        if (pending == null) {
+        PendingRequest pending = session.requests().answeredBy(refusal);
+        if (pending == null || !session.requests().complete(pending)) {
             return;
         }
         ErrorCode code = shortage.code;
         if (pending.isPossiblyApplied() || !session.delivery().isOpen()) {
-            session.requests().markOutcomeUnknown(requestId);
+            session.requests().markOutcomeUnknown(pending.id());
             code = ErrorCode.OUTCOME_UNKNOWN;
         }
         refuse(session, pending, code, shortage.reason, shortage.name());
     }
 
     /** The refusal is not kept for a later connection, because the client repeats the request there, and that may succeed. */
-    void onNotSent(ClientSession session, long requestId, String reason, @Nullable String cause) {
-        PendingRequest pending = session.requests().complete(requestId);
-        if (pending != null && session.delivery().isOpen()) {
+    void onNotSent(ClientSession session, long number, String reason, @Nullable String cause) {
+        PendingRequest pending = session.requests().sentAs(number);
+        if (pending != null
+                && session.requests().complete(pending)
+                && session.delivery().isOpen()) {
             batchReceivedNanos = meters.nowNanos();
             refuse(session, pending, ErrorCode.UNAVAILABLE, reason, cause);
         }

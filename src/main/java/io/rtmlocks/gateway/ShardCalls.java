@@ -82,7 +82,8 @@ final class ShardCalls {
             this.id = id;
             this.call = call;
             this.senderId = senderId;
-            this.pending = new PendingRequest(id.caller().requestId(), request, false, meters.nowNanos());
+            this.pending = new PendingRequest(
+                    id.caller().requestId(), id.caller().requestId(), request, false, meters.nowNanos());
         }
 
         Request request() {

@@ -14,6 +14,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.Subject;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.UserBlocks;
 import io.rtmlocks.version.FormatVersion;
@@ -171,7 +172,10 @@ final class ApplyContext {
         boolean isDeferred = !(command instanceof Command.ClientRequest request
                 && request.caller().requestId() == requestId
                 && request.caller().sessionId().equals(session.id));
-        effects.add(new Effect.Replied(gateway, session.id, requestId, isDeferred, stampedReply));
+        Subject subject = isDeferred
+                ? Subject.ofWait(stampedReply.reply())
+                : Subject.of(clientRequest().request());
+        effects.add(new Effect.Replied(gateway, session.id, requestId, isDeferred, stampedReply, subject));
     }
 
     /** Rejects the request that is being applied. */

@@ -11,6 +11,7 @@ import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Subject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,6 +182,11 @@ final class Calls {
 
     private void send(Reply reply) {
         context.effects.add(new Effect.Replied(
-                call.gateway(), caller.sessionId(), caller.requestId(), false, context.stamp(reply)));
+                call.gateway(),
+                caller.sessionId(),
+                caller.requestId(),
+                false,
+                context.stamp(reply),
+                Subject.of(request)));
     }
 }

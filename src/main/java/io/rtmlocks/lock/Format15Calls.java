@@ -11,6 +11,7 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.Subject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +112,7 @@ final class Format15Calls {
     }
 
     private void send(StampedReply reply) {
-        context.effects.add(new Effect.Replied(call.gateway(), caller.sessionId(), caller.requestId(), false, reply));
+        context.effects.add(new Effect.Replied(
+                call.gateway(), caller.sessionId(), caller.requestId(), false, reply, Subject.of(command.request())));
     }
 }

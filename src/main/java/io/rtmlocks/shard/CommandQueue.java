@@ -43,7 +43,7 @@ final class CommandQueue {
         boolean isDiskFull = log.isFull() && table.demandOf(command) == Demand.GROWTH;
         boolean isOverloaded = (isOverBacklog(command) || isOverOutputLimit(command)) && mayBeShed(command);
         return (isDiskFull || isOverloaded) && !table.isRetry(command)
-                ? new Effect.NotAccepted(command.sessionId(), command.caller().requestId(), !isDiskFull, false)
+                ? new Effect.NotAccepted(command, !isDiskFull, false)
                 : null;
     }
 

@@ -182,13 +182,12 @@ final class ShardLeader {
 
     /** @return null if the log may get the request */
     private @Nullable Effect refusal(String gateway, Command.ClientRequest command) {
-        long requestId = command.caller().requestId();
         if (!gatewayStreams.isAllowed(gateway, command)) {
-            return new Effect.RequestForbidden(command.sessionId(), requestId);
+            return new Effect.RequestForbidden(command);
         }
         String userId = gatewayStreams.userOf(gateway, command.sessionId());
         return userId != null && table.refusesSession(command.sessionId(), userId)
-                ? new Effect.NotAccepted(command.sessionId(), requestId, false, true)
+                ? new Effect.NotAccepted(command, false, true)
                 : queue.refusalOf(command);
     }
 

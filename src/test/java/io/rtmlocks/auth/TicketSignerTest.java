@@ -72,7 +72,7 @@ class TicketSignerTest {
     }
 
     private static String sign(TicketSigner signer, LockView lock) throws Exception {
-        return signer.prepare("alice", ROOM, lock, NOW_MILLIS, true).call();
+        return signer.prepare(ROOM, lock, NOW_MILLIS, true).call();
     }
 
     @Test

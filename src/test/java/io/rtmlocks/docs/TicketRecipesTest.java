@@ -95,7 +95,7 @@ class TicketRecipesTest {
                 0,
                 0,
                 List.of());
-        return signer.prepare("alice", new ChannelKey(ChannelType.MESSAGE, "c"), lock, utcMillis, true)
+        return signer.prepare(new ChannelKey(ChannelType.MESSAGE, "c"), lock, utcMillis, true)
                 .call();
     }
 

@@ -77,7 +77,7 @@ class AdmissionTest {
         long id = alice.send("acquireLock", "channel", "c", "lockName", "l");
         alice.awaitReplies();
 
-        gateway.deliver(1, 0, new Effect.NotAccepted(alice.sessionId, id, true, false));
+        gateway.deliver(1, 0, new Effect.NotAccepted(alice.sessionId, id, true, false, null));
 
         assertOverloaded(alice.reply(id));
     }
@@ -89,7 +89,7 @@ class AdmissionTest {
         long id = alice.send("acquireLock", "channel", "c", "lockName", "l");
         alice.awaitReplies();
 
-        gateway.deliver(1, 0, new Effect.NotAccepted(alice.sessionId, id, false, isStateFull));
+        gateway.deliver(1, 0, new Effect.NotAccepted(alice.sessionId, id, false, isStateFull, null));
 
         assertThat(TestClient.assertRefused(code, alice.reply(id))
                         .getJsonObject("detail")
@@ -106,7 +106,7 @@ class AdmissionTest {
         former.awaitReplies();
         former.disconnect();
         Awaitility.await().until(() -> gateway.counts().connections() == 0);
-        Effect refusal = new Effect.NotAccepted(former.sessionId, id, true, false);
+        Effect refusal = new Effect.NotAccepted(former.sessionId, id, true, false, null);
 
         if (isBeforeResume) {
             gateway.deliver(1, sentEffects++, refusal);

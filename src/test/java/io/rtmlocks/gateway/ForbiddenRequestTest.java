@@ -25,7 +25,7 @@ class ForbiddenRequestTest {
     void forbiddenByShard_replyHasNoFieldsOfTheLock() {
         long release = alice.send("releaseLock", "channel", "c", "lockName", "l");
         alice.awaitReplies();
-        gateway.deliver(1, 0, new Effect.RequestForbidden(alice.sessionId, release));
+        gateway.deliver(1, 0, new Effect.RequestForbidden(alice.sessionId, release, null));
 
         JsonObject reply = alice.reply(release);
 

@@ -113,7 +113,8 @@ class LeaseRetryTest {
         gateway.deliver(
                 2,
                 0,
-                new Effect.Replied("node.n", caller.sessionId(), caller.requestId(), false, new StampedReply(1, gone)));
+                new Effect.Replied(
+                        "node.n", caller.sessionId(), caller.requestId(), false, new StampedReply(1, gone), null));
 
         commit.join().expect(504);
     }
@@ -151,7 +152,8 @@ class LeaseRetryTest {
     private static Effect reply(Caller caller, long endUtcMillis) {
         Lease lease = new Lease("a.1", "backend", "", 1);
         Lease.View view = new Lease.View(CHANNEL, "backend", lease, endUtcMillis, List.of(new Lease.Member("l", 7)));
-        return new Effect.Replied("node.n", caller.sessionId(), caller.requestId(), false, new StampedReply(1, view));
+        return new Effect.Replied(
+                "node.n", caller.sessionId(), caller.requestId(), false, new StampedReply(1, view), null);
     }
 
     private static long endOf(CompletableFuture<Answer> response) {

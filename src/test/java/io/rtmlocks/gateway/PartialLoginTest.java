@@ -109,6 +109,7 @@ class PartialLoginTest {
 
     private Effect granted() {
         Reply reply = new Reply.Granted(CHANNEL, "l", "alice", 10, TOKEN, 0, false, 0, Mode.EXCLUSIVE, 0, 0, false);
-        return new Effect.Replied("node.n", alice.sessionId, wait.getLong("id"), true, new StampedReply(1, reply));
+        return new Effect.Replied(
+                "node.n", alice.sessionId, wait.getLong("id"), true, new StampedReply(1, reply), null);
     }
 }

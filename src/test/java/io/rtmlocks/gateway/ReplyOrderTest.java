@@ -3,11 +3,6 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.session.PendingRequests;
-import io.rtmlocks.lock.Requests;
-import io.rtmlocks.lock.model.ChannelKey;
-import io.rtmlocks.lock.model.ChannelType;
-import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,15 +26,5 @@ class ReplyOrderTest {
                 assertThat(client.nextFrame().getLong("id")).isEqualTo(id);
             }
         }
-    }
-
-    @Test
-    void secondReplyToARequest_isDropped() {
-        PendingRequests requests = new PendingRequests();
-        Request request = Requests.acquire(new ChannelKey(ChannelType.MESSAGE, "a"), "l");
-        requests.add(1, request, 0);
-
-        assertThat(requests.complete(1)).isNotNull();
-        assertThat(requests.complete(1)).isNull();
     }
 }

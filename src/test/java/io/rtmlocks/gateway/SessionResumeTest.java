@@ -102,7 +102,9 @@ class SessionResumeTest {
         awaitCommand(Command.SessionOffline.class, each -> true);
         Reply granted = new Reply.LocksGranted(GatewayWithFakeShards.CHANNEL, "alice", List.of(), 0, null);
         gateway.deliver(
-                1, 0, new Effect.Replied("node.n", alice.sessionId, acquireId, true, new StampedReply(1, granted)));
+                1,
+                0,
+                new Effect.Replied("node.n", alice.sessionId, acquireId, true, new StampedReply(1, granted), null));
 
         FrameDelivery atNextGateway = new FrameDelivery();
         atNextGateway.continueAfter(gateway.takeOver(alice.sessionId));
@@ -126,7 +128,9 @@ class SessionResumeTest {
         alice.ignoreHeartbeats();
         gateway.deliver(1, 0, resumed(alice, epoch, List.of()));
         gateway.deliver(
-                1, 1, new Effect.Replied("node.n", alice.sessionId, releaseId, false, new StampedReply(1, released)));
+                1,
+                1,
+                new Effect.Replied("node.n", alice.sessionId, releaseId, false, new StampedReply(1, released), null));
         gateway.deliver(1, 2, new Effect.LockLost("node.n", alice.sessionId, loss));
         alice.disconnect();
         awaitCommand(Command.SessionOffline.class, each -> true);

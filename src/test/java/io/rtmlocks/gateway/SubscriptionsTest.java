@@ -66,7 +66,7 @@ class SubscriptionsTest {
     }
 
     private void reply(long id, Reply reply) {
-        deliver(new Effect.Replied("node.n", alice.sessionId, id, false, new StampedReply(1, reply)));
+        deliver(new Effect.Replied("node.n", alice.sessionId, id, false, new StampedReply(1, reply), null));
     }
 
     private void confirmAlice() {
@@ -247,7 +247,7 @@ class SubscriptionsTest {
         long id = alice.send("subscribe", "channel", "c", "withLock", false);
         nextRequest();
 
-        deliver(new Effect.RequestForbidden(alice.sessionId, id));
+        deliver(new Effect.RequestForbidden(alice.sessionId, id, null));
         answerNextRead(2);
 
         assertThat(alice.reply(id).getInteger("errorCode")).isNotZero();

@@ -23,6 +23,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.model.Subject;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.UserBlock;
 import java.util.ArrayList;
@@ -374,7 +375,8 @@ final class Oracle implements Command.Visitor {
                         session.id,
                         id,
                         isDeferred(session, id),
-                        new StampedReply(moment.utcMillis(), reply))));
+                        new StampedReply(moment.utcMillis(), reply),
+                        subjectOf(session, id, reply))));
         goOffline(session);
         if (reply instanceof Lease.View view && !holdersOf(session).isEmpty()) {
             session.lease = new ModelLease(view.channel(), view.lease().id());
@@ -559,7 +561,21 @@ final class Oracle implements Command.Visitor {
     }
 
     private void sendReply(ModelSession session, long id, StampedReply stampedReply) {
-        sendOrKeep(session, new Effect.Replied(session.gateway, session.id, id, isDeferred(session, id), stampedReply));
+        sendOrKeep(
+                session,
+                new Effect.Replied(
+                        session.gateway,
+                        session.id,
+                        id,
+                        isDeferred(session, id),
+                        stampedReply,
+                        subjectOf(session, id, stampedReply.reply())));
+    }
+
+    private Subject subjectOf(ModelSession session, long id, Reply reply) {
+        return isDeferred(session, id)
+                ? Subject.ofWait(reply)
+                : Subject.of(((Command.ClientRequest) command).request());
     }
 
     private boolean isDeferred(ModelSession session, long id) {
@@ -2829,7 +2845,12 @@ final class Oracle implements Command.Visitor {
                 String lock = replied.stampedReply().reply().lockName();
                 cacheReply(session, replied.requestId(), Operation.ACQUIRE_LOCK, lock, replied.stampedReply());
                 effects.add(new Effect.Replied(
-                        session.gateway, session.id, replied.requestId(), true, replied.stampedReply()));
+                        session.gateway,
+                        session.id,
+                        replied.requestId(),
+                        true,
+                        replied.stampedReply(),
+                        Subject.ofWait(replied.stampedReply().reply())));
             }
         }
         session.pendingEffects.clear();

@@ -241,7 +241,8 @@ final class RandomRun {
                     replied.sessionId(),
                     replied.requestId(),
                     replied.isDeferred(),
-                    new StampedReply(replied.stampedReply().utcMillis(), reply));
+                    new StampedReply(replied.stampedReply().utcMillis(), reply),
+                    replied.subject());
         }
         return effect;
     }

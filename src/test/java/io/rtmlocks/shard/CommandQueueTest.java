@@ -59,8 +59,7 @@ class CommandQueueTest implements ShardLog {
 
         queue.add(BATCH, new Command.Tick());
 
-        assertThat(queue.refusalOf(request))
-                .isEqualTo(isRefused ? new Effect.NotAccepted(session, lastId, true, false) : null);
+        assertThat(queue.refusalOf(request)).isEqualTo(isRefused ? new Effect.NotAccepted(request, true, false) : null);
     }
 
     @Test

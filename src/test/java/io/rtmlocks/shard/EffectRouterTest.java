@@ -175,7 +175,8 @@ class EffectRouterTest {
     /** The client must not see the loss of a lock before its grant. */
     @Test
     void lockLost_isSentWithEarlierRepliesOfItsSession() {
-        Effect reply = new Effect.Replied("g0", "s", 1, false, new StampedReply(1, new Reply.Released(CHANNEL, "l")));
+        Effect reply =
+                new Effect.Replied("g0", "s", 1, false, new StampedReply(1, new Reply.Released(CHANNEL, "l")), null);
         List<Effect> effects = new ArrayList<>(List.of(reply, STORAGE_EVENT, LOCK_LOST));
 
         assertThat(LockLostBarrier.takeLockLostEffects(effects)).containsExactly(reply, LOCK_LOST);

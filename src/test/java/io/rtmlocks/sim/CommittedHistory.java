@@ -43,6 +43,7 @@ final class CommittedHistory {
     private final ObservedState observedState = new ObservedState();
     private final List<Entry> entries = new ArrayList<>();
     private final Map<RequestKey, Set<String>> repliesByRequest = new HashMap<>();
+    private final List<Effect.Replied> repliesToReads = new ArrayList<>();
     private final Map<EventKey, Set<String>> eventsByKey = new HashMap<>();
     private final Map<ChannelKey, Long> lastSeq = new HashMap<>();
     private final Map<String, Long> appliedIndexes = new HashMap<>();
@@ -140,7 +141,9 @@ final class CommittedHistory {
     }
 
     private void recordEffect(Effect effect) {
-        if (effect instanceof Effect.Replied replied) {
+        if (effect instanceof Effect.Replied replied && replied.requestId() < 0) {
+            repliesToReads.add(replied);
+        } else if (effect instanceof Effect.Replied replied) {
             String frame = FrameWriter.reply(replied.requestId(), replied.stampedReply());
             RequestKey request = new RequestKey(replied.sessionId(), replied.requestId());
             repliesByRequest.computeIfAbsent(request, key -> new HashSet<>()).add(frame);
@@ -193,6 +196,22 @@ final class CommittedHistory {
 
     boolean isReply(RequestKey request, String frame) {
         return repliesByRequest.getOrDefault(request, Set.of()).contains(frame);
+    }
+
+    int readCount() {
+        return repliesToReads.size();
+    }
+
+    /**
+     * Reads reach a shard under a number of their gateway, so they are told apart by their order.
+     *
+     * @param earlierReads the {@link #readCount} when the client made the request
+     */
+    boolean isReplyToRead(RequestKey request, int earlierReads, String frame) {
+        return repliesToReads.subList(earlierReads, repliesToReads.size()).stream()
+                .filter(reply -> reply.sessionId().equals(request.sessionId))
+                .anyMatch(reply ->
+                        FrameWriter.reply(request.id, reply.stampedReply()).equals(frame));
     }
 
     boolean isLockEvent(ChannelKey channel, long seq, String frame) {

@@ -10,6 +10,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.sim.CommittedHistory.RequestKey;
 import io.rtmlocks.sim.HeldLocks.Grant;
+import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The invariants of requests, locks and sessions. {@link CommittedHistory} checks those of the order of commands. */
@@ -72,16 +74,35 @@ final class Invariants {
 
     /** Each reply equals the committed outcome of its request. */
     static final class RepliesAreCommitted implements Invariant {
+
+        private static final Set<String> READS = Set.of("getLock", "getTicket", "getChannelMetadata");
         private final Simulation simulation;
+
+        private final Map<List<Object>, Predicate<String>> checksOfReads = new HashMap<>();
 
         RepliesAreCommitted(Simulation simulation) {
             this.simulation = simulation;
         }
 
         @Override
+        public void onRequest(Client client, JsonObject frame) {
+            if (READS.contains(frame.getString("op"))) {
+                long id = frame.getLong("id");
+                CommittedHistory history = simulation.historyOf(Frames.channelOf(frame));
+                int earlierReads = history.readCount();
+                checksOfReads.put(
+                        List.of(client, id),
+                        reply -> history.isReplyToRead(new RequestKey(client.sessionId(), id), earlierReads, reply));
+            }
+        }
+
+        @Override
         public void onReply(Client client, long requestId, String frame) {
             RequestKey request = new RequestKey(client.sessionId(), requestId);
-            if (simulation.histories().stream().noneMatch(each -> each.isReply(request, frame))) {
+            Predicate<String> isCommitted = checksOfReads.getOrDefault(
+                    List.of(client, requestId),
+                    reply -> simulation.histories().stream().anyMatch(each -> each.isReply(request, reply)));
+            if (!isCommitted.test(frame)) {
                 fail("%s was answered %s, which was not committed", request, frame);
             }
         }

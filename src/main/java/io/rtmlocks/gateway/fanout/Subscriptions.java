@@ -241,7 +241,7 @@ public final class Subscriptions {
     }
 
     private void succeed(ClientSession session, PendingRequest pending, long utcMillis, Described fields) {
-        if (session.requests().complete(pending.id()) != null) {
+        if (session.requests().complete(pending)) {
             meters.countReply(pending.request().operation(), null);
             session.delivery().sendIfConnected(FrameWriter.success(pending.id(), utcMillis, fields));
         }
@@ -261,9 +261,8 @@ public final class Subscriptions {
     // Replies of shards, and timeouts
 
     /** @return whether the reply must not reach the client, because it ends only the first step of a change or answers an earlier copy */
-    public boolean takesReply(ClientSession session, Effect.Replied reply) {
-        PendingRequest pending = session.requests().get(reply.requestId());
-        if (pending == null || !changesSubscription(pending.request())) {
+    public boolean takesReply(ClientSession session, PendingRequest pending, Effect.Replied reply) {
+        if (!changesSubscription(pending.request())) {
             return false;
         }
         if (pending.forShard() == null) {

@@ -2,16 +2,25 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Subject;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a session that have no reply yet, in the order in which they came.
+ *
+ * <p>A client chooses its ids, and may give one to another request while a shard's answer to the first is still under way. An answer
+ * therefore finds its request by the {@linkplain PendingRequest#number number} under which the gateway has sent it, and by its {@link
+ * Subject}. The number of a read is the gateway's own. That of any other request is the client's id, because the shard has to recognize a
+ * copy that comes through another gateway.
  *
  * <p>It also remembers which ids the client may have used before. If a request with such an id fails, the gateway cannot promise that it
  * had no effect, because an earlier copy may have been applied.
@@ -21,6 +30,8 @@ public final class PendingRequests {
     private static final int UNKNOWN_OUTCOMES_MAX = 1_000;
 
     private final Map<Long, PendingRequest> byId = new LinkedHashMap<>();
+
+    private final Map<Long, PendingRequest> readsByNumber = new HashMap<>(0);
 
     /** Ids of requests that failed or were dropped although a shard may have applied them. */
     private final Set<Long> unknownOutcomes = new LinkedHashSet<>();
@@ -57,16 +68,40 @@ public final class PendingRequests {
         return latest;
     }
 
-    /** Adds a request of the client, in place of an earlier one with its id. */
-    public PendingRequest add(long id, Request request, long receivedNanos) {
+    /** @return the request that the gateway has sent under this number, or null */
+    public @Nullable PendingRequest sentAs(long number) {
+        PendingRequest pending = (number < 0 ? readsByNumber : byId).get(number);
+        return pending != null && pending.number == number ? pending : null;
+    }
+
+    /** @return the request for which the answer was made, null if it is not pending any more */
+    public @Nullable PendingRequest answeredBy(Effect.Answer answer) {
+        PendingRequest pending = sentAs(answer.requestId());
+        Subject subject = answer.subject();
+        return pending != null && (subject == null || subject.isOf(pending.request)) ? pending : null;
+    }
+
+    /**
+     * Adds a request of the client, in place of an earlier one with its id. An exact copy of a read keeps its number, so that a client that
+     * repeats it faster than the shard answers still gets a reply.
+     *
+     * @param readNumbers negative, and never the same twice
+     */
+    public PendingRequest add(long id, Request request, LongSupplier readNumbers, long receivedNanos) {
         PendingRequest earlier = byId.get(id);
         boolean isPossiblyApplied = id <= highestEarlierId
                 || unknownOutcomes.contains(id)
                 || (earlier != null && !earlier.isSurelyNotApplied());
-        PendingRequest pending = new PendingRequest(id, request, isPossiblyApplied, receivedNanos);
+        boolean isCopy = earlier != null && earlier.request.equals(request);
+        long number = !request.isRead() ? id : isCopy ? earlier.number : readNumbers.getAsLong();
+        PendingRequest pending = new PendingRequest(id, number, request, isPossiblyApplied, receivedNanos);
         byId.put(id, pending);
         if (earlier != null) {
+            readsByNumber.remove(earlier.number);
             earlier.end();
+        }
+        if (request.isRead()) {
+            readsByNumber.put(number, pending);
         }
         latestAcquire = request instanceof Request.AcquireLock ? request : latestAcquire;
         return pending;
@@ -81,26 +116,30 @@ public final class PendingRequests {
 
     /** Adds a wait that began at another node, unless the client has repeated it here. */
     public void addWaitFromElsewhere(long id, Request.AcquireLock wait, long nowNanos) {
-        byId.putIfAbsent(id, new PendingRequest(id, wait, true, nowNanos));
+        byId.putIfAbsent(id, new PendingRequest(id, id, wait, true, nowNanos));
     }
 
-    /** A shard has replied. Returns null when no request waits for the reply. */
-    public @Nullable PendingRequest complete(long id) {
-        PendingRequest request = byId.remove(id);
-        if (request != null) {
-            request.onReply();
-            unknownOutcomes.remove(id);
+    /** The request gets its outcome. Returns false when it is not pending any more. */
+    public boolean complete(PendingRequest request) {
+        boolean isPending = fail(request);
+        if (isPending) {
+            unknownOutcomes.remove(request.id);
         }
-        return request;
+        return isPending;
     }
 
     /** The gateway replies in place of the shard. Returns false when the request is not pending any more. */
     public boolean fail(PendingRequest request) {
-        boolean isPending = byId.remove(request.id(), request);
+        boolean isPending = remove(request);
         if (isPending) {
             request.onReply();
         }
         return isPending;
+    }
+
+    private boolean remove(PendingRequest request) {
+        readsByNumber.remove(request.number, request);
+        return byId.remove(request.id, request);
     }
 
     public void markOutcomeUnknown(long id) {
@@ -116,7 +155,7 @@ public final class PendingRequests {
             if (request.isWaitingAcquire()) {
                 request.isPossiblyApplied = true;
             } else {
-                byId.remove(request.id());
+                remove(request);
                 if (!request.isSurelyNotApplied()) {
                     markOutcomeUnknown(request.id());
                 }
@@ -133,6 +172,7 @@ public final class PendingRequests {
     public static final class PendingRequest {
 
         private final long id;
+        private final long number;
         private final Request request;
         private final long receivedNanos;
         private @Nullable Request forShard;
@@ -151,16 +191,23 @@ public final class PendingRequests {
          * @param isPossiblyApplied whether the client sent the request before, and a shard may have applied it then
          * @param receivedNanos when the frame came
          */
-        public PendingRequest(long id, Request request, boolean isPossiblyApplied, long receivedNanos) {
+        public PendingRequest(long id, long number, Request request, boolean isPossiblyApplied, long receivedNanos) {
             this.id = id;
+            this.number = number;
             this.request = request;
             this.forShard = request;
             this.isPossiblyApplied = isPossiblyApplied;
             this.receivedNanos = receivedNanos;
         }
 
+        /** The client's id, which its reply repeats. */
         public long id() {
             return id;
+        }
+
+        /** The request id in the commands for this request, and in their answers. */
+        public long number() {
+            return number;
         }
 
         public Request request() {
@@ -245,9 +292,7 @@ public final class PendingRequests {
         }
 
         public boolean isSameRequest(Request other) {
-            return request.operation() == other.operation()
-                    && request.channel().equals(other.channel())
-                    && other.names(request.lockName());
+            return Subject.of(request).isOf(other);
         }
     }
 }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardSender {
 
     private static final long NOT_CONNECTED = Long.MAX_VALUE;
+    private static final int FIRST_READ_NUMBER_BITS = 48;
 
     private final NodeBus bus;
     private final ShardMap shardMap;
@@ -40,6 +41,9 @@ public final class ShardSender {
     private final List<ShardStream> streams = new ArrayList<>();
     private final UserBlocks blocks = new UserBlocks();
     private boolean isFlushScheduled;
+
+    /** Starts at random, so that the numbers of different gateways differ. */
+    private long lastReadNumber;
     /** Since when this gateway has reached at least half of the shards. */
     private long connectedSinceMillis = NOT_CONNECTED;
 
@@ -58,6 +62,7 @@ public final class ShardSender {
         this.shardMap = shardMap;
         this.context = context;
         this.clocks = clocks;
+        this.lastReadNumber = -(clocks.random().nextLong() >>> (Long.SIZE - FIRST_READ_NUMBER_BITS));
         for (int i = 0; i < shardMap.shards(); i++) {
             int shard = i;
             streams.add(new ShardStream(
@@ -86,6 +91,11 @@ public final class ShardSender {
         return stream(shardOf(channel));
     }
 
+    /** The number under which the next read of a session is sent. It is negative, unlike the ids of clients. */
+    public long nextReadNumber() {
+        return --lastReadNumber;
+    }
+
     /** Sends or repeats a client's request, unless it is withheld. */
     public void send(ClientSession session, PendingRequest pending) {
         Request request = pending.forShard();
@@ -104,7 +114,7 @@ public final class ShardSender {
         if (session.shards().register(shard)) {
             announceOnline(session, shard);
         }
-        Caller caller = session.caller(pending == null ? 0 : pending.id());
+        Caller caller = session.caller(pending == null ? 0 : pending.number());
         long outputBytesMax = pending == null ? 0 : pending.outputBytesMax();
         add(shard, new Command.ClientRequest(caller, request, null, outputBytesMax), pending);
     }

@@ -55,13 +55,30 @@ public sealed interface Effect {
         ChannelKey channel();
     }
 
+    /** An effect that ends one request. */
+    sealed interface Answer extends Effect {
+
+        /** As in the {@link Caller} of the request. */
+        long requestId();
+
+        /** @return null from a leader of the previous release */
+        @Nullable
+        Subject subject();
+    }
+
     /**
      * The reply to a request.
      *
      * @param isDeferred whether another command than the request caused it, for example the release of the lock
      */
-    record Replied(String gateway, String sessionId, long requestId, boolean isDeferred, StampedReply stampedReply)
-            implements Effect {}
+    record Replied(
+            String gateway,
+            String sessionId,
+            long requestId,
+            boolean isDeferred,
+            StampedReply stampedReply,
+            @Since(18) @Nullable Subject subject)
+            implements Answer {}
 
     /** A session no longer owns a lock; comes before the lock's next {@code ACQUIRED}. */
     record LockLost(String gateway, String sessionId, Loss loss) implements Effect {}
@@ -143,7 +160,15 @@ public sealed interface Effect {
     record SessionNotOnline(Caller caller, long knownEpoch, String knownGateway) implements Effect {}
 
     /** The session has no right to send this request. The shard's leader rejects it without a look at the table. */
-    record RequestForbidden(String sessionId, long requestId) implements Effect {}
+    record RequestForbidden(
+            String sessionId,
+            long requestId,
+            @Since(18) @Nullable Subject subject) implements Answer {
+
+        public RequestForbidden(Command.ClientRequest command) {
+            this(command.sessionId(), command.caller().requestId(), Subject.of(command.request()));
+        }
+    }
 
     /**
      * The shard's leader refuses a request without applying it.
@@ -155,7 +180,19 @@ public sealed interface Effect {
             String sessionId,
             long requestId,
             @Since(15) boolean isOverloaded,
-            @Since(15) boolean isStateFull) implements Effect {}
+            @Since(15) boolean isStateFull,
+            @Since(18) @Nullable Subject subject)
+            implements Answer {
+
+        public NotAccepted(Command.ClientRequest command, boolean isOverloaded, boolean isStateFull) {
+            this(
+                    command.sessionId(),
+                    command.caller().requestId(),
+                    isOverloaded,
+                    isStateFull,
+                    Subject.of(command.request()));
+        }
+    }
 
     /** Tells the former gateway of a session that the session goes on at another gateway, in a new epoch. */
     record SessionTakenOver(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {}
