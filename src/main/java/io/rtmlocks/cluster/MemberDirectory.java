@@ -44,6 +44,8 @@ final class MemberDirectory extends HazelcastClusterManager {
     private @Nullable NodeInfo ownInfo;
     private volatile @Nullable RegistrationListener registrations;
     private volatile List<com.hazelcast.cluster.Member> present = List.of();
+    private volatile boolean isShuttingDown;
+    private volatile boolean isLeaving;
 
     MemberDirectory(HazelcastInstance hazelcast) {
         super(hazelcast);
@@ -178,9 +180,19 @@ final class MemberDirectory extends HazelcastClusterManager {
         unregister(event.getMember());
     }
 
+    /** Ignores merges of partitions: this class keeps no state that they could lose. */
     @Override
     public void stateChanged(LifecycleEvent event) {
-        // this class keeps no state that a merge of partitions could lose
+        if (event.getState() == LifecycleEvent.LifecycleState.SHUTTING_DOWN) {
+            isShuttingDown = true;
+        }
+    }
+
+    /** Whether Hazelcast has shut itself down, as it does when a merge fails. After running out of memory, it does so without an event. */
+    boolean isLost() {
+        boolean isDown =
+                isShuttingDown || !getHazelcastInstance().getLifecycleService().isRunning();
+        return isDown && !isLeaving;
     }
 
     /**
@@ -189,6 +201,7 @@ final class MemberDirectory extends HazelcastClusterManager {
      */
     @Override
     public void leave(Completable<Void> left) {
+        isLeaving = true;
         Promise<Void> listenersRemoved = Promise.promise();
         super.leave(listenersRemoved);
         var unused = listenersRemoved

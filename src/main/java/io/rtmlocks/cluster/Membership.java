@@ -10,6 +10,7 @@ import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.HostAddress;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.BootClock;
@@ -42,6 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The members of the cluster as the failure detector sees them. A missing member may still run on the other side of a partition, so this
  * view only decides where to send messages and when to give up.
+ *
+ * <p>If Hazelcast shuts itself down, the process ends. The node would go on serving, but could never meet a node that starts later.
  */
 public final class Membership {
 
@@ -60,6 +63,8 @@ public final class Membership {
 
     /** Hazelcast's latest member list, oldest first. Cached because Hazelcast cannot be queried during shutdown. */
     private Map<Member, com.hazelcast.cluster.Member> listed = Map.of();
+
+    private boolean hasReportedLoss;
 
     private Membership(HazelcastInstance hazelcast, JoinAuthenticator authenticator, MemberDirectory directory) {
         this.directory = directory;
@@ -276,6 +281,10 @@ public final class Membership {
     }
 
     private void update(Predicate<Member> hasPulse, Consumer<List<Member>> listener) {
+        if (!hasReportedLoss && directory.isLost()) {
+            hasReportedLoss = true;
+            Failures.endProcess("Hazelcast has shut down, probably because it could not rejoin the cluster", null);
+        }
         List<Member> present = directory.present();
         List<Member> next = PresentMembers.next(present, List.copyOf(listed.keySet()), hasPulse);
         if (!next.equals(present)) {

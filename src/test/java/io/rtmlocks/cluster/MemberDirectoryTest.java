@@ -16,6 +16,7 @@ import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Future;
 import io.vertx.core.VertxOptions;
@@ -132,6 +133,28 @@ class MemberDirectoryTest {
         join(nodes.remove(0).vertx().close());
 
         assertThat(membership.versionOf(members.get(0))).isEqualTo(FormatVersion.OWN);
+    }
+
+    @Test
+    void hazelcastShutsDown_processEndsUnlessTheNodeIsStopping() {
+        List<String> reasons = new CopyOnWriteArrayList<>();
+        Failures.setExit((reason, cause) -> reasons.add(reason));
+        try {
+            List<Member> members = new CopyOnWriteArrayList<>();
+            nodes.forEach(node ->
+                    node.membership().listen(node.vertx().getOrCreateContext(), member -> false, members::addAll));
+            await().atMost(TIMEOUT).until(() -> members.size() >= 4);
+            join(nodes.remove(1).vertx().close());
+            assertThat(reasons).isEmpty();
+
+            Hazelcast.getAllHazelcastInstances()
+                    .forEach(each -> each.getLifecycleService().terminate());
+
+            await().atMost(TIMEOUT).until(() -> !reasons.isEmpty());
+            assertThat(reasons).singleElement().asString().contains("Hazelcast");
+        } finally {
+            Failures.setExit(null);
+        }
     }
 
     /** New connections would add TLS handshakes to the load that has delayed the pong. */
