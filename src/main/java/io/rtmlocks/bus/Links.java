@@ -7,8 +7,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links of this node to the others, as their pulses show them. A link <i>works</i> if each end hears the other. Both ends of a broken
- * link also send their pulses through third nodes, which forward only over links that work. Such a pulse therefore proves a route back.
+ * The links of this node to the others. A link <i>works</i> if each end hears the other. Both ends of a broken link also send their pulses
+ * through third nodes, which forward only over links that work. Such a pulse therefore proves a route back.
+ *
+ * <p>Pulses are small and have a connection of their own, so they can arrive while messages do not, as with a wrong MTU. A node is
+ * therefore heard only if its {@link Probe}s arrive too, which queue behind its messages. A busy node sends no probes, so one counts as
+ * missing only after a pulse has said that it was sent.
  *
  * <pre>
  * route   | input                                              | next route
@@ -25,6 +29,9 @@ final class Links {
     /** Long enough for the connections that were open during the fault to recover, or to time out. */
     static final long RECOVERY_MILLIS = 5_000;
 
+    /** How long a missing probe is awaited while no earlier one arrives. Leaves time for a detour before a leader is given up. */
+    static final long STALL_MILLIS = 1_000;
+
     private final Map<String, Link> byNode = new HashMap<>();
 
     private static final class Link {
@@ -33,9 +40,21 @@ final class Links {
         private long workingSinceMillis;
         private @Nullable String relay;
         private long relayUntilMillis;
+        private long announcedProbe;
+        private long receivedProbe;
+        private long awaitedSinceMillis;
+
+        boolean hasPulse(long nowMillis) {
+            return nowMillis < heardUntilMillis;
+        }
+
+        boolean isHeard(long nowMillis) {
+            boolean isStalled = announcedProbe > receivedProbe && nowMillis - awaitedSinceMillis >= STALL_MILLIS;
+            return hasPulse(nowMillis) && !isStalled;
+        }
 
         boolean hasWorkedFor(long millis, long nowMillis) {
-            return nowMillis < heardUntilMillis && !isUnheard && nowMillis - workingSinceMillis >= millis;
+            return isHeard(nowMillis) && !isUnheard && nowMillis - workingSinceMillis >= millis;
         }
     }
 
@@ -47,10 +66,18 @@ final class Links {
             link.heardUntilMillis = nowMillis + NodePulses.SILENT_MILLIS;
             link.isUnheard = pulse.isReceiverUnheard();
             link.workingSinceMillis = wasWorking ? link.workingSinceMillis : nowMillis;
+            link.awaitedSinceMillis = link.announcedProbe > link.receivedProbe ? link.awaitedSinceMillis : nowMillis;
+            link.announcedProbe = Math.max(link.announcedProbe, pulse.latestProbe());
         } else if (relay == null ? !wasWorking : relay.equals(pulse.relay())) {
             link.relay = pulse.relay();
             link.relayUntilMillis = nowMillis + NodePulses.SILENT_MILLIS;
         }
+    }
+
+    synchronized void onProbe(Probe probe, long nowMillis) {
+        Link link = byNode.computeIfAbsent(probe.node(), node -> new Link());
+        link.receivedProbe = Math.max(link.receivedProbe, probe.number());
+        link.awaitedSinceMillis = nowMillis;
     }
 
     synchronized void retainAll(Set<String> nodes) {
@@ -58,9 +85,21 @@ final class Links {
     }
 
     /** Whether the node's pulses arrive directly. */
+    synchronized boolean hasPulse(String node, long nowMillis) {
+        Link link = byNode.get(node);
+        return link != null && link.hasPulse(nowMillis);
+    }
+
+    /** Whether the node's pulses and messages arrive directly. */
     synchronized boolean hears(String node, long nowMillis) {
         Link link = byNode.get(node);
-        return link != null && nowMillis < link.heardUntilMillis;
+        return link != null && link.isHeard(nowMillis);
+    }
+
+    /** A new or broken link has to carry large packets to count as recovered. Otherwise it would break again with the next large message. */
+    synchronized boolean needsLargeProbes(String node, long nowMillis) {
+        Link link = byNode.get(node);
+        return link != null && link.hasPulse(nowMillis) && !link.hasWorkedFor(RECOVERY_MILLIS, nowMillis);
     }
 
     synchronized boolean works(String node, long nowMillis) {

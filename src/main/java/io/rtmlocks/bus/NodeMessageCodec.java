@@ -39,7 +39,8 @@ final class NodeMessageCodec {
             entry(20, Pulse.class),
             entry(55, BlockList.class),
             entry(56, BlockList.Wanted.class),
-            entry(57, RelayedBundle.class));
+            entry(57, RelayedBundle.class),
+            entry(58, Probe.class));
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeMessageCodec.class);
     private static final int KIND = 3;

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a node that is busy from one that is dead, paused or cut off. Every node sends all others a {@link Pulse}, from a thread that does
- * no other work and over a connection that carries nothing else, so no load delays it. The pulses also show which {@link Links} work.
+ * no other work and over a connection that carries nothing else, so no load delays it. Pulses and {@link Probe}s also show which
+ * {@link Links} work.
  *
  * <p>Pulses are read by the event loop of the bus, which can be busy itself. Silence is therefore measured on a clock that runs only while
  * that loop keeps reading.
@@ -53,6 +54,11 @@ public final class NodePulses {
     private final Map<String, Long> distrustEndsByNode = new ConcurrentHashMap<>();
     private volatile Step lastStep = new Step(() -> 0, 0, 0);
 
+    /** Pulses announce a probe only after the event loop has had a turn in which to write it. */
+    private volatile long writtenProbe;
+
+    private long sentProbe;
+
     /** At this time of the monotonic clock, the node had listened for so long. */
     private record Step(LongSupplier monotonicMillis, long atMillis, long listenedMillis) {
 
@@ -91,6 +97,25 @@ public final class NodePulses {
         distrustEndsByNode.keySet().retainAll(live);
         goneNodes.retainAll(live);
         links.retainAll(live);
+        if (writtenProbe < sentProbe) {
+            writtenProbe = sentProbe;
+        } else {
+            sendProbes(++sentProbe);
+        }
+    }
+
+    /** A probe takes no detour, because it tests the link itself. */
+    private void sendProbes(long number) {
+        LiveNodes nodes = bus.liveNodes();
+        long nowMillis = lastStep.listenedMillisNow();
+        for (String node : nodes.addresses()) {
+            int version = nodes.versionFor(node);
+            if (!bus.isLocal(node) && version >= Probe.SINCE) {
+                byte[] padding = new byte[links.needsLargeProbes(node, nowMillis) ? Probe.PADDING_BYTES : 0];
+                byte[] body = NodeMessageCodec.encode(List.of(new Probe(bus.nodeAddress(), number, padding)), version);
+                Outbox.send(eventBus, node, body, () -> onRefused(node));
+            }
+        }
     }
 
     /** Sends a pulse to every other node that is up. Call it on a thread that no load reaches. */
@@ -99,7 +124,7 @@ public final class NodePulses {
         long nowMillis = lastStep.listenedMillisNow();
         for (String node : nodes.addresses()) {
             if (!bus.isLocal(node)) {
-                Pulse pulse = new Pulse(bus.nodeAddress(), !links.hears(node, nowMillis), "");
+                Pulse pulse = new Pulse(bus.nodeAddress(), !links.hears(node, nowMillis), "", writtenProbe);
                 send(node, NodeMessageCodec.encode(List.of(pulse), nodes.versionFor(node)));
                 if (!links.works(node, nowMillis) || links.relayTo(node, nowMillis) != null) {
                     sendThroughOthers(node, nodes, nowMillis);
@@ -130,6 +155,10 @@ public final class NodePulses {
         if (goneNodes.remove(node)) {
             distrustEndsByNode.put(node, nowMillis + DISTRUST_MILLIS);
         }
+    }
+
+    void onProbe(Probe probe) {
+        links.onProbe(probe, lastStep.listenedMillisNow());
     }
 
     /** A node that has never sent a pulse could not disprove it, and may still be starting. */
@@ -187,6 +216,11 @@ public final class NodePulses {
     /** Whether the node runs, but says that it cannot hear this one, and there is no other route to it. */
     public boolean isDeaf(String node) {
         return links.hears(node, lastStep.listenedMillisNow()) && !isReachable(node);
+    }
+
+    /** Whether the node's pulses arrive, but messages fail in at least one direction, and there is no other route to it. */
+    public boolean hasOnlyPulses(String node) {
+        return links.hasPulse(node, lastStep.listenedMillisNow()) && !isReachable(node);
     }
 
     /** Whether the node can be reached only through a third one. */

@@ -20,10 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -128,8 +130,12 @@ public final class Cluster extends VerticleBase {
 
     /** The names of the nodes that this one reaches only through a third. */
     public Set<String> relayedNodes() {
+        return namesOf(bus.pulses()::needsRelay);
+    }
+
+    private Set<String> namesOf(Predicate<String> byAddress) {
         return membersByName.values().stream()
-                .filter(each -> bus.pulses().needsRelay(NodeBus.addressOf(each.id())))
+                .filter(each -> byAddress.test(NodeBus.addressOf(each.id())))
                 .map(Member::name)
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -274,6 +280,11 @@ public final class Cluster extends VerticleBase {
     }
 
     private String findNetworkProblem() {
+        Set<String> unreachableNodes = namesOf(bus.pulses()::hasOnlyPulses);
+        if (!unreachableNodes.isEmpty()) {
+            return new TreeSet<>(unreachableNodes) + " are running, but messages to or from them do not get through:"
+                    + " check the firewalls for cluster.busPort, and the MTU of the network";
+        }
         List<String> silentNodes = members.stream()
                 .filter(each -> !each.equals(self) && !state.hasReportOf(each))
                 .map(Member::name)

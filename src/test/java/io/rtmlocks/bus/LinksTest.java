@@ -14,6 +14,7 @@ class LinksTest {
 
     private final Links links = new Links();
     private long nowMillis;
+    private long announcedProbe;
 
     private String relayAfter(long millis, Pulse... eachPeriod) {
         for (long end = nowMillis + millis; nowMillis < end; nowMillis += NodePulses.PERIOD_MILLIS) {
@@ -54,5 +55,54 @@ class LinksTest {
         }
 
         assertThat(relayAfter(1_000, DIRECT, THROUGH_C)).isNull();
+    }
+
+    /** Each period has a pulse that announces another probe. A probe arrives in every so many periods, in its order. */
+    private void announceProbes(long millis, int periodsPerProbe) {
+        for (long end = nowMillis + millis; nowMillis < end; nowMillis += NodePulses.PERIOD_MILLIS) {
+            links.onPulse(new Pulse("b", false, "", ++announcedProbe), nowMillis);
+            if (announcedProbe % periodsPerProbe == 0) {
+                links.onProbe(new Probe("b", announcedProbe / periodsPerProbe, new byte[0]), nowMillis);
+            }
+        }
+    }
+
+    @Test
+    void pulsesArriveButProbesDoNot_linkIsBrokenUntilLargeOnesHaveArrivedForAWhile() {
+        announceProbes(Links.RECOVERY_MILLIS, 1);
+        assertThat(links.needsLargeProbes("b", nowMillis)).isFalse();
+
+        announceProbes(Links.STALL_MILLIS, Integer.MAX_VALUE);
+        assertThat(links.hears("b", nowMillis)).isFalse();
+        assertThat(relayAfter(1_000, DIRECT, THROUGH_C)).isEqualTo("c");
+
+        announceProbes(Links.RECOVERY_MILLIS - 1_000, 1);
+        assertThat(links.works("b", nowMillis)).isTrue();
+        assertThat(links.needsLargeProbes("b", nowMillis)).isTrue();
+        announceProbes(1_000, 1);
+        assertThat(links.needsLargeProbes("b", nowMillis)).isFalse();
+    }
+
+    @Test
+    void probesFallBehindButKeepArriving_linkWorks() {
+        announceProbes(10_000, 3);
+
+        assertThat(links.canCarryDetour("b", nowMillis)).isTrue();
+    }
+
+    @Test
+    void nodeIsTooBusyToSendProbes_linkWorks() {
+        announceProbes(1_000, 1);
+
+        assertThat(relayAfter(10_000, new Pulse("b", false, "", announcedProbe), THROUGH_C))
+                .isNull();
+    }
+
+    @Test
+    void nodeWithoutPulses_getsNoLargeProbes() {
+        announceProbes(1_000, 1);
+        relayAfter(1_000);
+
+        assertThat(links.needsLargeProbes("b", nowMillis)).isFalse();
     }
 }

@@ -57,7 +57,7 @@ class NodeMessageCodecTest {
                         "node.b",
                         List.of(new LeaderAnnouncement.StreamPosition("node.a", 1, 2, 3)),
                         11),
-                new Pulse("node.b", true, "node.c"),
+                new Pulse("node.b", true, "node.c", 7),
                 new NodeUrl("node.b", "b", "wss://b.example.com/rtm"),
                 new SessionTakeover("s", 2, "node.b", 3, 4),
                 new SessionTakeover.Confirmed(

@@ -15,6 +15,7 @@ import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.telemetry.ServiceState.Problem;
 import io.rtmlocks.telemetry.ServiceState.Status;
+import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -78,7 +79,7 @@ class ServiceRulesTest {
         expect(
                 new Observation(false, false, Set.of(), false, GOOD, 0, withOlderNode),
                 Status.NOT_READY,
-                "the nodes [b] are too old; a rolling upgrade starts from format 16");
+                "the nodes [b] are too old; a rolling upgrade starts from format " + FormatVersion.PREVIOUS);
         expect(member(true, true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
         expect(alone(false, new ShardHealth(4, 3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
         expect(alone(true, FULL, 1), Status.NOT_READY, "the disk with data.dir is not responding");

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.log.ReplicaStatus;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -17,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BrokenLinksTest {
 
     private static final int SHARDS = 3;
+    private static final int MTU_BYTES = 1_400;
     private static final long FAULT_MILLIS = 30_000;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(3, "cluster.shards", "" + SHARDS, "data.dir", "disk");
@@ -65,6 +69,73 @@ class BrokenLinksTest {
 
         assertThat(terms()).isEqualTo(terms);
         assertThat(bus(from).pulses().needsRelay(bus(to).address())).isFalse();
+    }
+
+    private void limitPackets(int from, int to) {
+        cluster.network().limitPackets("n" + from, "n" + to, MTU_BYTES, FAULT_MILLIS);
+    }
+
+    /** Stores more than a packet holds in channels of every shard. */
+    private List<Future<JsonObject>> startLargeWritesAt(int... nodes) {
+        JsonObject item = JsonObject.of("key", "text", "value", "x".repeat(2 * MTU_BYTES));
+        JsonObject body = JsonObject.of("data", JsonArray.of(item));
+        return IntStream.of(nodes)
+                .boxed()
+                .flatMap(node -> IntStream.range(0, 4 * SHARDS)
+                        .mapToObj(i -> cluster.startApiCall(node, "PATCH", "c" + i, "storage", body)))
+                .toList();
+    }
+
+    private void writeForSeconds(int seconds, int... nodes) {
+        for (int second = 0; second < seconds; second++) {
+            List<Future<JsonObject>> writes = startLargeWritesAt(nodes);
+            cluster.runFor(1_000);
+            assertThat(writes)
+                    .allMatch(each -> each.succeeded() && each.result().getInteger("httpStatus") == 200);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, true", "1, 2, true", "0, 2, false", "2, 1, false"})
+    void linkDropsLargePackets_itIsBypassedUntilItIsRepaired(int from, int to, boolean isBothWays) {
+        cluster.runFor(10_000);
+        List<Integer> terms = terms();
+        limitPackets(from, to);
+        if (isBothWays) {
+            limitPackets(to, from);
+        }
+        startLargeWritesAt(from, to);
+        cluster.runFor(3_000);
+
+        for (int second = 3; second < FAULT_MILLIS / 1_000; second++) {
+            assertThat(bus(from).pulses().needsRelay(bus(to).address())).isTrue();
+            assertThat(bus(to).pulses().needsRelay(bus(from).address())).isTrue();
+            writeForSeconds(1, from, to);
+        }
+        writeForSeconds(8, from, to);
+
+        assertThat(terms()).isEqualTo(terms);
+        assertThat(bus(from).pulses().needsRelay(bus(to).address())).isFalse();
+    }
+
+    @Test
+    void allLinksOfANodeDropLargePackets_itStaysOutAndTheOthersServe() {
+        cluster.runFor(10_000);
+        for (int other : List.of(1, 2)) {
+            limitPackets(0, other);
+            limitPackets(other, 0);
+        }
+        startLargeWritesAt(0, 1, 2);
+        cluster.runFor(8_000);
+
+        for (int second = 8; second < FAULT_MILLIS / 1_000; second++) {
+            assertThat(shardsOf(0).served()).isZero();
+            assertThat(bus(0).pulses().hasOnlyPulses(bus(1).address())).isTrue();
+            assertThat(List.of(1, 2)).noneMatch(this::mayStop);
+            writeForSeconds(1, 1, 2);
+        }
+
+        cluster.await("the return of n0", () -> shardsOf(0).served() == SHARDS && mayStop(1));
     }
 
     @ParameterizedTest

@@ -19,6 +19,8 @@ final class FaultInjector {
     private static final int LONG_PARTITION_MILLIS = 60_000;
     private static final int LONG_PARTITIONS_PERCENT = 20;
     private static final long CLOCK_JUMP_MILLIS_MAX = 3_600_000;
+    private static final int MTU_BYTES_MIN = 200;
+    private static final int MTU_BYTES_MAX = 1_500;
     private static final int POWER_CUTS_PERCENT = 40;
     private static final int LOAD_FAULT_MILLIS_MAX = 25_000;
     private static final int POWER_CUT_MILLIS = 50;
@@ -75,6 +77,8 @@ final class FaultInjector {
             pause(node);
         } else if (percent < 70) {
             partition(node);
+        } else if (percent < 74) {
+            limitPackets(node);
         } else if (percent < 90) {
             network.changeFaultRates(random);
         } else {
@@ -159,6 +163,17 @@ final class FaultInjector {
         simulation.count("pauses");
         boolean isLong = random.nextInt(PERCENT) < LONG_PAUSES_PERCENT;
         scheduler.after(random.nextInt(isLong ? LONG_PAUSE_MILLIS_MAX : PAUSE_MILLIS_MAX), process::resume);
+    }
+
+    /** Gives one or all of the node's links a wrong MTU, in one direction or both. The messages of a simulation are small, and so is it. */
+    private void limitPackets(String node) {
+        int bytesMax = random.nextInt(MTU_BYTES_MIN, MTU_BYTES_MAX);
+        int millis = random.nextInt(LONG_PARTITION_MILLIS);
+        for (String other : random.nextBoolean() ? List.of(randomNode()) : simulation.nodeNames()) {
+            network.limitPackets(node, other, bytesMax, millis);
+            network.limitPackets(other, node, bytesMax, random.nextBoolean() ? millis : 0);
+        }
+        simulation.count("wrong MTUs");
     }
 
     private void partition(String node) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import io.rtmlocks.bus.NodePulses;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,11 @@ final class Network {
 
     private static final int SLOW_MILLIS_MAX = 3_000;
 
+    /** After this time the kernel gives up a connection whose packet gets no acknowledgement. */
+    private static final int STALLED_CONNECTION_MILLIS = 3_000;
+
+    private record WrongMtu(int bytesMax, long endMillis) {}
+
     private final VirtualScheduler scheduler;
     private final SplittableRandom random;
 
@@ -26,6 +32,11 @@ final class Network {
 
     /** Until when connections to a node are refused, in this direction. */
     private final Map<String, Long> refusalEnds = new HashMap<>();
+
+    private final Map<String, WrongMtu> wrongMtus = new HashMap<>();
+
+    /** Until when a connection is stuck behind a large message, by its sender and the address or the node that it leads to. */
+    private final Map<String, Long> stallEnds = new HashMap<>();
 
     private final Map<String, Long> lastArrivals = new HashMap<>();
     private FaultRates faultRates = FaultRates.NONE;
@@ -73,6 +84,25 @@ final class Network {
                 () -> partitions.computeIfPresent(from + ">" + to, (key, count) -> count > 1 ? count - 1 : null));
     }
 
+    /** Drops the packets of larger messages in one direction for a while, as a link with a wrong MTU does. */
+    void limitPackets(String from, String to, int bytesMax, long millis) {
+        wrongMtus.put(from + ">" + to, new WrongMtu(bytesMax, scheduler.nowMillis() + millis));
+    }
+
+    /** Whether a message is lost because it is too large, or follows such a one on its connection. Pulses have a connection of their own. */
+    boolean stalls(String from, String to, String address, int bytes) {
+        WrongMtu mtu = wrongMtus.isEmpty() ? null : wrongMtus.get(from + ">" + to);
+        long nowMillis = scheduler.nowMillis();
+        if (mtu == null || nowMillis >= mtu.endMillis) {
+            return false;
+        }
+        String connection = from + ">" + (address.startsWith(NodePulses.addressOf("")) ? address : to);
+        if (bytes > mtu.bytesMax && nowMillis >= stallEnds.getOrDefault(connection, 0L)) {
+            stallEnds.put(connection, nowMillis + STALLED_CONNECTION_MILLIS);
+        }
+        return nowMillis < stallEnds.getOrDefault(connection, 0L);
+    }
+
     /**
      * Refuses the connections of others to a node for a while, as a firewall or a proxy does. Unless there is a partition too, the refusals
      * are false: the messages arrive.
@@ -96,6 +126,7 @@ final class Network {
     void heal() {
         refusalEnds.clear();
         partitions.clear();
+        wrongMtus.clear();
         faultRates = FaultRates.NONE;
     }
 

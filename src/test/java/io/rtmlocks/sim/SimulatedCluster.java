@@ -331,7 +331,8 @@ public final class SimulatedCluster {
 
     void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
         for (ScriptedNode node : nodes.values()) {
-            if (node.platform().hasConsumer(address)) {
+            if (node.platform().hasConsumer(address)
+                    && !network.stalls(sender.process().name(), node.process().name(), address, message.length)) {
                 network.connect(sender, node.process());
                 Runnable arrival = () -> node.platform().receive(address, message);
                 network.sendInOrder(

@@ -530,7 +530,8 @@ final class Simulation {
     /** Routes a message between nodes. Messages of replicas can be lost, doubled and reordered. */
     void routeMessage(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
         for (SimulatedNode node : nodesByName.values()) {
-            if (node.platform().hasConsumer(address)) {
+            if (node.platform().hasConsumer(address)
+                    && !network.stalls(sender.process().name(), node.process().name(), address, message.length)) {
                 SimulatedProcess receiver = node.process();
                 network.connect(sender, receiver);
                 Runnable arrival = () -> receiver.run(() -> {
