@@ -2,7 +2,6 @@
 package io.rtmlocks.client;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state      | input                                | next state | effect
  * -----------+--------------------------------------+------------+-----------------------------------
- * TURNS      | it has its turn for each lock        | ACQUIRING  | acquireLock
+ * TURNS      | it is its turn for all its locks     | ACQUIRING  | acquireLock
  * ACQUIRING  | granted, and surely valid for a time | DONE       | the caller gets the grants
  * ACQUIRING  | granted, but its times are old       | PROVING    | ask the shard
  * ACQUIRING  | granted in another mode              | DONE       | releaseLock, the call fails
@@ -24,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * ACQUIRING  | its place ended while it was offline | ACQUIRING  | acquireLock
  * ACQUIRING  | the caller promotes or demotes it    | ACQUIRING  | changeWait
  * ACQUIRING  | the service cannot change the wait   | ACQUIRING  | cancelAcquire, then acquireLock
+ * ACQUIRING  | a list is part of a deadlock, and    | TURNS      | cancelAcquire; it goes to the end
+ *            |   calls of this client are behind it |            |
  * ACQUIRING  | refused                              | DONE       | the call fails
  * TURNS      | timeout, a call of this client is    | DONE       | the call fails
  *            |   ahead that has not ended           |            |
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * -----------+--------------------------------------+------------+-----------------------------------
  * </pre>
  *
- * It waits for its turns in the order of the locks' names, so that two calls do not wait for each other. Confined to the event loop.
+ * Confined to the event loop.
  */
 final class AcquireCall {
     private enum State {
@@ -55,7 +56,8 @@ final class AcquireCall {
     private final List<LockRef> wanted;
     private final boolean isList;
     private final CompletableFuture<GrantList> grants = new CompletableFuture<>();
-    private final List<LockTurns> turns = new ArrayList<>();
+    private final TurnOrder.Place place = new TurnOrder.Place();
+    private List<LockTurns> turns = List.of();
     private State state = State.TURNS;
     private AcquireOptions options;
     private boolean isWaiting;
@@ -64,6 +66,9 @@ final class AcquireCall {
 
     /** After the timeout: how the call fails if somebody else has a lock. A lock that is free is granted however short the timeout is. */
     private @Nullable LocksException timedOut;
+
+    /** The request whose wait the service has found in a deadlock. */
+    private Requests.@Nullable Request deadlockedRequest;
 
     /** Whether the options have changed since the request was made. */
     private boolean isChanged;
@@ -118,19 +123,22 @@ final class AcquireCall {
         if (timeout != null) {
             scheduler.onTimeout(grants, timeout.toMillis(), () -> onTimeout(timeout.toMillis()));
         }
-        onTurn();
+        turns = wanted.stream().map(locks::turnsOf).toList();
+        locks.turnOrder().add(this);
+        if (state == State.TURNS && !isWaiting && !locks.turnOrder().isNext(this)) {
+            String reason = "another call on this client holds the lock";
+            fail(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "BUSY"));
+        }
+        turns.forEach(lock -> lock.call().ifPresent(AcquireCall::yieldIfInTheWay));
         return grants;
     }
 
-    /** Waits for the turn of the next lock, or acquires all. */
-    void onTurn() {
-        if (turns.size() < wanted.size()) {
-            LockTurns next = locks.turnsOf(wanted.get(turns.size()));
-            turns.add(next);
-            next.add(this);
-        } else {
-            acquire();
-        }
+    List<LockTurns> turns() {
+        return turns;
+    }
+
+    TurnOrder.Place place() {
+        return place;
     }
 
     private Map<String, Object> fields() {
@@ -144,7 +152,8 @@ final class AcquireCall {
         return fields;
     }
 
-    private void acquire() {
+    /** Asks the service. The call has its turn for all its locks. */
+    void acquire() {
         state = State.ACQUIRING;
         isChanged = false;
         Requests.Request sent = requests.startWithoutTimeout("acquireLock", fields());
@@ -153,10 +162,12 @@ final class AcquireCall {
         var unused = sent.whenComplete((reply, failure) -> {
             if (failure == null) {
                 onGranted(sent, reply);
-            } else if (state == State.ACQUIRING && timedOut == null && isEndOfPlace(failure)) {
-                acquire();
-            } else {
+            } else if (state != State.ACQUIRING || timedOut != null || !isEndOfPlace(failure)) {
                 fail(failure);
+            } else if (sent.equals(deadlockedRequest)) {
+                queueAgain();
+            } else {
+                acquire();
             }
         });
     }
@@ -165,6 +176,37 @@ final class AcquireCall {
     private static boolean isEndOfPlace(Throwable failure) {
         return failure instanceof LocksException refusal
                 && (refusal.detail().equals("OFFLINE") || refusal.detail().equals("CANCELLED"));
+    }
+
+    void onDeadlock(Frame event) {
+        if (request != null && request.id() == event.number("requestId")) {
+            deadlockedRequest = request;
+            yieldIfInTheWay();
+        }
+    }
+
+    /**
+     * The service takes a client for one owner. If the deadlock runs through a task that wants another lock of this list, the service would
+     * let that task overtake, but it cannot see a call that waits here. Lists that have given way do not give way to each other.
+     */
+    private void yieldIfInTheWay() {
+        if (state == State.ACQUIRING
+                && request != null
+                && request.equals(deadlockedRequest)
+                && turns.size() > 1
+                && turns.stream()
+                        .anyMatch(lock -> lock.waiting().stream().anyMatch(other -> other.deadlockedRequest == null))) {
+            cancelAtService(request);
+        }
+    }
+
+    private void queueAgain() {
+        state = State.TURNS;
+        request = null;
+        locks.turnOrder().inOneStep(() -> {
+            turns.forEach(lock -> lock.leave(this));
+            locks.turnOrder().add(this);
+        });
     }
 
     private void onGranted(Requests.Request sent, Frame reply) {
@@ -223,7 +265,8 @@ final class AcquireCall {
 
     private void leaveTurns() {
         state = State.DONE;
-        turns.forEach(lock -> lock.leave(this));
+        place.cancelTimer();
+        locks.turnOrder().inOneStep(() -> turns.forEach(lock -> lock.leave(this)));
     }
 
     /** The caller does not want the locks any more: grants that come all the same are released. */
@@ -245,7 +288,7 @@ final class AcquireCall {
         }
         cancelledRequest = sent;
         sent.followEachSendBy(() -> {
-            var unused = requests.startWithoutTimeout("cancelAcquire", fieldsOfWait(sent));
+            var unused = requests.startWithoutTimeout(Requests.Purpose.FREES_LOCK, "cancelAcquire", fieldsOfWait(sent));
         });
     }
 
@@ -352,7 +395,7 @@ final class AcquireCall {
         if (!isHeldHere && requests.outageOf(request) != null) {
             failAsUnavailable(notAcquired);
         } else if (state == State.TURNS
-                && (options.takesOver() || !turns.get(turns.size() - 1).isAboutToPassTo(this))) {
+                && (options.takesOver() || !locks.turnOrder().isNext(this))) {
             abort(timedOut);
         } else {
             if (state == State.ACQUIRING && request != null) {

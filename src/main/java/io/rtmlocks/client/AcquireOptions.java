@@ -22,9 +22,7 @@ public final class AcquireOptions {
     /** Like {@link #EXISTING}, but creates the lock if necessary. Such a lock is removed a few minutes after its last use. */
     public static final AcquireOptions CREATE = EXISTING.with("create", true);
 
-    /** Nodes of an earlier release do not know this field. The caller then holds the lock itself. */
     static final String MIN_HOLD = "minHoldSeconds";
-
     static final String TAKE_OVER = "takeOver";
 
     /** The times that a renewal starts anew, while nobody waits. */
@@ -125,7 +123,7 @@ public final class AcquireOptions {
      * before the other machines have asked for the lock. The time is in whole seconds and at most one day. This option cannot be combined
      * with {@link #shared} or {@link #keep}.
      *
-     * <p>Nodes of an earlier release ignore this option, in which case {@link Grant#keptFor} is zero.
+     * <p>Nodes that are too old to know this option ignore it, in which case {@link Grant#keptFor} is zero.
      */
     public AcquireOptions minHold(@Nullable Duration time) {
         return with(MIN_HOLD, seconds(time));

@@ -26,7 +26,8 @@ public final class ClientBuilder {
             Duration connectTimeout,
             Duration requestTimeout,
             BiConsumer<LinkState, String> linkListener,
-            Consumer<Frame> sessionListener) {}
+            Consumer<Frame> sessionListener,
+            Consumer<LocksException> retryListener) {}
 
     private static final int PORT_MAX = 65_535;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -41,6 +42,7 @@ public final class ClientBuilder {
     private @Nullable Duration requestTimeout;
     private @Nullable BiConsumer<LinkState, String> linkListener;
     private @Nullable Consumer<Frame> sessionListener;
+    private @Nullable Consumer<LocksException> retryListener;
     private @Nullable HttpClient http;
     private @Nullable SSLContext tls;
 
@@ -135,6 +137,15 @@ public final class ClientBuilder {
         return this;
     }
 
+    /**
+     * Sets a listener for the refusals after which the client tries again by itself, such as those for a full disk or a rate limit. They
+     * explain why a call takes long. The operation is {@code login} if the service has refused a new token of the supplier.
+     */
+    public ClientBuilder onRetry(@Nullable Consumer<LocksException> listener) {
+        retryListener = listener;
+        return this;
+    }
+
     /** Creates the client and returns immediately. The client keeps trying to connect in the background, and requests wait until it has. */
     public LocksClient open() {
         Transport transport = http == null ? new SocketTransport(tls) : new HttpClientTransport(http);
@@ -150,7 +161,8 @@ public final class ClientBuilder {
                 Scheduler.clamp(Objects.requireNonNullElse(connectTimeout, CONNECT_TIMEOUT)),
                 Scheduler.clamp(Objects.requireNonNullElse(requestTimeout, REQUEST_TIMEOUT)),
                 Objects.requireNonNullElse(linkListener, (state, reason) -> {}),
-                Objects.requireNonNullElse(sessionListener, event -> {}));
+                Objects.requireNonNullElse(sessionListener, event -> {}),
+                Objects.requireNonNullElse(retryListener, refusal -> {}));
         return new LocksClient(new SessionProtocol(settings, new Scheduler(loop, random), transport), channelType);
     }
 

@@ -2,9 +2,11 @@
 package io.rtmlocks.client;
 
 import io.rtmlocks.time.BootClock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -29,13 +31,15 @@ final class ClientThread implements EventLoop {
      * Code of the user may wait for other code of the user, so there is a thread for each that runs. The limits of the service for requests
      * without a reply limit their number. Idle threads end by themselves.
      */
-    private final Executor users = new ThreadPoolExecutor(
+    private final ThreadPoolExecutor users = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             task -> thread("rtm-locks-user", task));
+
+    private boolean isStopped;
 
     ClientThread() {
         executor.setRemoveOnCancelPolicy(true);
@@ -45,6 +49,18 @@ final class ClientThread implements EventLoop {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
+    }
+
+    /**
+     * Runs the task when the future is done, or else after the time. The timer of {@link CompletableFuture} would do, but its thread never
+     * ends, and keeps the class loader of whoever uses it first.
+     */
+    static void runAfter(CompletableFuture<?> end, Duration limit, Runnable task) {
+        daemon("rtm-locks-closer", () -> {
+                    Waits.atMost(limit, end);
+                    task.run();
+                })
+                .start();
     }
 
     private Thread thread(String name, Runnable task) {
@@ -60,22 +76,16 @@ final class ClientThread implements EventLoop {
 
     @Override
     public void execute(Runnable task) {
-        try {
-            executor.execute(logged(task));
-        } catch (RejectedExecutionException e) {
-            // The client has ended: the task finds that out, and tells its caller.
-            logged(task).run();
-        }
+        executor.execute(logged(task));
     }
 
     @Override
-    public Runnable schedule(long delayMillis, Runnable task) {
-        try {
-            Future<?> scheduled = executor.schedule(logged(task), delayMillis, TimeUnit.MILLISECONDS);
-            return () -> scheduled.cancel(false);
-        } catch (RejectedExecutionException e) {
+    public synchronized Runnable schedule(long delayMillis, Runnable task) {
+        if (isStopped) {
             return () -> {};
         }
+        Future<?> scheduled = executor.schedule(logged(task), delayMillis, TimeUnit.MILLISECONDS);
+        return () -> scheduled.cancel(false);
     }
 
     @Override
@@ -83,16 +93,21 @@ final class ClientThread implements EventLoop {
         return users;
     }
 
+    /** The threads end as soon as they are idle. A later call gets new ones, which tell it that the client has ended. */
     @Override
-    public void stop() {
-        executor.shutdown();
+    public synchronized void stop() {
+        isStopped = true;
+        executor.getQueue().removeIf(task -> task instanceof Delayed timer && timer.getDelay(TimeUnit.NANOSECONDS) > 0);
+        executor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        users.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 
     private static Runnable logged(Runnable task) {
         return () -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 LOG.log(System.Logger.Level.ERROR, "an internal client task failed", e);
             }
         };

@@ -43,7 +43,7 @@ final class Connection {
     static final int FRAME_TOO_LARGE = 1009;
     private static final int OVERLOADED = 1013;
     private static final int TOO_MANY_BAD_FRAMES = 4400;
-    private static final int TOKEN_REFUSED = 4401;
+    static final int TOKEN_REFUSED = 4401;
     private static final int ORIGIN_REFUSED = 4403;
     static final int TAKEN_OVER = 4409;
     private static final int RATE_LIMIT_IGNORED = 4429;

@@ -25,7 +25,7 @@ public interface EventLoop {
     Runnable schedule(long delayMillis, Runnable task);
 
     /**
-     * Stops the thread once the tasks already submitted have run. After that, {@link #execute} runs a task immediately, and
+     * Lets the thread end once the tasks already submitted have run. After that, {@link #execute} still runs a task, and
      * {@link #schedule} has no effect.
      */
     void stop();

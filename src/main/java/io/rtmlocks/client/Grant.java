@@ -196,7 +196,7 @@ public final class Grant implements AutoCloseable {
         return locks.scheduler().submit(() -> {
             validity.end(Validity.Loss.RELEASED);
             return locks.requests()
-                    .start("commitLock", fields)
+                    .start(Requests.Purpose.FREES_LOCK, "commitLock", fields)
                     .whenComplete((reply, failure) -> turns.onCommitEnded(this, failure == null))
                     .thenApply(reply -> null);
         });

@@ -5,10 +5,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Opens WebSockets with the user's {@link HttpClient}. Sends no {@code Origin} header, because this client is not a page. */
@@ -40,10 +40,11 @@ record HttpClientTransport(HttpClient http) implements Transport {
     /** One connection. Sends one text after the other, as the JDK demands, and joins the parts of each text that arrives. */
     private static final class HttpSocket implements Transport.Socket, WebSocket.Listener {
         /** The time for a close frame to leave, and for the node to close the connection. */
-        private static final long CLOSE_TIMEOUT_SECONDS = 2;
+        private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
         private final Transport.Listener listener;
         private final CompletableFuture<WebSocket> opened = new CompletableFuture<>();
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private final StringBuilder message = new StringBuilder();
         private CompletableFuture<WebSocket> lastSend = opened;
 
@@ -63,9 +64,7 @@ record HttpClientTransport(HttpClient http) implements Transport {
         @Override
         public synchronized void close(int code) {
             lastSend = lastSend.thenCompose(socket -> socket.sendClose(code, ""));
-            var unused = opened.thenAcceptAsync(
-                    WebSocket::abort,
-                    CompletableFuture.delayedExecutor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run));
+            var unused = opened.thenAccept(socket -> ClientThread.runAfter(ended, CLOSE_TIMEOUT, socket::abort));
         }
 
         @Override
@@ -89,12 +88,14 @@ record HttpClientTransport(HttpClient http) implements Transport {
         @Override
         public @Nullable CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
             listener.onClose(code, reason);
+            ended.complete(null);
             return null;
         }
 
         @Override
         public void onError(WebSocket socket, Throwable error) {
             listener.onClose(Connection.ABNORMAL_CLOSURE, String.valueOf(error.getMessage()));
+            ended.complete(null);
         }
     }
 }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state     | input                                  | next state | effect
  * ----------+----------------------------------------+------------+-----------------------------------
- * FREE      | a call waits                           | RESERVED   | the call has its turn
+ * FREE      | it is the turn of a call               | RESERVED   | the call has its turn
  * RESERVED  | the service grants the lock            | GRANTED    |
  * RESERVED  | the call ends without it               | FREE       |
  * GRANTED   | the lock is surely valid for a time    | HELD       | the call gets its grant
@@ -32,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * ----------+----------------------------------------+------------+-----------------------------------
  * </pre>
  *
- * {@link AcquireCall} has the transitions while the lock is RESERVED. A validity that ends because the service is silent leaves the lock
- * HELD: the service may still keep it for this client until it is released. Confined to the event loop.
+ * {@link TurnOrder} decides whose turn it is, and {@link AcquireCall} has the transitions while the lock is RESERVED. A validity that ends
+ * because the service is silent leaves the lock HELD: the service may still keep it for this client until it is released. Confined to the
+ * event loop.
  */
 final class LockTurns {
     private enum State {
@@ -47,11 +49,14 @@ final class LockTurns {
     private final LockRef lock;
     private final SessionLocks locks;
     private final Requests requests;
-    private final Deque<AcquireCall> waiting = new ArrayDeque<>();
+    private final Set<AcquireCall> waiting = new LinkedHashSet<>();
     private State state = State.FREE;
 
     /** The call that has its turn, until it has its grant. */
     private @Nullable AcquireCall current;
+
+    /** The {@linkplain TurnOrder.Place#arrival arrival} of the latest call that had its turn. */
+    private long userArrival;
 
     /** While the lock is GRANTED or HELD. */
     private @Nullable Grant grant;
@@ -143,34 +148,36 @@ final class LockTurns {
 
     // Turns
 
-    void add(AcquireCall call) {
-        if (call.isWaiting() || (waiting.isEmpty() && isUnwanted())) {
-            waiting.add(call);
-            advance();
-        } else {
-            String reason = "another call on this client holds the lock";
-            call.fail(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "BUSY"));
-        }
+    /** The calls that wait here, in their order. */
+    Set<AcquireCall> waiting() {
+        return waiting;
+    }
+
+    /** The arrival of the call that has or is getting the lock, unless that is about to give it back. */
+    OptionalLong userArrival() {
+        boolean isUnwanted =
+                state == State.FREE || state == State.RELEASING || (current != null && current.isCancelling());
+        return isUnwanted ? OptionalLong.empty() : OptionalLong.of(userArrival);
+    }
+
+    boolean isFree() {
+        return state == State.FREE && pendingChanges == 0;
+    }
+
+    void reserveFor(AcquireCall call) {
+        waiting.remove(call);
+        state = State.RESERVED;
+        current = call;
+        userArrival = call.place().arrival();
     }
 
     /** The call does not want its turn any more. */
     void leave(AcquireCall call) {
-        if (!waiting.remove(call) && call.equals(current)) {
+        if (waiting.remove(call)) {
+            advance();
+        } else if (call.equals(current)) {
             free();
         }
-    }
-
-    /** Whether the call has its turn as soon as the service has replied to the one before it. */
-    boolean isAboutToPassTo(AcquireCall call) {
-        return isUnwanted() && call.equals(waiting.peek());
-    }
-
-    private boolean isUnwanted() {
-        return state == State.FREE || state == State.RELEASING || (current != null && current.isCancelling());
-    }
-
-    private boolean isFree() {
-        return state == State.FREE && pendingChanges == 0;
     }
 
     private void free() {
@@ -182,13 +189,7 @@ final class LockTurns {
     }
 
     private void advance() {
-        if (isFree() && waiting.isEmpty()) {
-            locks.onUnused(lock);
-        } else if (isFree()) {
-            state = State.RESERVED;
-            current = waiting.remove();
-            current.onTurn();
-        }
+        locks.turnOrder().onChange(List.of(this));
     }
 
     // Replies and events
@@ -228,6 +229,7 @@ final class LockTurns {
             case "LOCK_LOST" ->
                 lose(event.number("fencingToken"), new Validity.Loss(event.text("cause"), Revocation.of(event)));
             case "WAITING" -> call().ifPresent(call -> call.onWaiting(event));
+            case "DEADLOCK" -> call().ifPresent(call -> call.onDeadlock(event));
             case "LOCK_WANTED" -> onOwnerEvent("LOCK_WANTED", event);
             case "LOCK_ENDING" -> {
                 latestEndOf(event).onEnding(event);
@@ -323,12 +325,6 @@ final class LockTurns {
         return endOfWork;
     }
 
-    /** Fails the calls that have no grant yet. */
-    void abortCalls(LocksException reason) {
-        List.copyOf(waiting).forEach(call -> call.abort(reason));
-        call().ifPresent(call -> call.abort(reason));
-    }
-
     private CompletableFuture<Void> release(Grant released, Map<String, Object> fields) {
         released.validity().end(Validity.Loss.RELEASED);
         grant = null;
@@ -340,7 +336,7 @@ final class LockTurns {
 
     /** Completes when the service has replied, also with a refusal. */
     CompletableFuture<?> sendRelease(Map<String, Object> fields) {
-        return requests.startWithoutTimeout("releaseLock", withAcquireId(fields))
+        return requests.startWithoutTimeout(Requests.Purpose.FREES_LOCK, "releaseLock", withAcquireId(fields))
                 .handle((reply, failure) -> true);
     }
 
@@ -358,7 +354,7 @@ final class LockTurns {
         }
         Map<String, Object> fields = given.fields();
         fields.put("to", userId);
-        return requests.start("releaseLock", withAcquireId(fields));
+        return requests.start(Requests.Purpose.FREES_LOCK, "releaseLock", withAcquireId(fields));
     }
 
     /** The user is about to send a commit with {@link LocksClient#request}, and keeps the lock if that is refused. */

@@ -3,7 +3,6 @@ package io.rtmlocks.client;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The service sees a client as a single owner, so calls by one client for the same lock take turns. All methods are thread-safe. Methods
  * whose names end in {@code Async} do not block, and the dependent stages of their futures run either on one of the client's threads or on
- * the calling thread.
+ * the calling thread. A listener may call the client, and whatever it throws is logged and has no other effect.
  */
 public final class LocksClient implements AutoCloseable {
     /** The client has methods for these, or does them by itself. */
@@ -231,7 +230,7 @@ public final class LocksClient implements AutoCloseable {
      * Subscribes to the given kinds of events in a channel. The listener receives them one at a time, and gets a fresh snapshot after a
      * reconnect.
      *
-     * @param kinds null means the lock events
+     * @param kinds null means the lock events. With an empty set, the listener hears only of the end of the subscription
      * @throws LocksException if the service refuses the subscription or does not reply
      */
     public Subscription subscribe(String channel, @Nullable Set<EventKind> kinds, Consumer<Frame> listener) {
@@ -248,7 +247,7 @@ public final class LocksClient implements AutoCloseable {
     CompletableFuture<Subscription> subscribeAsync(
             String channel, @Nullable Set<EventKind> kinds, Consumer<Frame> listener) {
         Objects.requireNonNull(listener, "listener");
-        Set<EventKind> wanted = kinds == null ? EnumSet.of(EventKind.LOCK) : EnumSet.copyOf(kinds);
+        Set<EventKind> wanted = kinds == null ? Set.of(EventKind.LOCK) : Set.copyOf(kinds);
         return Scheduler.checked(() -> {
             RequestCheck.check("subscribe", channel(channel).channelFields());
             return session.listeners().subscribe(channel(channel), wanted, listener);
@@ -285,7 +284,8 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Releases all locks and ends the session. Each grant is reported as lost, with the cause {@code CLOSED}.
+     * Releases all locks and ends the session. Each grant is reported as lost, with the cause {@code CLOSED}, calls that are still waiting
+     * fail, and the client's threads end.
      *
      * <p>A lock that {@linkplain AcquireOptions#usedBy another thread is using} is released only when that thread is done with it, and the
      * session lasts until then. This method waits for at most 10 seconds, after which the client finishes in the background.

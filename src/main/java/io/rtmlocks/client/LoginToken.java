@@ -69,6 +69,11 @@ final class LoginToken {
         return supplierCall;
     }
 
+    /** Whether the supplier has just made the current token. */
+    boolean isFresh() {
+        return isFresh;
+    }
+
     void onAccepted() {
         generation++;
         isFresh = false;

@@ -49,7 +49,7 @@ final class Proofs {
         if (!subject.lockName().isEmpty()) {
             fields.put("only", subject.lockName());
         }
-        Requests.Request request = requests.start("getLock", fields);
+        Requests.Request request = requests.start(Requests.Purpose.KEEPS_LOCK, "getLock", fields);
         CompletableFuture<Void> done = request.thenAccept(
                         reply -> locksOf(subject).forEach(each -> compare(each, request, reply)))
                 .exceptionallyCompose(failure -> confirmByTickets(subject))
@@ -93,7 +93,8 @@ final class Proofs {
     }
 
     private CompletableFuture<Void> confirmByTicket(LockTurns lock, Validity validity) {
-        Requests.Request request = requests.start("getTicket", lock.lock().grantFields(validity.fencingToken()));
+        Requests.Request request = requests.start(
+                Requests.Purpose.KEEPS_LOCK, "getTicket", lock.lock().grantFields(validity.fencingToken()));
         return request.thenAccept(reply -> {
             validity.confirm(request.sentMillis());
             validity.latestEnd().onQueried(request, reply);

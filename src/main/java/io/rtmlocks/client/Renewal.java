@@ -21,7 +21,9 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
         }
         Map<String, Object> fields = turns.lock().fields();
         fields.putAll(Map.of("ttl", terms.ttlSeconds(), "ifExists", "update", "temporary", true));
-        return locks.requests().start("setLock", fields).thenAccept(reply -> validity.extendTtl(reply.number("ttl")));
+        return locks.requests()
+                .start(Requests.Purpose.KEEPS_LOCK, "setLock", fields)
+                .thenAccept(reply -> validity.extendTtl(reply.number("ttl")));
     }
 
     /** The times of a grant start anew when its owner acquires the lock again, unless others wait for it. */
@@ -32,7 +34,8 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
         }
         Map<String, Object> fields = turns.lock().fields();
         fields.putAll(grant.options().renewalFields(terms));
-        Requests.Request request = locks.requests().startWithoutTimeout("acquireLock", fields);
+        Requests.Request request =
+                locks.requests().startWithoutTimeout(Requests.Purpose.KEEPS_LOCK, "acquireLock", fields);
         turns.onAcquiring(request);
         grant.validity().latestEnd().onRenewing(request, terms.maxHoldMillis());
         locks.checkValidities();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -9,7 +8,10 @@ import java.util.function.Predicate;
  * Sends requests as fast as the service takes them. It does nothing until the service refuses a request for its rate. From then on requests
  * wait here in their order, and leave one by one: a refusal lengthens the pause between them, each reply shortens it a little.
  *
- * <p>When that lasts, it logs a warning, because the program would only get slower. Confined to the event loop.
+ * <p>A request that keeps or frees a lock does not wait behind that backlog. If the service refuses one all the same, such requests get
+ * every other turn, so that a program that renews without a pause neither floods the service nor starves its other calls.
+ *
+ * <p>When the backlog lasts, it logs a warning, because the program would only get slower. Confined to the event loop.
  */
 final class RequestPace {
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
@@ -32,6 +34,9 @@ final class RequestPace {
     private final String limit;
     private final Predicate<Requests.Request> send;
     private final TreeMap<Long, Requests.Request> waiting = new TreeMap<>();
+    private final TreeMap<Long, Requests.Request> urgent = new TreeMap<>();
+    private long urgentPacedUntilMillis = Long.MIN_VALUE;
+    private boolean wasUrgent;
     private boolean isActive;
     private double pauseMillis = FIRST_PAUSE_MILLIS;
     private long latestSendMillis;
@@ -50,16 +55,33 @@ final class RequestPace {
 
     /** Whether the request has to wait. It is sent when it has its turn. */
     boolean holdsBack(Requests.Request request) {
-        if (isActive) {
-            waiting.put(request.id(), request);
+        boolean waits = isActive
+                && switch (request.purpose()) {
+                    case WORK -> true;
+                    case KEEPS_LOCK -> !urgent.isEmpty() || loop.nowMillis() < urgentPacedUntilMillis;
+                    case FREES_LOCK -> false;
+                };
+        if (waits) {
+            enqueue(request);
         }
-        return isActive;
+        return waits;
+    }
+
+    private void enqueue(Requests.Request request) {
+        if (request.purpose() == Requests.Purpose.WORK) {
+            waiting.put(request.id(), request);
+        } else {
+            urgent.put(request.id(), request);
+        }
     }
 
     /** The service refuses the request for its rate. */
     void onRefused(Requests.Request request) {
-        waiting.put(request.id(), request);
+        enqueue(request);
         long now = loop.nowMillis();
+        if (request.purpose() != Requests.Purpose.WORK) {
+            urgentPacedUntilMillis = now + REST_MILLIS;
+        }
         if (!isActive) {
             isActive = true;
             warnMillis = now + WARNING_AFTER_MILLIS;
@@ -78,9 +100,9 @@ final class RequestPace {
 
     private void sendNext() {
         boolean isSent = false;
-        while (!isSent && !waiting.isEmpty()) {
-            Map.Entry<Long, Requests.Request> next = waiting.pollFirstEntry();
-            isSent = send.test(next.getValue());
+        while (!isSent && !(waiting.isEmpty() && urgent.isEmpty())) {
+            wasUrgent = !urgent.isEmpty() && (!wasUrgent || waiting.isEmpty());
+            isSent = send.test((wasUrgent ? urgent : waiting).pollFirstEntry().getValue());
         }
         long now = loop.nowMillis();
         if (isSent) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +29,20 @@ import org.jspecify.annotations.Nullable;
  * Confined to the event loop.
  */
 final class Requests {
+    /** The service exempts a request that keeps or frees a lock from its rate limits (protocol/limits.md). */
+    enum Purpose {
+        WORK,
+        KEEPS_LOCK,
+        FREES_LOCK
+    }
+
     /** A request, as the future of its reply. It completes on the event loop. */
     static final class Request extends CompletableFuture<Frame> {
         private final long id;
         private final String operation;
         private final Map<String, Object> frame;
         private String text;
+        private final Purpose purpose;
         private boolean isRetried = true;
         private boolean isInFlight;
         private int sends;
@@ -44,7 +53,8 @@ final class Requests {
         private @Nullable LocksException undecided;
         private int unavailableReplies;
 
-        private Request(long id, String operation, Map<String, ?> fields) {
+        private Request(long id, Purpose purpose, String operation, Map<String, ?> fields) {
+            this.purpose = purpose;
             this.id = id;
             this.operation = operation;
             this.frame = new LinkedHashMap<>(fields);
@@ -55,6 +65,10 @@ final class Requests {
 
         long id() {
             return id;
+        }
+
+        Purpose purpose() {
+            return purpose;
         }
 
         /** When the request was first sent; the service received it later. */
@@ -107,8 +121,8 @@ final class Requests {
     /** After so many replies -14009 in a row to a request, the client tries the next node. */
     private static final int UNAVAILABLE_REPLIES_MAX = 3;
 
-    /** A cluster with older nodes may refuse these fields. The request is then sent again without them. */
-    private static final Set<String> DROPPED_DURING_UPGRADE = Set.of(AcquireOptions.MIN_HOLD, "temporary");
+    /** A cluster with nodes of 0.3.0 refuses this field of {@code setLock}. The request is then sent again without it. */
+    private static final String DROPPED_DURING_UPGRADE = "temporary";
 
     /** A longer round trip was a stall, and says nothing about the next one. */
     private static final long ROUND_TRIP_MILLIS_MAX = 1_000;
@@ -118,6 +132,7 @@ final class Requests {
     private final RequestPace acquirePace;
     private final RequestPace otherPace;
     private final long timeoutMillis;
+    private final Consumer<LocksException> retryListener;
     private final Map<Long, Request> pending = new LinkedHashMap<>();
     private long lastId;
     private long sendCount;
@@ -127,7 +142,8 @@ final class Requests {
     /** Why there is no connection, null while there is one. */
     private @Nullable String outage = "no connection yet";
 
-    Requests(Scheduler scheduler, Connection connection, long timeoutMillis) {
+    Requests(Scheduler scheduler, Connection connection, long timeoutMillis, Consumer<LocksException> retryListener) {
+        this.retryListener = retryListener;
         this.scheduler = scheduler;
         this.connection = connection;
         this.acquirePace = new RequestPace(scheduler.loop(), "limits.acquirePerSecond", this::send);
@@ -159,7 +175,11 @@ final class Requests {
 
     /** Makes a request that fails when there is no reply in time. */
     Request start(String operation, Map<String, ?> fields) {
-        Request request = startWithoutTimeout(operation, fields);
+        return start(Purpose.WORK, operation, fields);
+    }
+
+    Request start(Purpose purpose, String operation, Map<String, ?> fields) {
+        Request request = startWithoutTimeout(purpose, operation, fields);
         scheduler.onTimeout(request, timeoutMillis, () -> fail(request, "timed out waiting for a reply"));
         return request;
     }
@@ -172,7 +192,11 @@ final class Requests {
     }
 
     Request startWithoutTimeout(String operation, Map<String, ?> fields) {
-        Request request = new Request(nextId(), operation, fields);
+        return startWithoutTimeout(Purpose.WORK, operation, fields);
+    }
+
+    Request startWithoutTimeout(Purpose purpose, String operation, Map<String, ?> fields) {
+        Request request = new Request(nextId(), purpose, operation, fields);
         if (endReason == null) {
             pending.put(request.id, request);
             transmit(request);
@@ -241,6 +265,7 @@ final class Requests {
     private void onUndecided(Request request, LocksException refusal, @Nullable RequestPace pace) {
         request.isInFlight = false;
         request.undecided = refusal;
+        retryListener.accept(refusal);
         // The request had no effect, so this attempt does not count.
         request.sends -= refusal.isWithoutEffect() ? 1 : 0;
         // The allowance refuses no release and no proof, so those must not queue behind a request that it has refused.
@@ -248,7 +273,7 @@ final class Requests {
             pace.onRefused(request);
             return;
         }
-        if (refusal.isUpgrading() && request.frame.keySet().removeAll(DROPPED_DURING_UPGRADE)) {
+        if (refusal.isUpgrading() && request.frame.keySet().remove(DROPPED_DURING_UPGRADE)) {
             request.text = Frame.write(request.frame);
         }
         scheduler.loop().schedule(backoffMillis(refusal), () -> transmit(request));

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The time, randomness and threads of one client. Calls of the user go to the event loop; results and listeners leave it, because the
- * user's code may block. Thread-safe.
+ * user's code may block.
+ *
+ * <p>The client runs no code of the user but through this class: listeners, the token supplier, and the stages that depend on a result.
+ * That code may throw anything or call the client, because it never runs in the middle of a task of the event loop. Thread-safe.
  */
 final class Scheduler {
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
@@ -44,13 +47,10 @@ final class Scheduler {
     <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         loop.execute(() -> {
-            try {
-                var unused = call.get()
-                        .whenCompleteAsync((value, failure) -> complete(result, value, failure), loop.users());
-            } catch (RuntimeException e) {
-                // The caller must not wait for ever.
-                result.completeExceptionally(e);
-            }
+            // Whatever the call throws fails the result, so that the caller does not wait for ever.
+            var unused = CompletableFuture.completedFuture(call)
+                    .thenCompose(Supplier::get)
+                    .whenCompleteAsync((value, failure) -> complete(result, value, failure), loop.users());
         });
         return result;
     }

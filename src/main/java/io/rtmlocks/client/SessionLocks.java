@@ -35,6 +35,7 @@ final class SessionLocks {
     private final Requests requests;
     private final WaitChanges waitChanges;
     private final Proofs proofs;
+    private final TurnOrder turnOrder;
     private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
 
     /** When this client replied to each heartbeat of the connection, by its number. */
@@ -58,6 +59,7 @@ final class SessionLocks {
         this.scheduler = scheduler;
         this.requests = requests;
         this.waitChanges = new WaitChanges(requests);
+        this.turnOrder = new TurnOrder(scheduler.loop(), this::onUnused);
         this.proofs = new Proofs(this, requests);
     }
 
@@ -67,6 +69,10 @@ final class SessionLocks {
 
     Requests requests() {
         return requests;
+    }
+
+    TurnOrder turnOrder() {
+        return turnOrder;
     }
 
     /** Checks a request of the user, and sends it. */
@@ -100,9 +106,10 @@ final class SessionLocks {
     }
 
     /** No call uses the lock any more. */
-    void onUnused(LockRef lock) {
-        locks.remove(lock);
-        unusedListener.accept(lock);
+    private void onUnused(LockTurns lock) {
+        if (locks.remove(lock.lock(), lock)) {
+            unusedListener.accept(lock.lock());
+        }
     }
 
     void setUnusedListener(Consumer<LockRef> listener) {
@@ -247,10 +254,15 @@ final class SessionLocks {
         closer = closingThread;
         endAll("CLOSED");
         List<LockTurns> all = List.copyOf(locks.values());
+        turnOrder.inOneStep(() -> all.stream()
+                .flatMap(lock -> lock.waiting().stream())
+                .distinct()
+                .toList()
+                .forEach(call -> call.abort(LocksException.closed())));
         CompletableFuture<Void> endOfWork =
                 CompletableFuture.allOf(all.stream().map(LockTurns::close).toArray(CompletableFuture[]::new));
         if (!endOfWork.isDone()) {
-            all.forEach(lock -> lock.abortCalls(LocksException.closed()));
+            all.forEach(lock -> lock.call().ifPresent(call -> call.abort(LocksException.closed())));
         }
         return endOfWork;
     }

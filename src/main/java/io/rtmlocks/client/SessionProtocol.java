@@ -49,7 +49,7 @@ final class SessionProtocol {
         this.token = new LoginToken(scheduler, settings.token(), settings.tokenSupplier());
         this.connection = new Connection(settings, scheduler, transport, this);
         this.requests =
-                new Requests(scheduler, connection, settings.requestTimeout().toMillis());
+                new Requests(scheduler, connection, settings.requestTimeout().toMillis(), this::onRetry);
         this.locks = new SessionLocks(scheduler, requests);
         this.listeners = new ChannelListeners(locks);
         locks.setUnusedListener(listeners::onLockUnused);
@@ -122,6 +122,9 @@ final class SessionProtocol {
         if (closeCode == Connection.FRAME_TOO_LARGE) {
             requests.failLongest(reason);
         }
+        if (closeCode == Connection.TOKEN_REFUSED && token.isFresh()) {
+            onRetry(new LocksException("login", LocksException.TOKEN_INVALID, reason, ""));
+        }
         if (closeCode == Connection.TAKEN_OVER) {
             locks.endAll("TAKEN_OVER");
         }
@@ -134,6 +137,10 @@ final class SessionProtocol {
             lastReason = reason;
         }
         scheduler.callListener(() -> settings.linkListener().accept(state, reason));
+    }
+
+    private void onRetry(LocksException refusal) {
+        scheduler.callListener(() -> settings.retryListener().accept(refusal));
     }
 
     // Messages
@@ -184,14 +191,14 @@ final class SessionProtocol {
     /** Logs out when no other thread uses a lock. Completes when the service has replied, or has been silent for some seconds. */
     CompletableFuture<Void> close() {
         Thread closer = Thread.currentThread();
-        scheduler.loop().execute(() -> {
+        return scheduler.submit(() -> {
             if (!locks.isClosed()) {
                 var unused = locks.close(closer)
                         .thenCompose(nothing -> logOut())
                         .whenComplete((reply, failure) -> end(reply != null));
             }
+            return closed;
         });
-        return closed;
     }
 
     /** Completes with the reply, or with null if there is nobody to ask. */

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
@@ -70,6 +71,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
     private final ByteArrayOutputStream fragments = new ByteArrayOutputStream();
     private final ExecutorService writer =
             Executors.newSingleThreadExecutor(task -> ClientThread.daemon("rtm-locks-writer", task));
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** Nothing may follow a close frame. */
     private boolean isCloseSent;
@@ -204,8 +206,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         write(
                 CLOSE,
                 ByteBuffer.allocate(CLOSE_CODE_BYTES).putShort((short) code).array());
-        CompletableFuture.delayedExecutor(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(this::disconnect);
+        ClientThread.runAfter(ended, Duration.ofMillis(CLOSE_MILLIS_MAX), this::disconnect);
     }
 
     /** The reader has ended. Frames that wait for the writer still leave. */
@@ -217,6 +218,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        ended.complete(null);
     }
 
     /** Ends a reader and a writer that wait for the node. */

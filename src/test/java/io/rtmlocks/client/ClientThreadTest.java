@@ -2,13 +2,18 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.gateway.RunningNode;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -56,6 +61,56 @@ class ClientThreadTest {
             client.request("revokeLock", Map.of("channel", "c", "lockName", "l"));
             assertThat(lost.get(60, TimeUnit.SECONDS)).isEqualTo("REVOKED");
             end.countDown();
+        }
+    }
+
+    /** Threads inherit the class loader of the one that starts them. */
+    @Test
+    void closedClient_leavesNoThreadWithTheClassLoaderOfItsApplication() throws Exception {
+        try (RunningNode node = RunningNode.with();
+                URLClassLoader application = new URLClassLoader(new URL[0])) {
+            FutureTask<LocksClient> run = new FutureTask<>(() -> {
+                try (LocksClient client = LocksClient.connect("ws://127.0.0.1:" + node.port(), "alice", null)) {
+                    client.acquire("c", "l", AcquireOptions.CREATE);
+                    return client;
+                }
+            });
+            Thread thread = new Thread(run);
+            thread.setContextClassLoader(application);
+            thread.start();
+
+            assertThat(run.get().acquireAsync("c", "l", null)).failsWithin(Duration.ofSeconds(60));
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                            .noneMatch(each -> application.equals(each.getContextClassLoader())));
+        }
+    }
+
+    @Test
+    void stoppedLoop_dropsItsTimers_andStillRunsTasks() throws Exception {
+        ClientThread loop = new ClientThread();
+        loop.schedule(TimeUnit.HOURS.toMillis(1), () -> {});
+        loop.stop();
+
+        Thread last = CompletableFuture.supplyAsync(Thread::currentThread, loop::execute)
+                .get(60, TimeUnit.SECONDS);
+
+        assertThat(last.getName()).isEqualTo("rtm-locks-client");
+        await().atMost(Duration.ofSeconds(60)).until(() -> !last.isAlive());
+    }
+
+    @Test
+    void stageOfTheClose_mayBlockOnTheClient() throws Exception {
+        try (RunningNode node = RunningNode.with()) {
+            LocksClient client = LocksClient.connect("ws://127.0.0.1:" + node.port(), "alice", null);
+
+            CompletableFuture<Grant> late =
+                    client.closeAsync().thenApply(nothing -> client.acquireUninterruptibly("c", "l", null));
+
+            assertThat(late)
+                    .failsWithin(Duration.ofSeconds(60))
+                    .withThrowableThat()
+                    .withMessageContaining("closed");
         }
     }
 

@@ -78,7 +78,8 @@ class ConnectionTest {
                 limit,
                 limit,
                 (state, reason) -> {},
-                event -> {});
+                event -> {},
+                refusal -> {});
         CompletableFuture<Void> login =
                 new SessionProtocol(settings, new Scheduler(node.loop, new Random(1)), node).awaitLogin();
         node.loop.run();

@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each call gets one answer whatever happens to the connection, and no lock stays behind that nobody wants. */
 class LockTurnsTest {
@@ -313,5 +317,45 @@ class LockTurnsTest {
         grant.handOverAsync("carol");
         node.refuse(node.expect("releaseLock"), -14007, "NOT_WAITING");
         assertThat(grant.validFor()).isZero();
+    }
+
+    @Test
+    void minimumHold_isNotDroppedDuringAnUpgrade() {
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING.minHold(Duration.ofMinutes(1)));
+        JsonObject refused = node.expect("acquireLock");
+        node.refuse(refused, -14009, "UPGRADING");
+        node.loop.advance(750);
+
+        assertThat(node.expect("acquireLock")).isEqualTo(refused);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void thousandsOfWaitingCalls_failWhenTheClientEnds(boolean isClosedByApp) {
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        for (int i = 0; i < 5_000; i++) {
+            calls.add(i % 10 == 9 ? client.acquireAllAsync("c", List.of("l", "m" + i), null) : acquire());
+        }
+        node.expect("acquireLock");
+
+        if (isClosedByApp) {
+            client.closeAsync();
+            node.reply(node.expect("logout"), Map.of());
+        } else {
+            node.hangUp(4409);
+        }
+
+        assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @Test
+    void subscriptionToNoEvents_isLegal() {
+        CompletableFuture<Subscription> subscription = client.subscribeAsync("c", Set.of(), event -> {});
+
+        JsonObject request = node.expect("subscribe");
+        node.reply(request, Map.of());
+
+        assertThat(request.getBoolean("withLock")).isFalse();
+        assertThat(subscription).isCompleted();
     }
 }

@@ -7,10 +7,13 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,5 +105,52 @@ class RequestPaceTest {
         assertThat(millis).isBetween(leastMillis - 1_000, leastMillis * 3 / 2 + 1_000);
         assertThat(refusals).as("after those of the burst").isLessThan(CALLS - BURST + CALLS / 4);
         assertThat(log).hasSize(millis < 10_000 ? 0 : 1 + (millis - 10_000) / 60_000);
+    }
+
+    /** Both kinds of request are being paced, with a hundred of each waiting. */
+    private void buildBacklog() {
+        for (int i = 0; i <= 100; i++) {
+            client.acquireAsync("c", "other-" + i, AcquireOptions.EXISTING);
+            client.request("getLock", Map.of("channel", "c"));
+            if (i == 0) {
+                node.refuse(node.expect("acquireLock"), -10021);
+                node.refuse(node.expect("getLock"), -10021);
+            }
+        }
+        node.expectNothing();
+    }
+
+    @Test
+    void requestsThatKeepOrFreeALock_doNotWaitBehindTheBacklog() {
+        Grant grant = node.acquire(client, 7, 300);
+        CompletableFuture<Grant> waiting = client.acquireAsync("c", "m", AcquireOptions.EXISTING);
+        node.expect("acquireLock");
+        buildBacklog();
+
+        grant.renewAsync(null);
+        node.grant(node.expect("acquireLock"), 7, 300);
+        grant.confirm();
+        assertThat(node.expect("getLock").getString("only")).isEqualTo("l");
+        grant.releaseAsync();
+        node.expect("releaseLock");
+        waiting.cancel(false);
+        node.expect("cancelAcquire");
+    }
+
+    @Test
+    void renewalsThatTheServiceRefuses_takeTurnsWithTheBacklog() {
+        Grant grant = node.acquire(client, 7, 300);
+        buildBacklog();
+        grant.renewAsync(null);
+        node.refuse(node.expect("acquireLock"), -10021);
+        grant.renewAsync(null);
+        node.expectNothing();
+
+        node.loop.advance(450);
+
+        assertThat(Stream.generate(node::poll).takeWhile(Objects::nonNull))
+                .filteredOn(request -> request.getString("op").equals("acquireLock"))
+                .extracting(request -> request.getString("lockName"))
+                .containsExactly("l", "other-0", "l", "other-1");
     }
 }

@@ -77,9 +77,17 @@ class ClientScenariosTest {
                         .collect(Collectors.joining(",", "{", "}")))
                 .getMap();
 
-        String outcome = words[0].equals("service")
-                ? actAsService(words[1], subject)
-                : outcomeOf(() -> users.computeIfAbsent(words[0], User::new).act(words[1], subject, fields));
+        String outcome = switch (words[0]) {
+            case "service" -> actAsService(words[1], subject);
+            case "tasks" ->
+                new ScenarioTasks(node)
+                        .finish(
+                                subject,
+                                ((List<?>) fields.get("of"))
+                                        .stream().map(String.class::cast).toList());
+            default ->
+                outcomeOf(() -> users.computeIfAbsent(words[0], User::new).act(words[1], subject, fields));
+        };
 
         assertThat(expected.equals("refused") ? outcome.split(" ", 2)[0] : outcome)
                 .as(step)

@@ -16,10 +16,12 @@ import java.util.function.Consumer;
 /**
  * The network and the proxy between one client and the service in memory. Each direction of a connection keeps its order, as TCP does.
  * It also fails requests as a gateway does whose shard is away, so that their retries arrive after later requests, refuses
- * {@code changeWait} as in an upgrade, and has the service forget a session.
+ * {@code changeWait} as in an upgrade, has the service forget a session, and lets login tokens expire. A token is the time of its expiry.
  */
 final class FaultyLink implements Transport {
     private static final int BROKEN = 1006;
+    private static final int TOKEN_EXPIRED = 4401;
+    private static final long TOKEN_WARNING_MILLIS = 5_000;
 
     private final TestClock clock;
     private final MemoryGateway gateway;
@@ -140,6 +142,7 @@ final class FaultyLink implements Transport {
         private final Set<Long> unknownOutcomes = new HashSet<>();
         private Socket service;
         private boolean isAbandoned;
+        private long tokenEndMillis;
 
         Wire(Listener client) {
             this.client = client;
@@ -166,6 +169,10 @@ final class FaultyLink implements Transport {
             boolean fails =
                     clock.nowMillis() < failingUntilMillis && request.containsKey("channel") && random.nextBoolean();
             Long id = request.getLong("id");
+            if (request.containsKey("token") && !acceptToken(Long.parseLong(request.getString("token")))) {
+                onText(JsonObject.of("id", id, "errorCode", -10009).encode());
+                return;
+            }
             if (fails && !passedIds.contains(id) && random.nextBoolean()) {
                 onText(failure(id, -14009, request.getString("op").equals("changeWait") ? "UPGRADING" : ""));
                 return;
@@ -181,6 +188,27 @@ final class FaultyLink implements Transport {
             trace.accept("service gets " + passed);
             service.send(passed);
             disturbSometimes(request.containsKey("maxHoldSeconds") ? 8 : 64);
+        }
+
+        private boolean acceptToken(long endMillis) {
+            long leftMillis = endMillis - clock.nowMillis();
+            if (leftMillis > 0) {
+                tokenEndMillis = endMillis;
+                String warning = JsonObject.of("event", "session", "type", "TOKEN_WILL_EXPIRE")
+                        .encode();
+                whileTokenLasts(Math.max(1, leftMillis - TOKEN_WARNING_MILLIS), () -> onText(warning));
+                whileTokenLasts(leftMillis, () -> cut(TOKEN_EXPIRED));
+            }
+            return leftMillis > 0;
+        }
+
+        private void whileTokenLasts(long delayMillis, Runnable task) {
+            long endMillis = tokenEndMillis;
+            clock.schedule(delayMillis, () -> {
+                if (tokenEndMillis == endMillis && wires.contains(this)) {
+                    task.run();
+                }
+            });
         }
 
         private static String failure(long id, int code, String cause) {

@@ -12,6 +12,7 @@ import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import io.rtmlocks.client.SeededClients;
 import io.rtmlocks.client.Subscription;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +22,17 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** A program with one client. It makes random calls, and draws each of their options independently of the others and of the past. */
+/**
+ * A program with one client. It makes random calls, and draws each of their options independently of the others and of the past. Its
+ * callbacks may throw or make further calls, its login tokens may expire, and it may close with thousands of calls waiting.
+ */
 final class SimulatedProgram {
     static final List<String> USERS = List.of("alice", "bob");
 
+    private static final String BUG = "a bug in the program";
+    private static final int CROWD = 3_000;
     private static final List<String> LOCKS = List.of("a", "b", "c");
 
     final FaultyLink link;
@@ -37,6 +44,7 @@ final class SimulatedProgram {
     private final List<Grant> grants = new ArrayList<>();
     private final List<CompletableFuture<?>> waits = new ArrayList<>();
     private final List<Subscription> subscriptions = new ArrayList<>();
+    private final boolean isUnruly;
     private boolean isClosed;
     private boolean isFinishing;
 
@@ -49,8 +57,13 @@ final class SimulatedProgram {
         this.link = new FaultyLink(
                 world.clock, world.gateway, random.split(), delayMillisMax, world.oracle::onDelivered, this::trace);
         link.disturbAfterFrames(!world.isCalm && random.nextBoolean());
+        this.isUnruly = random.nextBoolean();
         this.client = SeededClients.open(
-                LocksClient.builder("ws://in-memory/rtm", userId).onLinkChange(this::onLinkChange),
+                LocksClient.builder("ws://in-memory/rtm", userId)
+                        .onLinkChange(this::onLinkChange)
+                        .onSessionEvent(event -> misbehave())
+                        .onRetry(refusal -> misbehave())
+                        .tokenSupplier(random.nextBoolean() ? this::newToken : null),
                 new InlineLoop(world.clock.loopOfClient()),
                 link,
                 random.split());
@@ -65,6 +78,46 @@ final class SimulatedProgram {
         if (state == LinkState.FAILED) {
             world.fail(name + " has failed for good: " + reason);
         }
+        misbehave();
+    }
+
+    private String newToken() {
+        world.count("token");
+        boolean isFaulty = !world.isCalm && !isFinishing;
+        if (isFaulty) {
+            misbehave();
+        }
+        return String.valueOf(world.clock.nowMillis() + (isFaulty && oneIn(4) ? -1 : random.nextInt(10_000, 40_000)));
+    }
+
+    /** What any callback may do after its work. */
+    private void misbehave() {
+        if (isUnruly && !isFinishing && oneIn(6)) {
+            world.count("call from a callback");
+            act();
+        }
+        if (isUnruly && oneIn(3)) {
+            world.count("throw from a callback");
+            throw oneIn(2) ? new StackOverflowError(BUG) : sneaky(new IOException(BUG));
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> Error sneaky(Throwable checked) throws T {
+        throw (T) checked;
+    }
+
+    private void close(String lock) {
+        isClosed = true;
+        if (oneIn(3)) {
+            world.count("crowd at close");
+            CompletableFuture<?>[] crowd = Stream.generate(() -> client.acquireAsync(
+                            CHANNEL, lock, AcquireOptions.CREATE.maxHolders(GrantOracle.SHARED_MAX)))
+                    .limit(CROWD)
+                    .toArray(CompletableFuture[]::new);
+            track("crowd", CompletableFuture.allOf(crowd));
+        }
+        track("close", client.closeAsync());
     }
 
     boolean isClosed() {
@@ -149,10 +202,7 @@ final class SimulatedProgram {
                                 Map.entry(
                                         "maxHoldSeconds",
                                         oneIn(3) ? 0 : seconds().toSeconds())));
-            case 4 -> {
-                isClosed = true;
-                track("close", client.closeAsync());
-            }
+            case 4 -> close(lock);
             default -> {}
         }
     }
@@ -164,8 +214,8 @@ final class SimulatedProgram {
         options = isShared ? options.shared() : options;
         options = oneIn(4) ? options.timeout(seconds()) : options;
         options = oneIn(6) ? options.takeOver(notice(), "") : options;
-        options = oneIn(4) ? options.onPosition(position -> {}) : options;
-        options = oneIn(4) ? options.onWanted(wanted -> {}) : options;
+        options = oneIn(4) ? options.onPosition(position -> misbehave()) : options;
+        options = oneIn(4) ? options.onWanted(wanted -> misbehave()) : options;
         Consumer<Grant> onGrant = grant -> onGrant(grant, isShared);
         if (oneIn(5)) {
             CompletableFuture<GrantList> all = client.acquireAllAsync(CHANNEL, List.of(lock, pick(LOCKS)), options);
@@ -204,6 +254,7 @@ final class SimulatedProgram {
         if (!cause.equals("UNCERTAIN") && oneIn(2)) {
             grants.remove(grant);
         }
+        misbehave();
     }
 
     private void release(Grant grant) {

@@ -11,6 +11,8 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -41,6 +43,13 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private final LocksClient client;
     private final String channel;
 
+    /** Has a thread only while a lock is held. That of {@link CompletableFuture} would keep the application's class loader for ever. */
+    private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "rtm-locks-shedlock");
+        thread.setDaemon(true);
+        return thread;
+    });
+
     /** The longest ttl of the service, once a task has asked for more. */
     private volatile Duration longestTtl = Duration.ofSeconds(Long.MAX_VALUE);
 
@@ -52,6 +61,9 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     public RtmLockProvider(LocksClient client, String channel) {
         this.client = client;
         this.channel = channel;
+        timers.setRemoveOnCancelPolicy(true);
+        timers.setKeepAliveTime(1, TimeUnit.SECONDS);
+        timers.allowCoreThreadTimeOut(true);
     }
 
     /**
@@ -154,7 +166,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         }
 
         private void endAfter(Duration delay) {
-            end.completeOnTimeout(true, delay.toMillis(), TimeUnit.MILLISECONDS);
+            Future<?> timer = timers.schedule(() -> end.complete(true), delay.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = end.thenRun(() -> timer.cancel(false));
         }
 
         @Override

@@ -7,6 +7,8 @@ import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -47,11 +49,15 @@ public final class LeaderElection implements AutoCloseable {
     private static final long PAUSE_AFTER_FAILURE_MILLIS = 1_000;
     private static final long CLOSE_MILLIS_MAX = 5_000;
 
+    /** The codes for a channel or a lock whose name is not valid. */
+    private static final Set<Integer> INVALID_ARGUMENTS = Set.of(-10008, -10014, -14005);
+
     private final LocksClient client;
     private final String channel;
     private final String name;
     private final Leader leader;
     private final Thread thread;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean isClosed;
     private @Nullable Grant leadership;
 
@@ -64,7 +70,7 @@ public final class LeaderElection implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Joins the election and returns immediately. The process remains a candidate until you call {@link #close}. */
+    /** Joins the election and returns immediately. The process remains a candidate until you call {@link #close}; see {@link #ended}. */
     public static LeaderElection join(LocksClient client, String channel, String name, Leader leader) {
         LeaderElection election = new LeaderElection(client, channel, name, leader);
         election.thread.start();
@@ -76,29 +82,46 @@ public final class LeaderElection implements AutoCloseable {
         return Optional.ofNullable(leadership).filter(held -> !held.validFor().isZero());
     }
 
-    private void run() {
-        while (!isClosed) {
-            try {
-                lead(acquire());
-            } catch (InterruptedException e) {
-                // The leadership was lost, or the election is closed.
-            } catch (LocksException e) {
-                System.Logger.Level level =
-                        e.detail().equals("CLOSED") ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR;
-                LOG.log(level, "this process no longer takes part in the election " + this, e);
-                return;
-            }
-        }
+    /**
+     * Returns a future that completes when this process is no longer a candidate. It completes normally after you have closed the election
+     * or its client. It fails with a {@link LocksException} if trying again cannot help: the client has failed for good, or the name of the
+     * channel or the lock is not valid. After any other refusal, and whatever the leader's work throws, the process remains a candidate.
+     */
+    public CompletableFuture<Void> ended() {
+        return ended.copy();
     }
 
-    /** @throws LocksException if the service refuses this client for good */
+    private void run() {
+        try {
+            while (!isClosed) {
+                try {
+                    lead(acquire());
+                } catch (InterruptedException e) {
+                    // The leadership was lost, or the election is closed.
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            if (!(e instanceof LocksException refusal && refusal.detail().equals("CLOSED"))) {
+                LOG.log(System.Logger.Level.ERROR, "this process no longer takes part in the election " + this, e);
+                ended.completeExceptionally(e);
+            }
+        }
+        ended.complete(null);
+    }
+
+    /** @throws LocksException if no retry can help */
     private Grant acquire() throws InterruptedException {
+        int reportedCode = 0;
         while (true) {
             try {
                 return client.acquire(channel, name, AcquireOptions.CREATE.usedBy(thread));
             } catch (LocksException e) {
-                if (!e.isRetryable()) {
+                if (e.operation().equals("login") || INVALID_ARGUMENTS.contains(e.code())) {
                     throw e;
+                }
+                if (!e.isRetryable() && e.code() != reportedCode) {
+                    reportedCode = e.code();
+                    LOG.log(System.Logger.Level.WARNING, "trying again to join {0}: {1}", this, e.getMessage());
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
             }
@@ -110,10 +133,13 @@ public final class LeaderElection implements AutoCloseable {
         begin(acquired);
         try {
             acquired.onLost(cause -> interrupt(acquired));
-            if (grant().isPresent()) {
+            if (grant().isPresent() && !isClosed) {
                 leader.lead(acquired);
             }
-        } catch (RuntimeException e) {
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Throwable e) {
+            // Kotlin and Lombok let checked exceptions through.
             LOG.log(System.Logger.Level.ERROR, "the leader of " + this + " failed", e);
             hasFailed = true;
         } finally {

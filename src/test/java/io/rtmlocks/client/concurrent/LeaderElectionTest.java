@@ -4,10 +4,14 @@ package io.rtmlocks.client.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.testing.MemoryNode;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -134,5 +138,53 @@ class LeaderElectionTest {
         second.close();
         assertNews("second follows", "short leads");
         first.close();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void raise(Throwable failure) throws T {
+        throw (T) failure;
+    }
+
+    @Test
+    void leaderThatThrowsAnything_remainsACandidate() throws Exception {
+        Iterator<Throwable> failures =
+                List.of(new IOException("once"), new StackOverflowError("once")).iterator();
+        try (LeaderElection election = LeaderElection.join(node.connect("first"), "c", "leader", grant -> {
+            if (failures.hasNext()) {
+                LeaderElectionTest.<RuntimeException>raise(failures.next());
+            }
+            news.add("first leads");
+            new CountDownLatch(1).await();
+        })) {
+            assertNews("first leads");
+            assertThat(election.ended()).isNotDone();
+        }
+    }
+
+    @Test
+    void removedLockAndPassingRefusal_endNoCandidacy() throws Exception {
+        LocksClient operator = node.connect("operator");
+        operator.acquire("c", "leader", AcquireOptions.CREATE);
+        node.refuseNext("acquireLock", -14001);
+        LeaderElection standby = join("standby");
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> operator.request("getLock", Map.of("channel", "c")).get().objects("locks").stream()
+                        .anyMatch(lock -> lock.number("waiters") == 1));
+
+        operator.request("removeLock", Map.of("channel", "c", "lockName", "leader"));
+
+        assertNews("standby leads");
+        standby.close();
+        assertThat(standby.ended()).succeedsWithin(Duration.ofSeconds(60));
+    }
+
+    @Test
+    void candidacyThatNoRetryCanHelp_endsAndSaysWhy() {
+        LocksClient client = node.connect("first");
+
+        assertThat(LeaderElection.join(client, "c", "", grant -> {}).ended()).failsWithin(Duration.ofSeconds(60));
+        assertThat(LeaderElection.join(client, "", "l", grant -> {}).ended()).failsWithin(Duration.ofSeconds(60));
+        client.close();
+        assertThat(LeaderElection.join(client, "c", "l", grant -> {}).ended()).succeedsWithin(Duration.ofSeconds(60));
     }
 }
