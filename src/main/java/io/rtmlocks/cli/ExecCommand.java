@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.InheritedDescriptors;
+import io.rtmlocks.cli.process.ProcessFamily;
 import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.cli.process.Watchdog;
 import io.rtmlocks.cli.process.WatchdogProcess;
@@ -91,7 +92,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             names = "--token",
             paramLabel = "TOKEN",
             description = "The login token. Prefer the environment variable RTM_LOGIN_TOKEN or RTM_LOGIN_TOKEN_FILE,"
-                    + " because other users of this machine can read process arguments.")
+                    + " because other users of this machine can read process arguments. Only the file is read again"
+                    + " when the token is about to expire, so use it for a command that may outlast its token.")
     private @Nullable String token;
 
     @Option(
@@ -168,8 +170,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             converter = TimeConverter.class,
             description =
                     "The time between SIGTERM and SIGKILL when the command is terminated. Default: ${DEFAULT-VALUE}."
-                            + " If the service cannot be reached, at most half of the lock's ttl, or a fifth of"
-                            + " a ttl below 30s.")
+                            + " It ends early if the lock is about to expire. If the service cannot be reached, SIGTERM comes at"
+                            + " most half of the lock's ttl before that, or a fifth of a ttl below 30s.")
     private Duration grace = Duration.ZERO;
 
     @Option(
@@ -201,12 +203,6 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    /** The command, as soon as it may run. Guarded by this. */
-    private @Nullable LockedCommand running;
-
-    /** A signal came before the command could run, and its thread ends this process. Guarded by this. */
-    private boolean isEnding;
-
     @Override
     public Integer call() throws Exception {
         InheritedDescriptors descriptors = root().<RootCommand>getCommand().descriptors();
@@ -215,33 +211,37 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             noWait = true;
         }
         checkOptions();
-        LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), err()::println);
-        ClientBuilder builder = clientBuilder().onLinkChange(acquisition::onLinkChange);
+        ServiceLink link = new ServiceLink();
+        LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), link, err()::println);
+        ClientBuilder builder = clientBuilder().onLinkChange(link::onLinkChange).onRetry(link::onRetry);
         List<String> names = lockNames(lock);
+        if (isUnderSameLock(names)) {
+            acquisition.warnOfOuterExec();
+        }
         List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
         if (commandLine.isEmpty()) {
             throw usageError("missing command: put it after --");
         }
         LockedCommand locked =
-                new LockedCommand(lock, new LockedCommand.Options(grace, minHold(), leaveRunning), err()::println);
+                new LockedCommand(lock, new ExecMachine.Options(grace, minHold(), leaveRunning), err()::println);
         int status;
         Watchdog watchdog = new Watchdog(WatchdogProcess.program(), err()::println);
         watchdog.start();
         LocksClient client = builder.open();
-        AutoCloseable signals = ProcessSignals.listen(signal -> onSignal(signal, client));
+        AutoCloseable signals = ProcessSignals.listen(signal -> locked.onSignal(signal, client::close));
         try {
             // Before the acquire, which may take the lock from its owner, or keep it from other machines for the
             // minimum hold.
             awaitReady(watchdog);
             Grant grant = acquisition.acquire(client, names, acquireOptions(), !noWait);
             awaitReplacement(watchdog, grant);
-            begin(locked);
-            GrantWatch watch = new GrantWatch(grant, grace.toMillis(), acquisition::linkFailure);
+            locked.begin();
+            GrantWatch watch = new GrantWatch(grant, grace.toMillis(), link, LockedCommand.nowMillis());
             status = locked.run(start(commandLine, grant, descriptors, watchdog), watch);
             descriptors.skipWrittenBytes();
         } catch (FailedException e) {
             watchdog.dismiss();
-            awaitEndBySignal();
+            locked.awaitEndBySignal();
             status = e.exitStatus() == ExitStatus.LOCK_BUSY ? busyStatus : e.exitStatus();
             if (status != ExitStatus.OK) {
                 err().println(e.getMessage());
@@ -289,35 +289,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    /** From now on, signals are for the command. */
-    private synchronized void begin(LockedCommand locked) throws InterruptedException {
-        awaitEndBySignal();
-        running = locked;
-    }
-
-    /** Blocks for ever if a signal has come: its thread has ended the wait with a logout, and sets the exit status. */
-    private synchronized void awaitEndBySignal() throws InterruptedException {
-        while (isEnding) {
-            wait();
-        }
-    }
-
-    private void onSignal(ProcessSignals.Received signal, LocksClient client) {
-        ProcessSignals.Meaning meaning = signal.kind().meaning();
-        boolean isFatal = meaning == ProcessSignals.Meaning.END || meaning == ProcessSignals.Meaning.ORDER;
-        LockedCommand locked;
-        synchronized (this) {
-            locked = running;
-            isEnding |= locked == null && isFatal;
-        }
-        if (locked != null) {
-            locked.onSignal(signal);
-        } else if (meaning == ProcessSignals.Meaning.SUSPEND) {
-            ProcessSignals.suspendWith(List.of());
-        } else if (isFatal) {
-            client.close();
-            signal.endProcess();
-        }
+    private boolean isUnderSameLock(List<String> names) {
+        Map<String, String> variables = Map.of(
+                ExecVariable.RTM_LOCK_CHANNEL.name(), names.get(0), ExecVariable.RTM_LOCK_NAME.name(), names.get(1));
+        return environment().entrySet().containsAll(variables.entrySet()) || ProcessFamily.hasAncestorWith(variables);
     }
 
     private AcquireOptions acquireOptions() {
@@ -372,7 +347,12 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId());
             urls.stream().skip(1).forEach(builder::url);
             urls.forEach(TrustedAuthorities::installFor);
-            builder.token(token(token, ExecVariable.RTM_LOGIN_TOKEN.name()));
+            String first = token(token, ExecVariable.RTM_LOGIN_TOKEN.name());
+            if (first != null && TokenFile.isNamedIn(environment()) && token == null) {
+                builder.tokenSupplier(new TokenFile(environment(), first, err()::println));
+            } else {
+                builder.token(first);
+            }
             return stream ? builder.stream() : builder;
         } catch (IllegalArgumentException e) {
             throw usageError("--url " + e.getMessage());

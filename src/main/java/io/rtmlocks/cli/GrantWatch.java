@@ -5,86 +5,110 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.Revocation;
 import io.rtmlocks.telemetry.LogEscaper;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.Set;
 
 /**
- * Reports that the lock of a command is lost, or will be soon because the service is silent or the time of the grant is over: early enough
- * to terminate the command. Polls the grant until it ends.
+ * Tells by when the command of a grant must have ended, and warns early enough to terminate it when the service is silent or the time of
+ * the grant is running out. One thread at a time polls it.
  *
  * <p>Before it gives a grant up, it asks the service about the lock, because heartbeats may be too rare for a short ttl.
  */
 final class GrantWatch {
     /**
-     * The lock is lost or about to expire.
+     * What a poll has found.
      *
-     * @param reason the reason, for the user
-     * @param remainingMillis how long the lock is still owned for certain; 0 if it is lost
+     * @param deadlineMillis when to kill the command, so that it has ended before the lock can pass on. A lock that was taken away without
+     *     notice has passed on already, and leaves the command its grace period
+     * @param isEnding whether it is time to terminate the command
+     * @param isGone whether the service has ended the grant
+     * @param reason why the grant is ending, for the user
+     * @param isKeptByService whether the service itself keeps the lock from others for a time, so that this process need not
      */
-    record Loss(String reason, long remainingMillis) {}
+    record Status(long deadlineMillis, boolean isEnding, boolean isGone, String reason, boolean isKeptByService) {
+        boolean isLost(long nowMillis) {
+            return isGone || nowMillis >= deadlineMillis;
+        }
+    }
 
-    private static final Executor NEXT_POLL =
-            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final long NO_DEADLINE = Long.MAX_VALUE / 2;
+    private static final Set<String> TAKEN_AWAY = Set.of("REVOKED", "REMOVED");
+    private static final String UNCERTAIN = "UNCERTAIN";
+
+    /** A longer time between two polls means that this process did not run. */
+    private static final long POLL_GAP_MILLIS_MAX = 1_000;
 
     private final Grant grant;
     private final ExpiryNotice notice;
     private final EndNotice endNotice;
-    private final Supplier<String> lastFailure;
-    private final CompletableFuture<Loss> lost = new CompletableFuture<>();
+    private final ServiceLink link;
 
-    /**
-     * @param noticeMillis how long before its end an expiring grant is reported; at most half of the ttl, or of the time until its end
-     * @param lastFailure why there is no connection
-     */
-    GrantWatch(Grant grant, long noticeMillis, Supplier<String> lastFailure) {
+    /** Why the grant has ended. It arrives a moment after the end. */
+    private volatile String cause = UNCERTAIN;
+
+    private Status status;
+    private long polledMillis;
+
+    /** @param noticeMillis how long before its end an expiring grant is reported; at most half of the ttl, or of the time until its end */
+    GrantWatch(Grant grant, long noticeMillis, ServiceLink link, long nowMillis) {
         this.grant = grant;
         this.notice = ExpiryNotice.ofTtl(noticeMillis, grant.ttl().toMillis());
         this.endNotice = new EndNotice(noticeMillis);
-        this.lastFailure = lastFailure;
-        grant.onLost(cause -> lost.complete(new Loss(reasonOf(cause), 0)));
-        check();
+        this.link = link;
+        this.polledMillis = nowMillis;
+        grant.onLost(reported -> cause = reported);
+        status = whileValid(nowMillis, grant.validFor().toMillis());
     }
 
-    /** Whether the service itself keeps the lock from others for a time, so that this process need not. */
-    boolean isKeptByService() {
-        return !grant.keptFor().isZero();
-    }
-
-    CompletableFuture<Loss> lost() {
-        return lost;
-    }
-
-    private void check() {
+    Status poll(long nowMillis) {
         long remainingMillis = grant.validFor().toMillis();
-        if (remainingMillis == 0) {
-            // onLost reports the cause.
-            return;
-        }
+        // A late confirmation does not help, because the watchdog has killed the command at the deadline.
+        boolean isValid = remainingMillis > 0 && nowMillis < status.deadlineMillis;
+        status = isValid ? whileValid(nowMillis, remainingMillis) : afterEnd(nowMillis);
+        polledMillis = nowMillis;
+        return status;
+    }
+
+    private Status whileValid(long nowMillis, long remainingMillis) {
         long endsInMillis = grant.endsIn().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         ExpiryNotice ofEnd = endNotice.of(endsInMillis);
         boolean isEndFirst = endsInMillis <= remainingMillis;
-        if (isEndFirst && ofEnd.isDue(remainingMillis)) {
-            lost.complete(new Loss(
-                    "its maximum hold time or take-over notice is about to end", ofEnd.usableMillis(remainingMillis)));
-        } else if (!isEndFirst && notice.isDue(remainingMillis)) {
-            lost.complete(new Loss(reasonOf("UNCERTAIN"), notice.usableMillis(remainingMillis)));
-        } else if (notice.beginCheckIfDue(remainingMillis)) {
+        ExpiryNotice first = isEndFirst ? ofEnd : notice;
+        if (notice.beginCheckIfDue(remainingMillis)) {
             grant.confirm();
+        } else if (!notice.isChecking()) {
+            link.onDecided();
         }
-        NEXT_POLL.execute(this::check);
+        return new Status(
+                nowMillis + first.usableMillis(remainingMillis),
+                first.isDue(remainingMillis),
+                false,
+                isEndFirst
+                        ? "its maximum hold time or take-over notice is about to end"
+                        : link.whyUnconfirmed() + ", so another client may own the lock soon",
+                !grant.keptFor().isZero());
     }
 
-    private String reasonOf(String cause) {
-        return switch (cause) {
-            case "UNCERTAIN" ->
-                "no answer from the service, so another client may own the lock soon (" + lastFailure.get() + ")";
-            case "SESSION_LOST" -> "the lock expired while the connection was broken";
-            default ->
-                "the service ended the grant: " + cause
+    /** The deadline of the last poll stays, and so does the reason once it has passed. */
+    private Status afterEnd(long nowMillis) {
+        String ended = cause;
+        boolean isGone = !ended.equals(UNCERTAIN);
+        long deadlineMillis = status.deadlineMillis;
+        boolean isOver = nowMillis >= deadlineMillis;
+        String reason = status.reason;
+        if (isOver && polledMillis < deadlineMillis && nowMillis - polledMillis > POLL_GAP_MILLIS_MAX) {
+            reason = "it expired while exec was suspended or the machine was asleep";
+        } else if (isGone && !isOver) {
+            reason = reasonOf(ended);
+            deadlineMillis = TAKEN_AWAY.contains(ended) ? NO_DEADLINE : deadlineMillis;
+        }
+        return new Status(deadlineMillis, isGone || isOver || status.isEnding, isGone, reason, false);
+    }
+
+    private String reasonOf(String ended) {
+        return ended.equals("SESSION_LOST")
+                ? "the service no longer knows this session"
+                : "the service ended the grant: " + ended
                         + grant.revocation().map(GrantWatch::explanation).orElse("");
-        };
     }
 
     /** Who takes the lock, and why, as the rest of a sentence. */
@@ -163,6 +187,11 @@ final class GrantWatch {
         /** How long the grant may still be used, so that there is time to stop its user. */
         long usableMillis(long remainingMillis) {
             return Math.max(0, remainingMillis - marginMillis);
+        }
+
+        /** Whether the grant is so old that the service is being asked about it. */
+        boolean isChecking() {
+            return lastCheckRemainingMillis != Long.MAX_VALUE;
         }
 
         /** Whether the caller must ask the service now, so that a grant does not expire while the service is reachable. */

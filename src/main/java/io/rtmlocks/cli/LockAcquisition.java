@@ -4,7 +4,6 @@ package io.rtmlocks.cli;
 import io.rtmlocks.cli.ConsoleCommand.FailedException;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
-import io.rtmlocks.client.LinkState;
 import io.rtmlocks.client.LockEnding;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
@@ -22,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Acquires the lock of a command, and tells the user why that takes long or fails. */
 final class LockAcquisition {
-    private static final String NEVER_CONNECTED = "no connection yet";
-    private static final String UNDECIDED = "the service has not answered the request. See: rtm-locks nodes list";
-
     /** After this time, the user learns why a wait without a limit may take long. */
     private static final int NOTICE_SECONDS = 5;
 
@@ -39,42 +35,33 @@ final class LockAcquisition {
     private final String lock;
     private final @Nullable Duration timeLimit;
     private final Consumer<String> messages;
-    private volatile LinkState linkState = LinkState.CONNECTING;
-    private volatile String linkFailure = NEVER_CONNECTED;
+    private final ServiceLink link;
     private final CompletableFuture<Void> queued = new CompletableFuture<>();
-    private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
     /**
      * @param lock for messages
      * @param timeLimit null to wait without a limit
      * @param messages to the user
      */
-    LockAcquisition(String lock, @Nullable Duration timeLimit, Consumer<String> messages) {
+    LockAcquisition(String lock, @Nullable Duration timeLimit, ServiceLink link, Consumer<String> messages) {
         this.lock = lock;
         this.timeLimit = timeLimit;
+        this.link = link;
         this.messages = messages;
-    }
-
-    /** Takes the changes of the connection, also after the lock was acquired. */
-    void onLinkChange(LinkState state, String reason) {
-        if (state == LinkState.DISCONNECTED) {
-            boolean isFirst = linkFailure.equals(NEVER_CONNECTED) && linkState != LinkState.CONNECTED;
-            linkFailure = reason;
-            if (isFirst && timeLimit == null) {
+        var unused = link.firstFailure().thenAccept(reason -> {
+            if (timeLimit == null
+                    && !link.wasConnected()
+                    && !link.loginRefusal().isDone()) {
                 messages.accept(reason + ". Retrying.");
             }
-        }
-        if (state != LinkState.CONNECTING) {
-            linkState = state;
-        }
-        if (state == LinkState.DISCONNECTED) {
-            disconnected.complete(null);
-        }
+        });
     }
 
-    /** Why there was no connection the last time. */
-    String linkFailure() {
-        return linkFailure;
+    /** An outer {@code exec} has run this one under the same lock. That is legal if the outer one does not wait for it. */
+    void warnOfOuterExec() {
+        var unused =
+                queued.thenRun(() -> messages.accept("Waiting for " + lock + ", but this exec was started by a command"
+                        + " that runs under the same lock. If that command waits for this one, neither will finish."));
     }
 
     /**
@@ -91,6 +78,7 @@ final class LockAcquisition {
         CompletableFuture<Grant> granted = isWaiting
                 ? client.acquireAsync(names.get(0), names.get(1), observed)
                 : client.tryAcquireAsync(names.get(0), names.get(1), observed);
+        var unused = link.loginRefusal().thenAccept(granted::completeExceptionally);
         try {
             return timeLimit == null ? awaitWithNotice(granted) : awaitAtMost(timeLimit, granted);
         } catch (TimeoutException e) {
@@ -113,7 +101,7 @@ final class LockAcquisition {
         try {
             return granted.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            var unused = CompletableFuture.anyOf(granted, queued, disconnected)
+            var unused = CompletableFuture.anyOf(granted, queued, link.firstFailure())
                     .get(ANSWER_TIMEOUT.minus(limit).toMillis(), TimeUnit.MILLISECONDS);
             return granted.get(0, TimeUnit.MILLISECONDS);
         }
@@ -123,20 +111,18 @@ final class LockAcquisition {
         try {
             return granted.get(NOTICE_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            if (linkState == LinkState.CONNECTED && !queued.isDone()) {
-                messages.accept("Waiting: " + UNDECIDED);
+            if (link.isConnected() && !queued.isDone()) {
+                messages.accept("Waiting: " + link.whyUndecided());
             }
             return granted.get();
         }
     }
 
     private FailedException timeout() {
-        boolean isConnected = linkState == LinkState.CONNECTED;
         String start = "Could not acquire " + lock + " in time: ";
-        return isConnected && queued.isDone()
+        return link.isConnected() && queued.isDone()
                 ? new FailedException(ExitStatus.LOCK_BUSY, start + "another client owns the lock.")
-                : new FailedException(
-                        ExitStatus.SERVICE_UNAVAILABLE, start + (isConnected ? UNDECIDED : linkFailure) + '.');
+                : new FailedException(ExitStatus.SERVICE_UNAVAILABLE, start + link.whyUndecided() + '.');
     }
 
     private FailedException refusal(Throwable cause) {

@@ -3,70 +3,48 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.ProcessSignals;
+import io.rtmlocks.time.BootClock;
 import java.time.Duration;
-import java.util.Set;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A command that may run only while its lock is held, from its start until the lock can be released.
- *
- * <pre>
- * phase     | what happens                  | next      | effect
- * ----------+-------------------------------+-----------+------------------------------------------------------
- * RUNNING   | a signal other than SIGTERM   | RUNNING   | the command gets it, and decides
- * RUNNING   | that suspends the command     | RUNNING   | its other processes and this one are suspended too
- * RUNNING   | SIGTERM                       | ENDING    | all processes of the command are terminated
- * RUNNING   | the command ends              | ENDING    | processes that it has left are terminated
- * RUNNING   | the lock is lost              | ENDING    | all processes of the command are terminated
- * RUNNING   | the watchdog has failed       | ENDING    | all processes of the command are terminated
- * ENDING    | a process cannot be ended     | SURVIVED  | the user learns of it; the lock is kept until it has ended
- * SURVIVED  | Ctrl-C                        | SURVIVED  | the process has got it too, and decides
- * ENDING    | the minimum hold is not over, | HOLDING   | this process keeps the lock until then
- *           |   and the service omits it    |           |
- * SURVIVED, | SIGINT, SIGHUP or SIGTERM     | end       | the lock is left to its ttl
- * HOLDING   |                               |           |
- * ----------+-------------------------------+-----------+------------------------------------------------------
- * </pre>
- */
+/** Drives an {@link ExecMachine} with the real time, signals and processes. Thread-safe: each signal comes on a thread of its own. */
 final class LockedCommand {
-    /**
-     * The options of {@code exec} for the end of the command.
-     *
-     * @param grace the time between SIGTERM and SIGKILL
-     * @param minHold how long the lock is held at least
-     * @param leavesRunning whether processes in the background may go on without the lock
-     */
-    record Options(Duration grace, Duration minHold, boolean leavesRunning) {}
+    private static final long POLL_MILLIS = 20;
 
-    private enum Phase {
-        RUNNING,
-        ENDING,
-        SURVIVED,
-        HOLDING
-    }
+    /** Guarded by this. */
+    private final ExecMachine machine;
 
-    private static final long POLL_MILLIS = 100;
-
-    private final String lock;
-    private final Options options;
-    private final Consumer<String> messages;
-    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    private final CompletableFuture<ChildProcess> started = new CompletableFuture<>();
-    private volatile Phase phase = Phase.RUNNING;
+    private final CompletableFuture<Supervised> started = new CompletableFuture<>();
     private volatile ProcessSignals.@Nullable Received interruption;
 
     /**
      * @param lock for messages
      * @param messages to the user
      */
-    LockedCommand(String lock, Options options, Consumer<String> messages) {
-        this.lock = lock;
-        this.options = options;
-        this.messages = messages;
+    LockedCommand(String lock, ExecMachine.Options options, Consumer<String> messages) {
+        this.machine = new ExecMachine(lock, options, messages);
+    }
+
+    static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(BootClock.SYSTEM.getAsLong());
+    }
+
+    /** From now on, signals are for the command. */
+    synchronized void begin() throws InterruptedException {
+        machine.onGranted(nowMillis());
+        awaitEndBySignal();
+    }
+
+    /** Blocks for ever if a signal has ended the wait for the lock: its thread logs out, and sets the exit status. */
+    synchronized void awaitEndBySignal() throws InterruptedException {
+        while (machine.state() == ExecMachine.State.LEAVING) {
+            wait();
+        }
     }
 
     /**
@@ -74,33 +52,33 @@ final class LockedCommand {
      *
      * @return the exit status for the user
      */
-    int run(ChildProcess child, GrantWatch grant) throws InterruptedException {
-        long heldSinceNanos = System.nanoTime();
-        started.complete(child);
-        CompletableFuture<String> unwatched = child.watchdog().failure();
-        CompletableFuture.anyOf(child.onExit(), grant.lost(), terminated, unwatched)
-                .join();
-        phase = Phase.ENDING;
-        if (grant.lost().isDone()) {
-            return endAfterLoss(child, grant.lost().join());
+    synchronized int run(ChildProcess child, GrantWatch grant) throws InterruptedException {
+        Supervised job = new Supervised(child, grant);
+        try (child) {
+            started.complete(job);
+            var unused = child.onExit().thenRun(this::wake);
+            for (advance(job); machine.state() != ExecMachine.State.DONE; advance(job)) {
+                wait(POLL_MILLIS);
+            }
+        } finally {
+            if (machine.state() != ExecMachine.State.DONE) {
+                // The caller is about to release the lock.
+                child.terminate(Duration.ZERO);
+            }
         }
-        boolean lacksWatchdog = unwatched.isDone() && !child.onExit().isDone();
-        if (lacksWatchdog) {
-            messages.accept("The watchdog could not be replaced (" + unwatched.join() + "). Terminating the command.");
-            terminated.complete(null);
-        }
-        if (terminated.isDone()) {
-            child.terminate(options.grace);
-        } else if (!options.leavesRunning) {
-            terminateBackgroundProcesses(child);
-        }
-        child.watchdog().dismiss();
-        boolean mayBeLeft = options.leavesRunning && !terminated.isDone();
-        if (!mayBeLeft && !awaitSurvivors(child, grant)) {
-            return ExitStatus.LOCK_LOST;
-        }
-        awaitMinHold(grant, options.minHold.toNanos() - (System.nanoTime() - heldSinceNanos));
-        return lacksWatchdog ? ExitStatus.NO_WATCHDOG : child.exitStatus();
+        Optional<Integer> failure = machine.failure();
+        return failure.isPresent() ? failure.get() : child.exitStatus();
+    }
+
+    private synchronized void wake() {
+        notifyAll();
+    }
+
+    private synchronized void advance(Supervised job) {
+        long nowMillis = nowMillis();
+        GrantWatch.Status status = job.grant.poll(nowMillis);
+        job.child.watchdog().limitTo(status.deadlineMillis() - nowMillis);
+        machine.advance(nowMillis, status, job);
     }
 
     /** Ends this process as the command has ended, if that was by Ctrl-C. */
@@ -112,117 +90,78 @@ final class LockedCommand {
     }
 
     /** Takes a signal that this process has got. */
-    void onSignal(ProcessSignals.Received signal) {
-        if (signal.kind().meaning() == ProcessSignals.Meaning.END) {
-            onEndSignal(signal);
-        } else if (signal.kind().meaning() == ProcessSignals.Meaning.SUSPEND) {
-            var unused = started.thenAccept(child -> onSuspendSignal(signal, child));
-        } else if (signal.kind() == ProcessSignals.Kind.CONT) {
-            var unused = started.thenAccept(child -> child.signalAll(signal.kind()));
-        } else {
-            var unused = started.thenAccept(child -> child.signal(signal.kind()));
-        }
-    }
-
-    private void onSuspendSignal(ProcessSignals.Received signal, ChildProcess child) {
-        if (phase != Phase.RUNNING) {
-            child.suspendAll();
-            return;
-        }
-        if (!signal.isFromKeyboard()) {
-            child.signal(signal.kind());
-        }
-        try {
-            child.followSuspension();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void onEndSignal(ProcessSignals.Received signal) {
-        if (signal.isFromKeyboard()) {
+    void onSignal(ProcessSignals.Received signal, Runnable logOut) {
+        if (signal.isFromKeyboard() && signal.kind() == ProcessSignals.Kind.INT) {
             interruption = signal;
         }
-        if (phase == Phase.HOLDING || (phase == Phase.SURVIVED && !signal.isFromKeyboard())) {
-            signal.endProcess();
-        } else if (phase == Phase.RUNNING && signal.kind() == ProcessSignals.Kind.TERM) {
-            terminated.complete(null);
-        } else if (phase == Phase.RUNNING && !signal.isFromKeyboard()) {
-            var unused = started.thenAccept(child -> child.signalAll(signal.kind()));
-        }
-    }
-
-    private int endAfterLoss(ChildProcess child, GrantWatch.Loss loss) throws InterruptedException {
-        messages.accept("Lost " + lock + ": " + loss.reason() + ". Terminating the command.");
-        long leftMillis = loss.remainingMillis();
-        Set<ProcessHandle> survivors = child.terminate(
-                leftMillis == 0 ? options.grace : Duration.ofMillis(Math.min(leftMillis, options.grace.toMillis())));
-        child.watchdog().dismiss();
-        if (!survivors.isEmpty()) {
-            messages.accept("Could not terminate " + namesOf(survivors) + " (still running without the lock).");
-        }
-        // A silent service may still keep the lock for this session, until somebody else gets it.
-        phase = Phase.SURVIVED;
-        while (leftMillis > 0 && !child.running().isEmpty()) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-        return ExitStatus.LOCK_LOST;
-    }
-
-    /** Without this, they would go on while another client owns the lock. */
-    private void terminateBackgroundProcesses(ChildProcess ended) throws InterruptedException {
-        int count = ended.running().size();
-        if (count > 0) {
-            messages.accept("Terminating " + count + " background process" + (count == 1 ? "" : "es")
-                    + " of the command before " + lock + " is released. See --leave-running.");
-            ended.terminate(options.grace);
-        }
-    }
-
-    /**
-     * Waits for processes that this user cannot end, such as those of sudo.
-     *
-     * @return false if the lock was lost meanwhile
-     */
-    private boolean awaitSurvivors(ChildProcess child, GrantWatch grant) throws InterruptedException {
-        Set<ProcessHandle> survivors = child.running();
-        if (survivors.isEmpty()) {
-            return true;
-        }
-        messages.accept("Could not terminate " + namesOf(survivors) + " (still running): keeping " + lock
-                + " in the meantime.");
-        phase = Phase.SURVIVED;
-        for (; !survivors.isEmpty(); survivors = child.running()) {
-            if (grant.lost().isDone()) {
-                messages.accept("Lost " + lock + ": " + grant.lost().join().reason() + ". Still running without it: "
-                        + namesOf(survivors) + '.');
-                return false;
+        switch (reactionTo(signal)) {
+            case NONE -> {}
+            case LOG_OUT_AND_EXIT -> {
+                logOut.run();
+                signal.endProcess();
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            case EXIT -> signal.endProcess();
+            case PASS_TO_COMMAND -> started.join().child.signal(signal.kind());
+            case PASS_TO_ALL -> started.join().child.signalAll(signal.kind());
+            case FOLLOW_SUSPENSION -> started.join().child.followSuspension(signal);
+            case SUSPEND_ALL -> {
+                if (started.isDone()) {
+                    started.join().child.suspendAll();
+                } else {
+                    ProcessSignals.suspendWith(List.of());
+                }
+            }
         }
-        return true;
     }
 
-    private static String namesOf(Set<ProcessHandle> processes) {
-        return processes.stream()
-                .map(each -> "process " + each.pid()
-                        + each.info().user().map(user -> " of " + user).orElse(""))
-                .sorted()
-                .collect(Collectors.joining(", "));
+    /** Looks at the lock first, so that SIGCONT does not resume a command whose lock has expired. */
+    private synchronized ExecMachine.Reaction reactionTo(ProcessSignals.Received signal) {
+        if (started.isDone()) {
+            advance(started.join());
+        }
+        notifyAll();
+        return machine.onSignal(signal);
     }
 
-    private void awaitMinHold(GrantWatch grant, long leftNanos) {
-        if (leftNanos <= 0 || grant.isKeptByService()) {
-            return;
+    private record Supervised(ChildProcess child, GrantWatch grant) implements ExecMachine.Job {
+        @Override
+        public boolean hasExited() {
+            return child.hasExited();
         }
-        if (ProcessSignals.isInForeground()) {
-            messages.accept("Keeping " + lock + " for another " + TimeUnit.NANOSECONDS.toSeconds(leftNanos)
-                    + " s. See --min-hold.");
+
+        @Override
+        public List<String> running() {
+            return child.running().stream()
+                    .map(each -> "process " + each.pid()
+                            + each.info().user().map(user -> " of " + user).orElse(""))
+                    .toList();
         }
-        phase = Phase.HOLDING;
-        grant.lost()
-                .copy()
-                .completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS)
-                .join();
+
+        @Override
+        public void terminate(long graceMillis) {
+            child.askToEnd(Duration.ofMillis(graceMillis));
+        }
+
+        @Override
+        public void kill() {
+            child.kill();
+        }
+
+        @Override
+        public Optional<String> watchdogFailure() {
+            return Optional.of(child.watchdog().failure())
+                    .filter(CompletableFuture::isDone)
+                    .map(CompletableFuture::join);
+        }
+
+        @Override
+        public void dismissWatchdog() {
+            child.watchdog().dismiss();
+        }
+
+        @Override
+        public boolean isInForeground() {
+            return ProcessSignals.isInForeground();
+        }
     }
 }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -363,6 +364,109 @@ class ExecCommandTest {
         }
     }
 
+    /** The command has exited, and what it has left behind ignores SIGTERM. */
+    @Test
+    void outageDuringTheGracePeriod_cutsItShort() throws Exception {
+        try (FaultyProxy proxy = new FaultyProxy(node.port())) {
+            String options = "exec --url ws://127.0.0.1:" + proxy.port() + " --create --ttl 5s --grace 1h c/l sh -c";
+            String[] arguments = Stream.concat(
+                            Stream.of(options.split(" ")), Stream.of("trap '' TERM; " + background("started")))
+                    .toArray(String[]::new);
+            CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> run(Map.of(), arguments));
+            awaitMessage("Terminating 1 background process");
+
+            proxy.disconnect();
+
+            assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
+            assertThat(err.toString()).contains("Lost c/l: no answer from the service", "Killing the command.");
+            awaitEnd(Long.parseLong(readFile("started")));
+        }
+    }
+
+    private void awaitMessage(String text) {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(err.toString()).contains(text));
+    }
+
+    @Test
+    void execUnderTheSameLock_saysThatItMayBeWaitingForItself() throws Exception {
+        TestClient outer = loginAsOwner("alice");
+        Map<String, String> inherited = Map.of("RTM_LOCK_CHANNEL", "c", "RTM_LOCK_NAME", "l");
+        CompletableFuture<Integer> status = CompletableFuture.supplyAsync(
+                () -> run(inherited, "exec", "--url", "ws://127.0.0.1:" + node.port(), "c/l", "true"));
+
+        awaitMessage("started by a command that runs under the same lock");
+
+        outer.callLock("releaseLock", "l");
+        assertThat(status.get(60, TimeUnit.SECONDS)).isZero();
+    }
+
+    @Test
+    void refusalThatIsRetried_isNamed() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            ScriptedGateway full = new ScriptedGateway(vertx, frame -> {});
+            CompletableFuture<Integer> status = execAt(full, "--timeout=3s");
+            full.reply(
+                    full.nextFrame(Duration.ofSeconds(60)),
+                    JsonObject.of("errorCode", -14009, "retryable", true, "reason", "the disk is full"));
+
+            assertThat(status.get()).isEqualTo(ExitStatus.SERVICE_UNAVAILABLE);
+            assertThat(err.toString()).contains("in time: the disk is full.");
+        } finally {
+            vertx.close();
+        }
+    }
+
+    @Test
+    void tokenFile_isReadAgainBeforeTheTokenExpires_andItsRefusalIsNamed() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            ScriptedGateway gateway = new ScriptedGateway(vertx, frame -> {});
+            Path file = Files.writeString(directory.resolve("token"), "first");
+            CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> run(
+                    Map.of("RTM_LOGIN_TOKEN_FILE", file.toString()), "exec", "--url", gateway.url(), "c/l", "true"));
+            Duration limit = Duration.ofSeconds(60);
+            assertThat(gateway.awaitConnection(limit)).isTrue();
+            gateway.reply(gateway.nextFrame(limit), LOGGED_IN);
+            gateway.startHeartbeats();
+            assertThat(gateway.nextFrame(limit).getString("op")).isEqualTo("acquireLock");
+
+            Files.writeString(file, "second");
+            gateway.send(JsonObject.of("event", "session", "type", "TOKEN_WILL_EXPIRE"));
+            assertThat(gateway.nextFrame(limit).getString("token")).isEqualTo("second");
+
+            Files.delete(file);
+            gateway.hangUp(CloseCode.TOKEN_REFUSED);
+            assertThat(gateway.awaitConnection(limit)).isTrue();
+            gateway.reply(gateway.nextFrame(limit), JsonObject.of("errorCode", -10009, "reason", "it has expired"));
+            assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOGIN_REFUSED);
+            assertThat(err.toString()).contains("Could not renew the login token", "refused: it has expired");
+        } finally {
+            vertx.close();
+        }
+    }
+
+    @Test
+    void tokenThatExpiresDuringTheCommand_isNamedAsTheCauseOfTheLoss() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            ScriptedGateway gateway = new ScriptedGateway(vertx, frame -> {});
+            CompletableFuture<Integer> status =
+                    execAt(gateway, "--token=once", echoTo("started", "x") + "; exec sleep 600");
+            gateway.reply(gateway.nextFrame(Duration.ofSeconds(60)), JsonObject.of("fencingToken", 7, "ttl", 5));
+            awaitFile("started");
+
+            gateway.hangUp(CloseCode.TOKEN_REFUSED);
+
+            assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
+            assertThat(err.toString()).contains("Lost c/l: the service no longer accepts the login");
+        } finally {
+            vertx.close();
+        }
+    }
+
     @Test
     void longestTimeToHold_endsTheCommandBeforeTheLock_alsoWhenTheNetworkStalls() throws Exception {
         TestClient bob = node.login("bob");
@@ -496,8 +600,24 @@ class ExecCommandTest {
 
     /** The node accepts the login, and then answers heartbeats only. */
     private CompletableFuture<Integer> execAt(ScriptedGateway node, String option) throws InterruptedException {
-        CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() ->
-                run(Map.of(), "exec", "--url", node.url(), "--user", "alice", option, "--create", "c/l", "--", "true"));
+        return execAt(node, option, "true");
+    }
+
+    private CompletableFuture<Integer> execAt(ScriptedGateway node, String option, String script)
+            throws InterruptedException {
+        CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> run(
+                Map.of(),
+                "exec",
+                "--url",
+                node.url(),
+                "--user",
+                "alice",
+                option,
+                "--create",
+                "c/l",
+                "sh",
+                "-c",
+                script));
         Duration limit = Duration.ofSeconds(60);
         assertThat(node.awaitConnection(limit)).isTrue();
         node.reply(node.nextFrame(limit), LOGGED_IN);
@@ -534,6 +654,10 @@ class ExecCommandTest {
             Path file = SavedForm.POWERSHELL.write(directory.resolve("token"), token.toString());
             assertThat(run(Map.of("RTM_LOGIN_TOKEN_FILE", file.toString()), arguments))
                     .isZero();
+            Files.writeString(file, "wrong");
+            assertThat(run(Map.of("RTM_LOGIN_TOKEN_FILE", file.toString()), arguments))
+                    .isEqualTo(ExitStatus.LOGIN_REFUSED);
+            assertThat(err.toString()).doesNotContain("Retrying");
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
 import io.rtmlocks.cli.process.InheritedDescriptors;
 import io.rtmlocks.cli.process.NativeCommand;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -188,6 +190,59 @@ class ExecProcessTest {
         Awaitility.await().until(() -> family.stream().noneMatch(ExecProcessTest::isSuspended));
     }
 
+    /** The command cleans up for a while, in which a second signal would arrive. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "HUP", "USR1"})
+    void signalToTheWholeGroup_reachesTheCommandOnce(String signal) throws Exception {
+        String script = "trap 'echo got.' " + signal + "; trap exit ALRM; echo ready; while :; do sleep 0.1; done";
+        Process process = run(script, "--grace", "1h");
+        ProcessHandle witness = Awaitility.await()
+                .until(
+                        () -> process.children()
+                                .filter(ExecProcessTest::isWitness)
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+        Awaitility.await()
+                .until(() ->
+                        ProcessStatus.of(witness.pid()).orElseThrow().state().equals("S"));
+
+        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + signal + " -- -" + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+        awaitOutput("got.");
+        RealTime.sleepMillis(500);
+        ProcessSignals.send(ProcessSignals.Kind.ALRM, List.of(process.pid()));
+
+        process.waitFor();
+        assertThat(output()).containsOnlyOnce("got.");
+    }
+
+    private static boolean isWitness(ProcessHandle child) {
+        return child.info().commandLine().orElse("").contains("read -r line");
+    }
+
+    @Test
+    void stoppedExec_losesItsCommandWithItsLock_andSaysSoWhenItContinues() throws Exception {
+        TestClient bob = node.login("bob");
+        bob.callLock("setLock", "l", "maxHoldSeconds", 8);
+        Process process = run("trap '' TERM; trap 'echo watched' URG; sleep 600 & echo ready; while :; do wait; done");
+        List<ProcessHandle> family = familyOf(process);
+        ProcessSignals.send(ProcessSignals.Kind.URG, List.of(process.pid()));
+        awaitOutput("watched");
+
+        assertThat(new ProcessBuilder("sh", "-c", "kill -s STOP " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+        awaitEnd(family);
+        ProcessSignals.send(ProcessSignals.Kind.CONT, List.of(process.pid()));
+
+        assertThat(process.waitFor()).isEqualTo(ExitStatus.LOCK_LOST);
+        assertThat(output()).contains("it expired while exec was suspended");
+    }
+
     private static boolean isSuspended(ProcessHandle process) {
         return ProcessStatus.of(process.pid()).orElseThrow().isSuspended();
     }
@@ -228,6 +283,7 @@ class ExecProcessTest {
 
     private static void awaitEnd(List<ProcessHandle> family) {
         Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> family.stream()
                         .allMatch(each -> ProcessStatus.of(each.pid())
                                 .map(ProcessStatus::hasEnded)

@@ -13,7 +13,6 @@ import io.rtmlocks.gateway.RunningNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,16 +30,17 @@ class LockedCommandTest {
         }
 
         @Override
-        public Set<ProcessHandle> terminate(Duration gracePeriod) {
-            return running();
-        }
+        public void askToEnd(Duration grace) {}
+
+        @Override
+        public void kill() {}
     }
 
     private final RunningNode node = RunningNode.with();
     private final LocksClient client = LocksClient.connect("ws://127.0.0.1:" + node.port() + "/rtm", "alice", null);
     private final Queue<String> messages = new ConcurrentLinkedQueue<>();
     private final LockedCommand command = new LockedCommand(
-            "c/l", new LockedCommand.Options(Duration.ofMillis(100), Duration.ZERO, false), messages::add);
+            "c/l", new ExecMachine.Options(Duration.ofMillis(100), Duration.ZERO, false), messages::add);
     private final Watchdog watchdog = new Watchdog(new ProcessBuilder("false"), messages::add);
     private Process process;
     private CompletableFuture<Integer> status;
@@ -49,9 +49,11 @@ class LockedCommandTest {
     void start() throws Exception {
         process = new ProcessBuilder("sleep", "600").start();
         Grant grant = client.acquire("c", "l", AcquireOptions.CREATE);
+        command.begin();
         status = CompletableFuture.supplyAsync(() -> {
             try {
-                return command.run(new ForeignProcess(process, watchdog), new GrantWatch(grant, 0, () -> ""));
+                GrantWatch watch = new GrantWatch(grant, 0, new ServiceLink(), LockedCommand.nowMillis());
+                return command.run(new ForeignProcess(process, watchdog), watch);
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -73,7 +75,7 @@ class LockedCommandTest {
 
     @Test
     void terminated_lockIsKeptUntilTheProcessEnds() throws Exception {
-        command.onSignal(new ProcessSignals.Received(ProcessSignals.Kind.TERM, false));
+        command.onSignal(new ProcessSignals.Received(ProcessSignals.Kind.TERM, false), client::close);
         awaitMessage("Could not terminate process " + process.pid());
         assertThat(status).isNotDone();
 
@@ -104,7 +106,7 @@ class LockedCommandTest {
 
     @Test
     void terminatedThenRevoked_userLearnsThatTheProcessHasNoLockAnyMore() throws Exception {
-        command.onSignal(new ProcessSignals.Received(ProcessSignals.Kind.TERM, false));
+        command.onSignal(new ProcessSignals.Received(ProcessSignals.Kind.TERM, false), client::close);
         awaitMessage("keeping c/l");
 
         node.login("bob").callLock("revokeLock", "l");

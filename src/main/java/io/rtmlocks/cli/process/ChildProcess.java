@@ -4,18 +4,27 @@ package io.rtmlocks.cli.process;
 import io.rtmlocks.config.ExecVariable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A command that runs as a child process, and shares the standard streams and the other inherited descriptors of this process. */
-public class ChildProcess extends ProcessFamily {
+public class ChildProcess extends ProcessFamily implements AutoCloseable {
     /** How long a command may take to suspend itself. An editor, for example, first restores the terminal. */
     private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
 
+    /** At most this part of a grace period goes into finding out who has got SIGTERM already. */
+    private static final int SPREAD_GRACE_DIVISOR = 10;
+
     private final Process process;
     private final Watchdog watchdog;
+    private final GroupSignals groupSignals = new GroupSignals();
 
     protected ChildProcess(Process process, List<byte[]> environmentMarks, Watchdog watchdog) {
         super(process.pid(), environmentMarks);
@@ -43,9 +52,7 @@ public class ChildProcess extends ProcessFamily {
                 NativeCommand.builder(command, extraVariables, descriptors).inheritIO();
         builder.environment().remove(ExecVariable.RTM_LOGIN_TOKEN.name());
         builder.environment().remove(ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
-        List<byte[]> marks = extraVariables.entrySet().stream()
-                .map(each -> NativeText.encode(each.getKey() + '=' + each.getValue()))
-                .toList();
+        List<byte[]> marks = marksOf(extraVariables);
         watchdog.expect(marks, grace);
         Process process = builder.start();
         watchdog.watch(process.pid());
@@ -54,6 +61,10 @@ public class ChildProcess extends ProcessFamily {
 
     public CompletableFuture<?> onExit() {
         return process.onExit();
+    }
+
+    public boolean hasExited() {
+        return !process.isAlive();
     }
 
     /** Waits for the command. Returns its exit status; 128 plus the signal number if a signal ended it. */
@@ -65,20 +76,48 @@ public class ChildProcess extends ProcessFamily {
         return watchdog;
     }
 
-    /** Sends a signal to all processes of the command. */
-    public void signalAll(ProcessSignals.Kind signal) {
-        ProcessSignals.send(signal, processIds());
+    /** Sends SIGTERM to all processes of the command that have not just got it. Does not block. */
+    public void askToEnd(Duration grace) {
+        Duration spread = Collections.min(List.of(GroupSignals.SPREAD, grace.dividedBy(SPREAD_GRACE_DIVISOR)));
+        Runnable send =
+                () -> lacking(ProcessSignals.Kind.TERM, spread, this::running).forEach(ProcessHandle::destroy);
+        Watchdog.daemon("terminate", send).start();
     }
 
-    /** Sends a signal to the command alone. It could end the command's children, which do not expect it. */
+    /** Passes a signal on to all processes of the command that have not got it. */
+    public void signalAll(ProcessSignals.Kind signal) {
+        passOn(signal, this::running);
+    }
+
+    /** Passes a signal on to the command alone. It could end the command's children, which do not expect it. */
     public void signal(ProcessSignals.Kind signal) {
-        if (process.isAlive()) {
-            ProcessSignals.send(signal, List.of(process.pid()));
+        passOn(signal, () -> process.isAlive() ? Set.of(process.toHandle()) : Set.of());
+    }
+
+    private void passOn(ProcessSignals.Kind signal, Supplier<Set<ProcessHandle>> receivers) {
+        List<Long> processIds = lacking(signal, GroupSignals.SPREAD, receivers)
+                .map(ProcessHandle::pid)
+                .toList();
+        if (!processIds.isEmpty()) {
+            ProcessSignals.send(signal, processIds);
         }
     }
 
-    /** If the command suspends itself, suspends its other processes and this one as well. Otherwise they go on, with the lock. */
-    public void followSuspension() throws InterruptedException {
+    /** A signal for the whole job has reached all processes but those that have left its process group. */
+    private Stream<ProcessHandle> lacking(
+            ProcessSignals.Kind signal, Duration spread, Supplier<Set<ProcessHandle>> receivers) {
+        boolean isForJob = groupSignals.includes(signal, spread);
+        return receivers.get().stream().filter(each -> !isForJob || !isInOwnGroup(each));
+    }
+
+    /**
+     * Lets the command have the signal. If it suspends itself, suspends its other processes and this one as well. Otherwise they go on,
+     * with the lock.
+     */
+    public void followSuspension(ProcessSignals.Received signal) {
+        if (!signal.isFromKeyboard()) {
+            signal(signal.kind());
+        }
         long endNanos = System.nanoTime() + SUSPEND_TIMEOUT.toNanos();
         // Where the system shows no status, the command counts as suspended. Elsewhere it lacks one because it has just
         // ended.
@@ -88,16 +127,17 @@ public class ChildProcess extends ProcessFamily {
                 suspendAll();
                 return;
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
     }
 
     /** Suspends the processes of the command, and this one. */
     public void suspendAll() {
-        ProcessSignals.suspendWith(processIds());
+        ProcessSignals.suspendWith(running().stream().map(ProcessHandle::pid).toList());
     }
 
-    private List<Long> processIds() {
-        return running().stream().map(ProcessHandle::pid).toList();
+    @Override
+    public void close() {
+        groupSignals.close();
     }
 }

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A command's process, with all processes that it starts.
@@ -46,7 +48,7 @@ public class ProcessFamily {
                 started.stream().flatMap(ProcessHandle::descendants).toList();
         started.addAll(descendants);
         ProcessHandle.allProcesses()
-                .filter(each -> hasMarks(each) || isForeignOrphan(each))
+                .filter(each -> hasMarks(each, environmentMarks) || isForeignOrphan(each))
                 .forEach(started::add);
         // A zombie stays until its parent reaps it: for ever in a container without an init process.
         started.removeIf(each -> !each.isAlive()
@@ -74,7 +76,38 @@ public class ProcessFamily {
         return ProcessStatus.of(processId).map(ProcessStatus::processGroup);
     }
 
-    private boolean hasMarks(ProcessHandle other) {
+    /** Whether the process is in the process group of this one. Where the system does not say, it has the group that it has inherited. */
+    static boolean isInOwnGroup(ProcessHandle other) {
+        return groupOf(other.pid()).equals(groupOf(SELF.pid()));
+    }
+
+    /** Whether a process that this one descends from has all these variables. Only Linux shows them. */
+    public static boolean hasAncestorWith(Map<String, String> variables) {
+        List<byte[]> marks = marksOf(variables);
+        return Stream.iterate(SELF.parent(), Optional::isPresent, each -> each.flatMap(ProcessHandle::parent))
+                .anyMatch(each -> hasMarks(each.orElseThrow(), marks));
+    }
+
+    static List<byte[]> marksOf(Map<String, String> variables) {
+        return variables.entrySet().stream()
+                .map(each -> NativeText.encode(each.getKey() + '=' + each.getValue()))
+                .toList();
+    }
+
+    /** Ends a process that {@code exec} runs for itself, so that an outer {@code exec} does not find it left behind. */
+    static void killAndAwait(Process process) {
+        process.destroyForcibly()
+                .onExit()
+                .completeOnTimeout(process, 1, TimeUnit.SECONDS)
+                .join();
+    }
+
+    /** Sends SIGKILL to all processes of the command. */
+    public void kill() {
+        running().forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private static boolean hasMarks(ProcessHandle other, List<byte[]> environmentMarks) {
         try {
             byte[] environment = Files.readAllBytes(Path.of("/proc", String.valueOf(other.pid()), "environ"));
             List<byte[]> variables = NativeText.split(environment);

@@ -23,7 +23,12 @@ public final class ProcessSignals {
         /** A program that does not expect it ignores it. */
         NEWS,
         /** It suspends a program that does not expect it. */
-        SUSPEND
+        SUSPEND;
+
+        /** Whether it ends a program that does not expect it. */
+        public boolean isFatal() {
+            return this == END || this == ORDER;
+        }
     }
 
     /**

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +30,22 @@ import org.jspecify.annotations.Nullable;
 public final class Watchdog {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
+    /** A deadline that moves by less is not sent again. */
+    private static final long TOLERANCE_MILLIS = 25;
+
     private final ProcessBuilder program;
     private final Consumer<String> messages;
     private final CompletableFuture<String> failure = new CompletableFuture<>();
     private final List<String> orders = new ArrayList<>();
+
+    /** The pipe to a watchdog that is stopped fills up. */
+    private final ExecutorService deadlineWriter = Executors.newSingleThreadExecutor(task -> daemon("deadlines", task));
+
     private @Nullable Process process;
+
+    /** On the wall clock, which is the only one that two processes surely share; 0 before the first. */
+    private long deadlineEpochMillis;
+
     private boolean isReady;
     private boolean isDismissed;
 
@@ -47,9 +60,13 @@ public final class Watchdog {
 
     /** Starts the process in the background. */
     public void start() {
-        Thread supervisor = new Thread(this::supervise, "watchdog");
-        supervisor.setDaemon(true);
-        supervisor.start();
+        daemon("watchdog", this::supervise).start();
+    }
+
+    static Thread daemon(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
     }
 
     private void supervise() {
@@ -72,7 +89,10 @@ public final class Watchdog {
         }
         Process former = process;
         process = program.start();
-        orders.forEach(this::write);
+        for (String order : orders) {
+            write(process, order);
+        }
+        sendDeadline();
         if (former != null) {
             messages.accept("The watchdog has ended with status " + former.exitValue() + ". Starting another one.");
         }
@@ -146,16 +166,32 @@ public final class Watchdog {
 
     private synchronized void send(String order) {
         orders.add(order);
-        write(order);
+        write(process, order);
     }
 
-    private void write(String order) {
+    /** Has the command killed just after this time, in case this process is stopped or dead by then. Does not block. */
+    public synchronized void limitTo(long leftMillis) {
+        long epochMillis = System.currentTimeMillis() + leftMillis + 2 * TOLERANCE_MILLIS;
+        if (Math.abs(epochMillis - deadlineEpochMillis) > TOLERANCE_MILLIS) {
+            deadlineEpochMillis = epochMillis;
+            sendDeadline();
+        }
+    }
+
+    private void sendDeadline() {
+        Process receiver = process;
+        String order = Long.toString(deadlineEpochMillis);
+        if (deadlineEpochMillis != 0 && !isDismissed) {
+            deadlineWriter.execute(() -> write(receiver, order));
+        }
+    }
+
+    private static void write(@Nullable Process process, String order) {
         if (process == null) {
             return;
         }
         try {
-            process.getOutputStream().write(order.getBytes(StandardCharsets.US_ASCII));
-            process.getOutputStream().write('\n');
+            process.getOutputStream().write((order + '\n').getBytes(StandardCharsets.US_ASCII));
             process.getOutputStream().flush();
         } catch (IOException e) {
             // The process has ended, and the next one gets the order.
@@ -167,13 +203,11 @@ public final class Watchdog {
         Process last;
         synchronized (this) {
             isDismissed = true;
+            deadlineWriter.shutdown();
             last = process;
         }
         if (last != null) {
-            last.destroyForcibly()
-                    .onExit()
-                    .completeOnTimeout(last, 1, TimeUnit.SECONDS)
-                    .join();
+            ProcessFamily.killAndAwait(last);
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli.process;
 
+import io.rtmlocks.time.BootClock;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,17 +10,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The program that terminates a command if {@code exec} dies, as by SIGKILL or a crash, because the lock then ends with its ttl.
+ * The program that ends a command before its lock expires if {@code exec} cannot: because it has died, as by SIGKILL or a crash, or is
+ * suspended.
  *
- * <p>It prints {@link #READY}, and reads two orders from standard input: the {@link #announcement} of the command, and then its process id.
- * The end of the input means that {@code exec} has died.
+ * <p>It prints {@link #READY}, and reads orders from standard input: the {@link #announcement} of the command, its process id, and then
+ * each new deadline of the lock, in milliseconds since the epoch. The end of the input means that {@code exec} has died.
  */
 public final class WatchdogProcess {
     static final String READY = "watchdog ready";
@@ -31,7 +36,13 @@ public final class WatchdogProcess {
     /** How long a command that was being started when {@code exec} died may take to appear. */
     private static final Duration APPEARANCE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Timers stand still while the machine sleeps. */
+    private static final long CHECK_MILLIS = 200;
+
+    private static final long READ_MILLIS = 10;
+    private static final long NO_DEADLINE = Long.MAX_VALUE / 2;
     private static final long NO_PROCESS = -1;
+    private static final String END_OF_ORDERS = "";
 
     private WatchdogProcess() {}
 
@@ -72,17 +83,51 @@ public final class WatchdogProcess {
                 fields.stream().skip(1).map(HexFormat.of()::parseHex).toList();
         String processId = orders.readLine();
         ProcessFamily command = new ProcessFamily(processId == null ? NO_PROCESS : Long.parseLong(processId), marks);
+        Duration grace = Duration.parse(fields.get(0));
         if (processId == null) {
             awaitAppearance(command);
         } else {
             // Loads the classes now, because the jar may be overwritten while the command runs.
             command.running();
-            orders.skip(Long.MAX_VALUE);
+            grace = Collections.min(List.of(grace, enforceDeadlines(orders, command)));
         }
         if (!command.running().isEmpty()) {
             System.err.println("rtm-locks exec has died. Terminating its command before the lock expires.");
-            command.terminate(Duration.parse(fields.get(0)));
+            command.terminate(grace);
         }
+    }
+
+    /**
+     * Kills the command whenever a deadline passes, until {@code exec} dies.
+     *
+     * @return the time that is left then
+     */
+    private static Duration enforceDeadlines(BufferedReader input, ProcessFamily command) throws InterruptedException {
+        BlockingQueue<String> orders = new LinkedBlockingQueue<>();
+        Watchdog.daemon("orders", () -> {
+                    input.lines().forEach(orders::add);
+                    orders.add(END_OF_ORDERS);
+                })
+                .start();
+        long deadlineMillis = NO_DEADLINE;
+        while (true) {
+            long leftMillis = deadlineMillis - nowMillis();
+            // After a suspension of this process, later deadlines may still be in the pipe.
+            String order =
+                    orders.poll(Math.max(READ_MILLIS, Math.min(leftMillis, CHECK_MILLIS)), TimeUnit.MILLISECONDS);
+            if (END_OF_ORDERS.equals(order)) {
+                return Duration.ofMillis(Math.max(0, deadlineMillis - nowMillis()));
+            } else if (order != null) {
+                deadlineMillis = nowMillis() + Long.parseLong(order) - System.currentTimeMillis();
+            } else if (leftMillis <= 0) {
+                command.terminate(Duration.ZERO);
+                deadlineMillis = NO_DEADLINE;
+            }
+        }
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(BootClock.SYSTEM.getAsLong());
     }
 
     /** Under its own name, {@code killall -9 java} would end this process together with {@code exec}. */

@@ -104,6 +104,19 @@ class WatchdogTest {
         assertThat(command.onExit().get(60, TimeUnit.SECONDS).exitValue()).isEqualTo(TERMINATED);
     }
 
+    @Test
+    void deadlineOfTheLock_cutsTheGracePeriodShort() throws Exception {
+        Process watchdog = announcedTo(WatchdogProcess.program());
+        Process command = start(new ProcessBuilder("sh", "-c", "trap '' TERM; echo; exec sleep 600"));
+        command.inputReader().readLine();
+
+        watchdog.outputWriter()
+                .append(command.pid() + "\n" + (System.currentTimeMillis() + 500) + "\n")
+                .close();
+
+        assertThat(command.waitFor(grace.toSeconds() / 2, TimeUnit.SECONDS)).isTrue();
+    }
+
     private Watchdog watchdogOf(String script) {
         Watchdog watchdog =
                 new Watchdog(new ProcessBuilder("sh", "-c", script).directory(directory.toFile()), messages::add);

@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cli;
+
+import io.rtmlocks.cli.process.ProcessSignals.Kind;
+import io.rtmlocks.cli.process.ProcessSignals.Meaning;
+import io.rtmlocks.cli.process.ProcessSignals.Received;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The states of {@code exec}. No transition blocks, so the lock is watched in all of them, and the command is killed by the deadline of
+ * the lock whatever else is going on.
+ *
+ * <pre>
+ * state       | what happens                          | next        | effect
+ * ------------+---------------------------------------+-------------+---------------------------------------------------
+ * WAITING     | the lock is granted                   | RUNNING     | the command starts
+ * WAITING     | a signal that ends a program          | LEAVING     | exec leaves the queue, and exits
+ * RUNNING     | a signal other than SIGTERM           | RUNNING     | the command gets it, and decides
+ * RUNNING     | SIGTERM, or the watchdog has failed   | TERMINATING | SIGTERM
+ * RUNNING     | the lock is lost, or will be soon     | TERMINATING | SIGTERM; the loss is reported
+ * RUNNING     | the command exits, and leaves others  | TERMINATING | SIGTERM, unless they may keep running
+ * TERMINATING | the lock is taken away                | TERMINATING | the loss is reported
+ * TERMINATING | the grace period is over              | KILLING     | SIGKILL
+ * TERMINATING | the deadline of the lock has come     | KILLING     | SIGKILL; the loss is reported
+ * KILLING     | a process survives, as those of sudo  | SURVIVED    | it is named; the lock is not released
+ * SURVIVED    | the service ends the grant            | DONE        | the loss is reported
+ * these four  | no process is left                    | HOLDING     | the watchdog is dismissed
+ * HOLDING     | the minimum hold is over or left to   | DONE        | the lock is released
+ *             |   the service, or the lock is lost    |             |
+ * SURVIVED,   | SIGINT, SIGHUP or SIGTERM, except     | (exit)      | the lock is left to its ttl
+ * HOLDING     |   Ctrl-C, which a survivor gets too   |             |
+ * ------------+---------------------------------------+-------------+---------------------------------------------------
+ * </pre>
+ *
+ * It has neither a clock nor a thread: {@link LockedCommand} drives it. Not thread-safe.
+ */
+final class ExecMachine {
+    enum State {
+        WAITING,
+        LEAVING,
+        RUNNING,
+        TERMINATING,
+        KILLING,
+        SURVIVED,
+        HOLDING,
+        DONE
+    }
+
+    /** What to do with a signal. Some of these block, so they are left to the thread of the signal. */
+    enum Reaction {
+        NONE,
+        LOG_OUT_AND_EXIT,
+        EXIT,
+        PASS_TO_COMMAND,
+        PASS_TO_ALL,
+        /** Pass it to the command, and suspend everything if that suspends the command. */
+        FOLLOW_SUSPENSION,
+        SUSPEND_ALL
+    }
+
+    /**
+     * The options of {@code exec} for the end of the command.
+     *
+     * @param grace the time between SIGTERM and SIGKILL
+     * @param minHold how long the lock is held at least
+     * @param leavesRunning whether processes in the background may go on without the lock
+     */
+    record Options(Duration grace, Duration minHold, boolean leavesRunning) {}
+
+    /** The processes of the command, and their watchdog. No method waits for a process. */
+    interface Job {
+        boolean hasExited();
+
+        /** Names the processes that still run, for the user. */
+        List<String> running();
+
+        /** Sends SIGTERM to all processes, which have this long until SIGKILL. */
+        void terminate(long graceMillis);
+
+        void kill();
+
+        /** Why there is no watchdog any more. */
+        Optional<String> watchdogFailure();
+
+        void dismissWatchdog();
+
+        boolean isInForeground();
+    }
+
+    /** A process that runs as another user, or waits for a broken disk, survives SIGKILL. */
+    static final long KILL_MILLIS = 2_000;
+
+    private final String lock;
+    private final Options options;
+    private final Consumer<String> messages;
+    private State state = State.WAITING;
+    private long startMillis;
+
+    /** When the present state times out. */
+    private long untilMillis;
+
+    private boolean isAskedToEnd;
+    private boolean isLost;
+    private boolean lacksWatchdog;
+
+    /**
+     * @param lock for messages
+     * @param messages to the user
+     */
+    ExecMachine(String lock, Options options, Consumer<String> messages) {
+        this.lock = lock;
+        this.options = options;
+        this.messages = messages;
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** The exit status of {@code exec}; empty if it is that of the command. */
+    Optional<Integer> failure() {
+        if (isLost) {
+            return Optional.of(ExitStatus.LOCK_LOST);
+        }
+        return lacksWatchdog ? Optional.of(ExitStatus.NO_WATCHDOG) : Optional.empty();
+    }
+
+    /** The command may start, unless the state is LEAVING afterwards. */
+    void onGranted(long nowMillis) {
+        startMillis = nowMillis;
+        state = state == State.WAITING ? State.RUNNING : state;
+    }
+
+    Reaction onSignal(Received signal) {
+        Meaning meaning = signal.kind().meaning();
+        if (state == State.WAITING || state == State.LEAVING) {
+            if (meaning.isFatal()) {
+                state = State.LEAVING;
+                return Reaction.LOG_OUT_AND_EXIT;
+            }
+            return meaning == Meaning.SUSPEND ? Reaction.SUSPEND_ALL : Reaction.NONE;
+        }
+        return switch (meaning) {
+            case END -> onEndSignal(signal);
+            case SUSPEND -> onSuspendSignal(signal);
+            case ORDER, NEWS -> signal.kind() == Kind.CONT ? Reaction.PASS_TO_ALL : Reaction.PASS_TO_COMMAND;
+        };
+    }
+
+    private Reaction onEndSignal(Received signal) {
+        if (state == State.HOLDING || (state == State.SURVIVED && !signal.isFromKeyboard())) {
+            return Reaction.EXIT;
+        }
+        isAskedToEnd |= signal.kind() == Kind.TERM;
+        return state == State.RUNNING && signal.kind() != Kind.TERM && !signal.isFromKeyboard()
+                ? Reaction.PASS_TO_ALL
+                : Reaction.NONE;
+    }
+
+    /** Only the keyboard can suspend a survivor, which must not go on while nobody keeps its lock. */
+    private Reaction onSuspendSignal(Received signal) {
+        if (state == State.RUNNING) {
+            return Reaction.FOLLOW_SUSPENSION;
+        }
+        return state == State.SURVIVED && !signal.isFromKeyboard() ? Reaction.NONE : Reaction.SUSPEND_ALL;
+    }
+
+    /** Makes all transitions that are due. */
+    void advance(long nowMillis, GrantWatch.Status grant, Job job) {
+        State before;
+        do {
+            before = state;
+            switch (state) {
+                case RUNNING -> whileRunning(nowMillis, grant, job);
+                case TERMINATING, KILLING -> whileEnding(nowMillis, grant, job);
+                case SURVIVED -> whileSurvived(nowMillis, grant, job);
+                case HOLDING -> state = nowMillis >= untilMillis || grant.isLost(nowMillis) ? State.DONE : state;
+                case WAITING, LEAVING, DONE -> {}
+            }
+        } while (state != before);
+    }
+
+    private void whileRunning(long nowMillis, GrantWatch.Status grant, Job job) {
+        if (grant.isEnding()) {
+            terminate(nowMillis, grant, job);
+            reportLoss(grant, "Terminating the command.");
+        } else if (isAskedToEnd) {
+            terminate(nowMillis, grant, job);
+        } else if (job.hasExited()) {
+            onExit(nowMillis, grant, job);
+        } else {
+            job.watchdogFailure().ifPresent(reason -> {
+                lacksWatchdog = true;
+                terminate(nowMillis, grant, job);
+                messages.accept("The watchdog could not be replaced (" + reason + "). Terminating the command.");
+            });
+        }
+    }
+
+    private void onExit(long nowMillis, GrantWatch.Status grant, Job job) {
+        int count = options.leavesRunning ? 0 : job.running().size();
+        if (count == 0) {
+            hold(nowMillis, grant, job);
+        } else {
+            terminate(nowMillis, grant, job);
+            messages.accept("Terminating " + count + " background process" + (count == 1 ? "" : "es")
+                    + " of the command before " + lock + " is released. See --leave-running.");
+        }
+    }
+
+    private void terminate(long nowMillis, GrantWatch.Status grant, Job job) {
+        state = State.TERMINATING;
+        untilMillis = nowMillis + options.grace.toMillis();
+        job.terminate(Math.max(0, Math.min(untilMillis, grant.deadlineMillis()) - nowMillis));
+    }
+
+    private void whileEnding(long nowMillis, GrantWatch.Status grant, Job job) {
+        if (state == State.TERMINATING && nowMillis >= Math.min(untilMillis, grant.deadlineMillis())) {
+            state = State.KILLING;
+            untilMillis = nowMillis + KILL_MILLIS;
+        }
+        if (state == State.KILLING) {
+            job.kill();
+        }
+        if (grant.isLost(nowMillis)) {
+            reportLoss(grant, state == State.KILLING ? "Killing the command." : "The command is still ending.");
+        }
+        List<String> running = job.running();
+        if (running.isEmpty()) {
+            hold(nowMillis, grant, job);
+        } else if (state == State.KILLING && nowMillis >= untilMillis) {
+            state = State.SURVIVED;
+            job.dismissWatchdog();
+            messages.accept("Could not terminate " + String.join(", ", running)
+                    + (isLost
+                            ? " (still running without the lock)."
+                            : " (still running): keeping " + lock + " in the meantime."));
+        }
+    }
+
+    /** A silent service may still keep the lock for this session, so only its own word ends the wait. */
+    private void whileSurvived(long nowMillis, GrantWatch.Status grant, Job job) {
+        List<String> running = job.running();
+        if (running.isEmpty()) {
+            hold(nowMillis, grant, job);
+        } else if (grant.isLost(nowMillis)) {
+            reportLoss(grant, "Still running without it: " + String.join(", ", running) + '.');
+            state = grant.isGone() ? State.DONE : state;
+        }
+    }
+
+    private void hold(long nowMillis, GrantWatch.Status grant, Job job) {
+        job.dismissWatchdog();
+        state = State.HOLDING;
+        untilMillis = isLost || grant.isKeptByService() ? nowMillis : startMillis + options.minHold.toMillis();
+        if (untilMillis > nowMillis && job.isInForeground()) {
+            long seconds = Duration.ofMillis(untilMillis - nowMillis).toSeconds();
+            messages.accept("Keeping " + lock + " for another " + seconds + " s. See --min-hold.");
+        }
+    }
+
+    private void reportLoss(GrantWatch.Status grant, String consequence) {
+        if (!isLost) {
+            isLost = true;
+            messages.accept("Lost " + lock + ": " + grant.reason() + ". " + consequence);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cli;
+
+import io.rtmlocks.client.LinkState;
+import io.rtmlocks.client.LocksException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What the client of {@code exec} has reported about the service, so that a message can name the cause of a delay. Thread-safe. */
+final class ServiceLink {
+    private final CompletableFuture<String> firstFailure = new CompletableFuture<>();
+    private final CompletableFuture<LocksException> loginRefusal = new CompletableFuture<>();
+    private boolean isConnected;
+    private boolean wasConnected;
+    private boolean isLoginRefused;
+    private String failure = "no connection yet";
+    private @Nullable String refusal;
+
+    synchronized void onLinkChange(LinkState state, String reason) {
+        if (state == LinkState.CONNECTING) {
+            return;
+        }
+        isConnected = state == LinkState.CONNECTED;
+        wasConnected |= isConnected;
+        isLoginRefused = state == LinkState.FAILED || (isLoginRefused && !isConnected);
+        refusal = null;
+        if (!isConnected) {
+            failure = reason;
+        }
+        if (state == LinkState.DISCONNECTED) {
+            firstFailure.complete(reason);
+        }
+    }
+
+    synchronized void onRetry(LocksException reason) {
+        if (reason.operation().equals("login")) {
+            isLoginRefused = true;
+            loginRefusal.complete(reason);
+        } else {
+            refusal = reason.getMessage();
+        }
+    }
+
+    /** The service has decided a request, so its earlier refusals explain nothing any more. */
+    synchronized void onDecided() {
+        refusal = null;
+    }
+
+    synchronized boolean isConnected() {
+        return isConnected;
+    }
+
+    synchronized boolean wasConnected() {
+        return wasConnected;
+    }
+
+    /** Completes with the reason when a connection ends or cannot be opened. */
+    CompletableFuture<String> firstFailure() {
+        return firstFailure;
+    }
+
+    /** Completes when the service refuses a token that has just been read from its file. */
+    CompletableFuture<LocksException> loginRefusal() {
+        return loginRefusal;
+    }
+
+    /** Why a request has not been decided. */
+    synchronized String whyUndecided() {
+        if (!isConnected) {
+            return failure;
+        }
+        return refusal == null ? "the service has not answered the request. See: rtm-locks nodes list" : refusal;
+    }
+
+    /** Why a grant has not been confirmed. */
+    synchronized String whyUnconfirmed() {
+        if (isLoginRefused) {
+            return "the service no longer accepts the login (" + failure + ')';
+        }
+        if (refusal != null) {
+            return "the service cannot confirm it (" + refusal + ')';
+        }
+        return "no answer from the service" + (isConnected ? "" : " (" + failure + ')');
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cli;
+
+import io.rtmlocks.config.ConfigException;
+import io.rtmlocks.config.ExecVariable;
+import io.rtmlocks.config.Secret;
+import java.io.File;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The latest login token in the file of {@code RTM_LOGIN_TOKEN_FILE}, which another program may renew while a command runs. Thread-safe. */
+final class TokenFile implements Supplier<String> {
+    private final Map<String, String> environment;
+    private final Consumer<String> messages;
+    private String latest;
+    private boolean isRead = true;
+
+    /**
+     * @param first what the file had at the start
+     * @param messages to the user
+     */
+    TokenFile(Map<String, String> environment, String first, Consumer<String> messages) {
+        this.environment = environment;
+        this.latest = first;
+        this.messages = messages;
+    }
+
+    /** A pipe can be read only once, and may be the input of the command. */
+    static boolean isNamedIn(Map<String, String> environment) {
+        String name = environment.get(ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
+        return name != null && new File(name).isFile();
+    }
+
+    /** A file that is being rewritten may be empty or missing for a moment. The token before it then stays in use. */
+    @Override
+    public synchronized String get() {
+        try {
+            latest = Secret.read(environment, ExecVariable.RTM_LOGIN_TOKEN.name())
+                    .orElseThrow()
+                    .value();
+            isRead = true;
+        } catch (ConfigException e) {
+            if (isRead) {
+                messages.accept("Could not renew the login token: " + e.getMessage());
+            }
+            isRead = false;
+        }
+        return latest;
+    }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cli.process;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells whether a signal was sent to the whole job, as {@code timeout}, {@code systemctl stop} and CI runners do. The command has then got
+ * it already, and a second one would make many programs abandon their clean-up.
+ *
+ * <p>A signal does not say whom it was sent to. So an idle shell in the same process group prints those that it gets. It also answers each
+ * empty line with one, after the signals that came before. Without that shell, no signal counts as sent to the job. Thread-safe.
+ */
+final class GroupSignals implements AutoCloseable {
+    /** How long a sender may take to go through the processes of a job. */
+    static final Duration SPREAD = Duration.ofMillis(100);
+
+    /** How far apart the shell and this process may notice the same signal. */
+    private static final long LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final String SCRIPT = Stream.of(ProcessSignals.Kind.values())
+                    .filter(kind -> kind.meaning().isFatal())
+                    .map(kind -> "trap 'echo " + kind + "; got=1' " + kind + "; ")
+                    .collect(Collectors.joining())
+            + "trap '' QUIT TSTP TTIN TTOU; "
+            + "while got=; do if read -r line; then echo; elif [ -z \"$got\" ]; then exit; fi; done";
+
+    private final @Nullable Process shell = startShell();
+    private final Map<String, Long> seenNanos = new HashMap<>();
+    private long questions;
+    private long answers;
+
+    GroupSignals() {
+        Process started = shell;
+        if (started != null) {
+            Watchdog.daemon("group-signals", () -> read(started)).start();
+        }
+    }
+
+    private static @Nullable Process startShell() {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", SCRIPT).redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().clear();
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    private void read(Process started) {
+        try (BufferedReader output = started.inputReader(StandardCharsets.US_ASCII)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                onLine(line);
+            }
+        } catch (IOException e) {
+            // The shell has been ended.
+        }
+    }
+
+    private synchronized void onLine(String line) {
+        if (line.isEmpty()) {
+            answers++;
+            notifyAll();
+        } else {
+            seenNanos.put(line, System.nanoTime());
+        }
+    }
+
+    /** Whether the job has just got this signal, or gets it within the given time. Blocks for that time. */
+    boolean includes(ProcessSignals.Kind signal, Duration spread) {
+        if (shell == null || !signal.meaning().isFatal()) {
+            return false;
+        }
+        long askedNanos = System.nanoTime();
+        try {
+            TimeUnit.NANOSECONDS.sleep(spread.toNanos());
+            awaitAnswer(shell);
+        } catch (IOException e) {
+            // What the shell has printed before its end still counts.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        synchronized (this) {
+            Long seen = seenNanos.get(signal.name());
+            return seen != null && askedNanos - seen < LAG_NANOS;
+        }
+    }
+
+    private synchronized void awaitAnswer(Process asked) throws IOException, InterruptedException {
+        asked.getOutputStream().write('\n');
+        asked.getOutputStream().flush();
+        long question = ++questions;
+        long endNanos = System.nanoTime() + LAG_NANOS;
+        while (answers < question && endNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (shell != null) {
+            ProcessFamily.killAndAwait(shell);
+        }
+    }
+}
