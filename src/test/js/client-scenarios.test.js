@@ -4,9 +4,14 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 import { LockService } from "../../main/js/testing/index.js";
+import { sleep } from "./in-memory.js";
+import { testSize } from "./test-size.js";
 
 const FOLDER = new URL("../resources/client-scenarios/", import.meta.url);
 const channel = "room";
+const TASK_SECONDS_MAX = 120;
+/** One in so many sequences of plans is played. */
+const STRIDE = testSize(37, 11, 1);
 
 const listed = (words) => words.sort().join(" ") || "none";
 const itemsOf = (values) => Object.entries(values).map(([key, value]) => ({ key, value }));
@@ -81,6 +86,47 @@ async function actionsOfService(service, subscribers) {
   };
 }
 
+const sequencesOf = (items, length) =>
+  (length ? sequencesOf(items, length - 1).flatMap((start) => items.map((last) => [...start, last])) : [[]]);
+
+/** Whether the tasks finish, each in the client that is given for it. */
+async function areFinishing(service, plans, clients) {
+  let isOver = false;
+  const steps = async (rtm, [step, ...rest]) => {
+    if (!step || step === "again") return;
+    if (/^\d+$/.test(step)) return sleep(1000 * step).then(() => steps(rtm, rest));
+    const names = step.includes("+") ? { lockNames: step.split("+") } : { lockName: step };
+    await rtm.lock.withLock({ channel, create: true, ...names }, () => steps(rtm, rest));
+  };
+  const run = async (rtm, plan) => {
+    do await steps(rtm, plan.split(","));
+    while (plan.endsWith("again") && !isOver);
+  };
+  const areDoneInTime = async (tasks) => {
+    for (let second = 0; second < TASK_SECONDS_MAX && tasks.some(({ outcome }) => outcome === "pending"); second++)
+      await service.advance(1000);
+    return tasks.every(({ outcome }) => outcome === "ok");
+  };
+  const tasks = [];
+  for (const [i, plan] of plans.entries()) {
+    tasks.push(track(() => run(clients[i], plan)));
+    await service.advance(1000);
+  }
+  isOver = await areDoneInTime(tasks.filter((_, i) => !plans[i].endsWith("again")));
+  return isOver && areDoneInTime(tasks);
+}
+
+/** @returns "ok", or the first tasks that do not finish */
+async function finishTasks(service, count, plans) {
+  const clients = [];
+  for (const chosen of count === "all" ? [plans] : sequencesOf(plans, Number(count)).filter((_, i) => i % STRIDE === 0)) {
+    while (clients.length < chosen.length) clients.push(await service.login(`worker-${clients.length}`));
+    for (const division of [[...chosen.keys()], ...sequencesOf([0, 1], chosen.length).filter(([first]) => first === 0)])
+      if (!(await areFinishing(service, chosen, division.map((i) => clients[i])))) return `${chosen.join(" ")} hang in ${division}`;
+  }
+  return "ok";
+}
+
 async function play(service, steps) {
   const subscribers = new Set();
   const actors = { service: await actionsOfService(service, subscribers) };
@@ -88,6 +134,10 @@ async function play(service, steps) {
     const [command, expected = "ok"] = step.replace(/x\*(\d+)/g, (_, count) => "x".repeat(count)).split(" -> ");
     const [who, action, subject, ...pairs] = command.split(" ");
     const fields = Object.fromEntries(pairs.map((pair) => pair.split("=")).map(([name, json]) => [name, JSON.parse(json)]));
+    if (who === "tasks") {
+      assert.equal(await finishTasks(service, subject, fields.of), expected);
+      continue;
+    }
     actors[who] ??= await actionsOfUser(service, who, subscribers);
     const act = actors[who][action] ?? assert.fail(`unknown action: ${step}`);
     const call = track(() => act(subject, fields));

@@ -9,6 +9,10 @@ const TTLS = [10, 10, 15, 60];
 /** Shorter than a round trip on a slow line, than a ttl, than a hold; and longer. */
 const SECONDS = [1, 3, 8, 20, 60];
 
+const fail = () => {
+  throw new Error("a bug in the app");
+};
+
 export class Options {
   /** @param {import("./simulation.js").Simulation} world */
   constructor(world) {
@@ -73,8 +77,8 @@ export class Options {
       renew: this.maybe(0.1, true, false),
       note: this.maybe(0.2, "", "writing"),
       takeOver: this.maybe(0.15, this.takeOver()),
-      onWaiting: this.maybe(0.2, () => {}),
-      onWanted: this.maybe(0.2, () => {}),
+      onWaiting: this.maybe(0.2, () => {}, fail),
+      onWanted: this.maybe(0.2, () => {}, async () => fail()),
       ...fixed,
     });
   }

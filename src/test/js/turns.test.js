@@ -263,3 +263,27 @@ test("writer_whoseStandInIsRefused_stillGetsTheLock", inMemory(async ({ service,
   await advance(2000);
   assert.deepEqual(log, ["writer begins", "writer ends"]);
 }));
+
+test("timeout_coversTheWaitInThePage_andThatAtTheService", inMemory(async ({ advance, alice, bob }) => {
+  alice.lock.withLock(LOCK, () => sleep(900));
+  await advance(1);
+  bob.lock.acquireLock({ ...LOCK, retry: true });
+  let cause;
+  alice.lock.withLock({ ...LOCK, timeoutMs: 1000 }, assert.fail).catch(({ detail }) => (cause = detail.cause));
+  await advance(990);
+  assert.equal(cause, undefined);
+  await advance(20);
+  assert.equal(cause, "TIMEOUT");
+}));
+
+test("reader_thatCameLater_doesNotShareTheTimeoutOfAnEqualOne", inMemory(async ({ advance, alice, bob }) => {
+  alice.lock.withLock(LOCK, () => sleep(900));
+  await advance(1);
+  bob.lock.withLock(LOCK, () => sleep(400));
+  const read = () => alice.lock.withLock({ ...READ, timeoutMs: 1000 }, () => "read").catch(({ detail }) => detail.cause);
+  const first = read();
+  await advance(800);
+  const second = read();
+  await advance(1000);
+  assert.deepEqual([await first, await second], ["TIMEOUT", "read"]);
+}));

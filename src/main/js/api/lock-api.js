@@ -73,7 +73,7 @@ export function createLockApi(session) {
     const onQueued = () => {
       const blocker = blockerOf(claim);
       const ifBlocked = (/** @type {(holder: Claim) => void} */ act) => () => blocker && isHolding(blocker) && act(blocker);
-      timers.push(startTimer(() => giveUp(inUse()), timeoutMs));
+      timers.push(startTimer(() => giveUp(inUse()), claims.timeLeftMs(claim)));
       if (!blocker || timeoutMs < Infinity) return;
       if (isAwaitedBy) timers.push(startTimer(ifBlocked((holder) => isAwaitedBy(holder) && giveUp(waitsForItself(options))), NESTED_MS));
       if (!isWarned) timers.push(startTimer(ifBlocked(() => warnOnce(options)), SUSPICIOUS_MS));

@@ -4,8 +4,9 @@
  * no option that is unset, and only requests that follow the service's rules (request-rules.js). The result is a copy, which the app
  * cannot change later. A bad argument gives the error that the service would have sent.
  */
-import { TIMER_MS_MAX, inItsZone } from "./clock.js";
+import { TIMER_MS_MAX } from "./clock.js";
 import { BUSY, RtmError, refusal } from "./errors.js";
+import { guarded } from "./events.js";
 import { lockRefOf, locksIn } from "./lock-ref.js";
 import { CHECKS, Refusal, isObject, mismatch, operationOf } from "./request-rules.js";
 import { GUARDS, reviewOptions, reviewStray, warnOnce } from "./unknown-options.js";
@@ -137,8 +138,8 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
     ...checked("acquireLock", { ...fields, ...naming(names) }),
     ...(fields.lockNames && { lockNames: names }),
     signal,
-    onWaiting: inItsZone(onWaiting || undefined),
-    onWanted: inItsZone(onWanted || undefined),
+    onWaiting: onWaiting ? guarded(onWaiting) : undefined,
+    onWanted: onWanted ? guarded(onWanted) : undefined,
   };
 });
 

@@ -12,18 +12,26 @@ const TYPES = [
 ];
 
 /**
- * A callback of the app that runs in the zone that it comes from, and whose errors go to the console.
+ * Runs code of the app whose failure ends only its own call: what it throws, or rejects with, goes to the console. The SDK calls the app
+ * in this way, unless it has a promise or a state in which to report the failure.
+ * @template T @param {() => T} run
+ */
+export function safely(run) {
+  try {
+    const result = run();
+    if (result instanceof Promise) result.catch((error) => console.error(error));
+    return result;
+  } catch (error) {
+    return void console.error(error);
+  }
+}
+
+/**
+ * A callback of the app that runs safely, and in the zone that it comes from.
  * @template {unknown[]} A
  * @param {(...args: A) => unknown} callback
  */
-export const guarded = (callback) =>
-  inItsZone((/** @type {A} */ ...args) => {
-    try {
-      callback(...args);
-    } catch (error) {
-      console.error(error);
-    }
-  });
+export const guarded = (callback) => inItsZone((/** @type {A} */ ...args) => void safely(() => callback(...args)));
 
 export const createEvents = () => {
   /** @type {Map<string, Map<unknown, (event: unknown) => void>>} */

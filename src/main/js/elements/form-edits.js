@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects the parts of one rendering with its ledger: reads their values, and writes the drafts that the user chooses. */
+import { safely } from "../base/events.js";
 import { defaultsOf, formOf, isCovered, wasChangedByUser } from "./fields.js";
 import { idOf } from "./ledger.js";
 import { ownAttributeOf } from "./read-only.js";
-import { safely } from "./safely.js";
 /** @import { Cause, Ledger, Reading, Verdict } from "./ledger.js" */
 /** @import { Part } from "./parts.js" */
 /** @import { Rendering } from "./rendering.js" */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the parts of an `<rtm-lock>`: its widgets and its other fields, each with what identifies it in another rendering. */
+import { safely } from "../base/events.js";
 import { adapterListeners, adapters } from "./adapters.js";
 import { fieldsOf, formOf, groupByName, isChoice, isGuardedBy, isSecret, isVisible, labelOf, legendOf, nativeWidget } from "./fields.js";
-import { safely } from "./safely.js";
 /** @import { Widget } from "../elements.js" */
 /** @import { Adapter } from "./adapters.js" */
 /** @import { Field } from "./fields.js" */

@@ -8,9 +8,9 @@
  *
  * Widgets without an adapter are blocked too: the user's events reach only links, tabs and the app's own buttons.
  */
+import { safely } from "../base/events.js";
 import { adoptStyles } from "./base-element.js";
 import { controlsOf, fieldsOf, formOf, isChoice, isGuardedBy } from "./fields.js";
-import { safely } from "./safely.js";
 /** @import { Widget } from "../elements.js" */
 /** @import { Field } from "./fields.js" */
 /** @import { Part } from "./parts.js" */

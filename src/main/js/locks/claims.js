@@ -4,7 +4,7 @@
  * time. No other module sends an acquire, and releases.js sends the releases for this one.
  */
 import { readReleases } from "../base/arguments.js";
-import { now, startTimer } from "../base/clock.js";
+import { now, since, startTimer } from "../base/clock.js";
 import { BUSY, FORBIDDEN, LockLostError, codeOf, refusal } from "../base/errors.js";
 import { lockRefOf, locksIn, modeOf, repliesIn } from "../base/lock-ref.js";
 import { abort, deferred, ignore } from "../base/promises.js";
@@ -27,12 +27,16 @@ import { createReleases } from "./releases.js";
  * @property {ClaimListener} listener
  * @property {Request} [request] its acquire, until it has the outcome
  * @property {(reply: AcquireReply) => void} [onLateGrant] after it was withdrawn
+ * @property {number} [begunAt] when `begin` returned
  * @property {Timer} [pause]
+ * @property {Timer} [opening] of a list that is closed
+ * @property {number} closedMs
  * @property {number} [deadlineAt] the end of its latest grant, if it must not ask again after that
  * @property {Timer} [deadline]
  */
 
 const PAUSE_MS = 1000;
+const FIRST_CLOSED_MS = 1000;
 
 /** One grant of several locks, which ends with the first of them. @param {AcquireReply} reply @param {Grant[]} locks */
 const jointGrant = (reply, locks) => {
@@ -118,7 +122,12 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       case "ABANDON":
         return request && abandon(claim, request);
       case "PAUSE":
-        return void (claim.phase === "PAUSED" && (claimant.pause = startTimer(input(machine.resume), PAUSE_MS, claim)));
+        if (claim.phase !== "PAUSED") return;
+        claimant.pause = startTimer(input(machine.resume), PAUSE_MS, claim);
+        return listener.onQueued?.();
+      case "OPEN_LATER":
+        claimant.opening = startTimer(input(machine.openAgain), claimant.closedMs, claim);
+        return void (claimant.closedMs *= 2);
       case "YIELD":
         return listener.onQueued?.();
       case "REFUSE":
@@ -130,19 +139,26 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   }
 
   const close = (/** @type {Claim} */ claim) => {
-    const { pause, deadline } = claimantOf(claim);
-    clearTimeout(pause);
-    clearTimeout(deadline);
+    const { pause, opening, deadline } = claimantOf(claim);
+    for (const timer of [pause, opening, deadline]) clearTimeout(timer);
     pages.delete(claim);
   };
 
   // Acquire
 
+  /** What is left of `timeoutMs`, which covers the waits here and at the service. A page has all of it each time. @param {Claim} claim */
+  const timeLeftMs = (claim) => {
+    const { options: { timeoutMs = Infinity }, begunAt } = claimantOf(claim);
+    if (begunAt === undefined || claim.policy.isStanding) return timeoutMs;
+    return Math.min(timeoutMs, Math.max(1, Math.ceil(timeoutMs - since(begunAt))));
+  };
+
   /** @param {Claim} claim @param {Claimant} claimant */
   function acquire(claim, claimant) {
     const { options, listener } = claimant;
-    const { onWaiting, onWanted, message, timeoutMs = Infinity } = options;
-    const fields = fieldsOf(options, claim);
+    const { onWaiting, onWanted, message } = options;
+    const timeoutMs = timeLeftMs(claim);
+    const fields = fieldsOf(options.timeoutMs ? { ...options, timeoutMs } : options, claim);
     const ifAsking = (/** @type {() => void} */ tell) => claim.phase === "ASKING" && input(tell)();
     listener.onAsk?.();
     try {
@@ -307,6 +323,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     release,
     commit: input(commit),
     released,
+    timeLeftMs,
     isHandingOver: releases.isHandingOver,
 
     /**
@@ -319,7 +336,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       const isShared = options.mode === "shared" && !options.lockNames;
       const refs = locksIn({ ...options, fencingToken: undefined });
       const claim = claimOf({ ...changeablePartOf(options), ...how, ...how.policy.requestOf(options, isShared), refs, isShared });
-      claimants.set(claim, { options, listener });
+      claimants.set(claim, { options, listener, closedMs: FIRST_CLOSED_MS });
       return claim;
     },
 
@@ -332,6 +349,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       }
       input(machine.add)(claim);
       if (isQueued(claim)) claimantOf(claim).listener.onQueued?.();
+      claimantOf(claim).begunAt = now();
     },
 
     /** @param {Claim} claim @param {boolean} [staysReserved] */
@@ -372,6 +390,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     releaseUnclaimed: input(machine.onUnclaimedGrant),
     onGone: input(machine.onGone),
     onNewSession: input(machine.onNewSession),
+
+    /** @param {Ref & { requestId: number }} event */
+    onDeadlock: (event) =>
+      machine.claimsOf(event).filter((claim) => claimantOf(claim).request?.id === event.requestId).forEach(input(machine.onDeadlock)),
 
     /** @type {import("./grants.js").OnEnd} */
     onGrantEnd(lock, error, endsAt, abortSignal) {

@@ -14,6 +14,7 @@
  * | ASKING | granted | HOLDING |
  * | ASKING | a reader would prolong the client's share while other clients wait | QUEUED, at the end |
  * | ASKING | a lock that it may create is removed, its take-over is refused, or the session owns a part of its list | QUEUED |
+ * | ASKING | a list is part of a deadlock, and claims of this client are behind it | QUEUED, at the end |
  * | ASKING | a page is refused for the moment | PAUSED |
  * | ASKING | any other refusal | DONE |
  * | ASKING | a page's take-over differs from what the service has | ASKING: the wait is changed |
@@ -30,7 +31,9 @@
  */
 import { LockLostError, causeOf, inUse } from "../base/errors.js";
 import { channelKeyOf, keyOf, lockRefOf } from "../base/lock-ref.js";
-import { admitGuests, blockerOf, isHolding, isQueued, isQuiet, isUnwanted, nextInTurn, ridersOf } from "./lock-turns.js";
+import {
+  admitGuests, blockerOf, firstOf, isHolding, isQueued, isQuiet, isUnwanted, isWaitingList, listInTheWayOf, nextInTurn, ridersOf, usersOf,
+} from "./lock-turns.js";
 import { isEarlierRelease, isTakeOverRefused, mayChangeLater } from "./refusals.js";
 /** @import { Ref, StatedGrant } from "../base/internal.js" */
 /** @import { ChannelRef, Grant, LockRef, RtmError } from "../rtm-locks.js" */
@@ -39,13 +42,13 @@ import { isEarlierRelease, isTakeOverRefused, mayChangeLater } from "./refusals.
 /**
  * @typedef {{ type: "RELEASE", ref: LockRef, token?: number, keep?: boolean }
  *   | { type: "JOIN", claim: Claim, grant: Grant }
- *   | { type: "ACQUIRE" | "CHANGE_WAIT" | "CHANGE_TERMS" | "CANCEL" | "ABANDON" | "PAUSE" | "YIELD", claim: Claim }
+ *   | { type: "ACQUIRE" | "CHANGE_WAIT" | "CHANGE_TERMS" | "CANCEL" | "ABANDON" | "PAUSE" | "YIELD" | "OPEN_LATER", claim: Claim }
  *   | { type: "REFUSE", claim: Claim, error: RtmError }
  *   | { type: "END", claim: Claim, error?: RtmError }} Step
  */
 
 /** A standing claim begins paused, so that the app can still change it. @param {ClaimRequest} request @returns {Claim} */
-export const claimOf = (request) => ({ ...request, phase: request.policy.isStanding ? "PAUSED" : "QUEUED", locks: [] });
+export const claimOf = (request) => ({ ...request, phase: request.policy.isStanding ? "PAUSED" : "QUEUED", locks: [], arrival: 0 });
 
 export function createLockMachine() {
   /** The locks of which there is anything to know, by channel and name. @type {Map<string, Map<string, Lock>>} */
@@ -54,6 +57,7 @@ export function createLockMachine() {
   const changed = new Set();
   /** What a transition has ordered. @type {Step[]} */
   const orders = [];
+  let arrivals = 0;
 
   const find = (/** @type {Ref} */ ref) => channels.get(channelKeyOf(ref))?.get(lockRefOf(ref).lockName);
 
@@ -64,7 +68,7 @@ export function createLockMachine() {
     const ref = { channel, channelType, lockName };
     const locks = channels.get(channelKeyOf(ref)) ?? new Map();
     /** @type {Lock} */
-    const lock = locks.get(lockName) ?? { ref, claims: [], inFlight: new Set() };
+    const lock = locks.get(lockName) ?? { ref, claims: [], users: new Set(), inFlight: new Set() };
     channels.set(channelKeyOf(ref), locks.set(lockName, lock));
     changed.add(lock);
     return lock;
@@ -89,13 +93,20 @@ export function createLockMachine() {
   /** @param {Claim} claim @param {Claim["phase"]} phase */
   const move = (claim, phase) => {
     claim.phase = phase;
-    for (const lock of claim.locks) changed.add(lock);
+    for (const lock of claim.locks) {
+      changed.add(lock);
+      if (phase === "ASKING" || phase === "HOLDING") lock.users.add(claim);
+      else lock.users.delete(claim);
+      // The lists behind it are open now.
+      if (phase === "ASKING") for (const list of lock.claims.filter(isWaitingList)) list.locks.forEach((other) => changed.add(other));
+    }
     if (phase === "PAUSED") orders.push({ type: "PAUSE", claim });
   };
 
   /** @param {Claim} claim @param {Lock} lock */
   const leave = (claim, lock) => {
     lock.claims = lock.claims.filter((other) => other !== claim);
+    lock.users.delete(claim);
     claim.locks = claim.locks.filter((other) => other !== lock);
     if (!claim.locks.length) claim.phase = "DONE";
     changed.add(lock);
@@ -152,14 +163,20 @@ export function createLockMachine() {
   };
 
   /** @param {Claim} claim */
+  const queueAgain = (claim) => {
+    for (const lock of claim.locks) lock.claims = [...lock.claims.filter((other) => other !== claim), claim];
+    claim.arrival = ++arrivals;
+    move(claim, "QUEUED");
+    orders.push({ type: "YIELD", claim });
+  };
+
+  /** @param {Claim} claim */
   const yieldToOthers = (claim) => {
     const [lock] = claim.locks;
     lock.isLeftToApp = false;
     if (!claim.waits) return end(claim, inUse());
-    lock.claims = [...lock.claims.filter((other) => other !== claim), claim];
     claim.isYielding = true;
-    move(claim, "QUEUED");
-    orders.push({ type: "YIELD", claim });
+    queueAgain(claim);
   };
 
   // What to send
@@ -175,7 +192,7 @@ export function createLockMachine() {
     // The readers that have let other clients go first come back together.
     if (claim.isYielding) for (const other of claims) other.isYielding = false;
     claim.riders = claims.filter((other) => claim.readerKey && other.readerKey === claim.readerKey && isQueued(other));
-    claim.isReplacing = false;
+    claim.isReplacing = claim.isDeadlocked = false;
     claim.askedTakeOver = claim.sentTakeOver = claim.takeOver;
     claim.sentTerms = claim.terms;
     return { type: "ACQUIRE", claim };
@@ -198,6 +215,19 @@ export function createLockMachine() {
     return { type: claim.phase === "ASKING" ? "CHANGE_WAIT" : "CHANGE_TERMS", claim };
   };
 
+  /** Keeps a list from holding up a task that it is waiting for. @param {Lock} lock @returns {Step | undefined} */
+  const stepOfList = (lock) => {
+    const asking = listInTheWayOf(lock);
+    if (asking) {
+      asking.isReplacing = asking.hasGivenWay = true;
+      return { type: "CANCEL", claim: asking };
+    }
+    const first = firstOf(lock);
+    if (!first || !isWaitingList(first) || first.opensLater || !usersOf(first).length) return undefined;
+    first.opensLater = true;
+    return { type: "OPEN_LATER", claim: first };
+  };
+
   /** @param {Lock} lock @returns {Step | undefined} */
   const stepOf = (lock) => {
     const { ref, token, isReserved, staysReserved } = lock;
@@ -208,7 +238,7 @@ export function createLockMachine() {
     const starting = nextInTurn(lock);
     if (starting) return start(starting);
     const changing = lock.claims.find(needsChange);
-    return changing && (isHolding(changing) ? isQuiet(lock) : !lock.inFlight.size) ? change(changing) : undefined;
+    return changing && (isHolding(changing) ? isQuiet(lock) : !lock.inFlight.size) ? change(changing) : stepOfList(lock);
   };
 
   return {
@@ -239,6 +269,7 @@ export function createLockMachine() {
     /** @param {Claim} claim */
     add(claim) {
       claim.locks = claim.refs.map(open);
+      claim.arrival = ++arrivals;
       for (const lock of claim.locks) {
         if (claim.steals) lock.claims.unshift(claim);
         else lock.claims.push(claim);
@@ -264,7 +295,19 @@ export function createLockMachine() {
 
     resume: (/** @type {Claim} */ claim) => void (claim.phase === "PAUSED" && move(claim, "QUEUED")),
 
+    /** The time of `OPEN_LATER` is over. @param {Claim} list */
+    openAgain(list) {
+      Object.assign(list, { opensLater: false, awaited: usersOf(list) });
+      for (const lock of list.locks) changed.add(lock);
+    },
+
     // What the service says
+
+    /** @param {Claim} claim one that is asking */
+    onDeadlock(claim) {
+      claim.isDeadlocked = true;
+      for (const lock of claim.locks) changed.add(lock);
+    },
 
     /** A reply has a grant for a claim, which gets it as soon as it is proven. @param {StatedGrant} grant */
     onAnswer: (grant) => setGrant(open(grant), grant),
@@ -302,7 +345,7 @@ export function createLockMachine() {
     /** @param {Claim} claim one that is asking @param {RtmError} error */
     onRefusal(claim, error) {
       const { policy, isReplacing, askedTakeOver } = claim;
-      if (isReplacing && causeOf(error) === "CANCELLED") return move(claim, "QUEUED");
+      if (isReplacing && causeOf(error) === "CANCELLED") return claim.locks.length > 1 ? queueAgain(claim) : move(claim, "QUEUED");
       // A take-over that has reached the service ends with its wait.
       if (claim.takeOver === claim.sentTakeOver && claim.takeOver !== askedTakeOver) claim.takeOver = undefined;
       const next = policy.afterRefusal(claim, error);
@@ -319,7 +362,9 @@ export function createLockMachine() {
       }
       if (next === "PAUSE") return move(claim, "PAUSED");
       const reason = policy.errorOf(claim, error);
-      for (const each of [claim, ...ridersOf(claim)]) end(each, reason);
+      // Each of them has a time limit of its own.
+      const riders = causeOf(error) === "TIMEOUT" ? [] : ridersOf(claim);
+      for (const each of [claim, ...riders]) end(each, reason);
     },
 
     /**

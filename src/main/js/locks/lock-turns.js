@@ -11,7 +11,11 @@
  * | a writer whose place at the service a stand-in keeps (stand-in.js) | as any other, but not before the stand-in has the lock |
  * | any other | when the claims before it and those under way have left or share the lock with it, and no request is in flight |
  *
- * A claim for several locks joins all their queues in one step, so no two claims wait for each other.
+ * A claim for several locks, a list, joins all their queues in one step, so no two claims wait for each other. The service lets a session
+ * overtake a list that is waiting for that session. A client cannot tell which task makes a claim, so any claim overtakes a list that is
+ * waiting for an earlier claim. Once only overtakers are in its way, the list is closed, so that it cannot starve. An overtaker may need
+ * another of its locks, though: after a time that doubles, the list opens again until the present owners are done. `TurnOrder.java` has
+ * the same rule.
  *
  * Three kinds of claim do not wait for the request in flight. The service does not acknowledge a wait, so the client cannot tell an acquire
  * that is about to be answered from one that stays in the queue for hours. Basic calls promise the service's own answer and keep their
@@ -26,6 +30,7 @@
  * @typedef {object} Lock
  * @property {LockRef} ref
  * @property {Claim[]} claims in the order of their turns
+ * @property {Set<Claim>} users those of them that are asking or holding
  * @property {number} [token] the fencing token of the grant that the service has, or may have, for this session; `Infinity`: of any
  * @property {Grant} [grant] what guests get
  * @property {Set<unknown>} inFlight the releases, cancellations and changes that have no outcome yet; an acquire is a claim that is ASKING
@@ -52,6 +57,11 @@
  * @typedef {object} Progress
  * @property {"QUEUED" | "ASKING" | "HOLDING" | "PAUSED" | "DONE"} phase
  * @property {Lock[]} locks
+ * @property {number} arrival grows with each claim that joins the queues
+ * @property {Claim[]} [awaited] the later claims that were in the way of this list when it opened again
+ * @property {boolean} [opensLater] a timer runs for that
+ * @property {boolean} [isDeadlocked] the service has found its wait in a deadlock
+ * @property {boolean} [hasGivenWay] it has left such a wait for the claims behind it
  * @property {boolean} [hasGrant] it has the lock's grant, is about to join it, or is a page that wants it back
  * @property {number} [token] the fencing token of its latest grant
  * @property {boolean} [staysReserved] it was withdrawn, and leaves a grant that outlives its page to the user
@@ -80,11 +90,32 @@ const isReader = (/** @type {Claim} */ { isShared, isYielding }) => isShared && 
 
 const takesTurns = (/** @type {Claim} */ { policy, steals }) => policy.isManaged && !steals;
 
+export const isWaitingList = (/** @type {Claim} */ claim) => claim.locks.length > 1 && isQueued(claim);
+
+/** The claims that have one of the locks of this claim, or are asking for it. @param {Claim} claim */
+export const usersOf = ({ locks }) => locks.flatMap(({ users }) => [...users]);
+
+/** Whether later claims may overtake it. @param {Claim} claim */
+const isOpenList = (claim) =>
+  isWaitingList(claim) && usersOf(claim).some((user) => user.arrival < claim.arrival || claim.awaited?.includes(user));
+
+/** The first claim that waits for its turn and cannot be overtaken. @param {Lock} lock */
+export const firstOf = ({ claims }) => claims.find((claim) => isQueued(claim) && !claim.isGuest && !isOpenList(claim));
+
+/**
+ * The service takes a client for one owner. If a deadlock runs through a task that wants another lock of a list, the service would let
+ * that task overtake, but it cannot see a claim that waits here. Lists that have given way do not give way to each other.
+ * @param {Lock} lock
+ */
+export const listInTheWayOf = ({ users, claims }) =>
+  [...users].find((user) => user.isDeadlocked && !user.isReplacing && isAsking(user) && user.locks.length > 1 && takesTurns(user)
+    && claims.some((claim) => isQueued(claim) && !claim.hasGivenWay));
+
 /** @param {Claim} other @param {Claim} claim @param {boolean} isEarlier whether the other one comes first */
 const blocks = (other, claim, isEarlier) => {
   const isSharing = isReader(other) && isReader(claim);
   if (claim.isGuest) return other.isGuest && !isSharing && (isEarlier || isHolding(other));
-  return other.isGuest || (!isSharing && (isEarlier || isAsking(other) || isHolding(other)));
+  return other.isGuest || (!isSharing && ((isEarlier && !isOpenList(other)) || isAsking(other) || isHolding(other)));
 };
 
 /** A claim of this client that has to leave before this one starts. @param {Claim} claim */
@@ -112,7 +143,7 @@ export function nextInTurn(lock) {
   const calls = queued.filter((claim) => !takesTurns(claim) && !(waiter?.isShared && claim.isShared && claim.waits));
   const guest = queued.find(({ isGuest }) => isGuest);
   const tries = waiter && !lock.inFlight.size ? queued.filter(({ isShared, waits }) => isShared && !waits) : [];
-  const first = queued.find(({ isGuest }) => !isGuest);
+  const first = firstOf(lock);
   const isReady = first?.locks.every(isQuiet) && !first.isPostponed;
   return [...calls, guest, ...tries, isReady ? first : undefined].find((claim) => claim && !blockerOf(claim));
 }

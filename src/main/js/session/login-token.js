@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The login token of a client. With `getToken`, it is replaced when it is refused, when it expires, and when it lacks a right. */
 import { now } from "../base/clock.js";
+import { NOT_LOGGED_IN, UNDECIDED, codeOf } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
 /** @import { Reply, RTMOptions } from "../rtm-locks.js" */
 
@@ -11,16 +12,33 @@ import { ignore } from "../base/promises.js";
  */
 export function createLoginToken({ token, getToken }, send, onRenewed) {
   let needsToken = !token;
+  /** A new token that the service has not judged yet. Logins try it first. @type {string | undefined} */
+  let offered;
+  /** The token of the latest connection. */
+  let used = token;
   /** `getToken` gave the token of the login that is under way. */
   let isFresh = false;
   /** The latest renewal for a missing right. @type {{ startedAt: number, done: Promise<unknown> } | undefined} */
   let renewal;
 
+  const current = () => offered ?? token;
+
+  const accept = (/** @type {string | undefined} */ accepted) => {
+    token = used = accepted;
+    if (offered === accepted) offered = undefined;
+  };
+
   const replace = async (/** @type {string | Promise<string>} */ renewed) => {
     const next = await renewed;
-    const reply = await send(next);
-    token = next;
-    return reply;
+    if (next && typeof next === "string") offered = next;
+    try {
+      const reply = await send(next);
+      accept(next);
+      return reply;
+    } catch (error) {
+      if (offered === next && ![...UNDECIDED, NOT_LOGGED_IN].includes(codeOf(error))) offered = undefined;
+      throw error;
+    }
   };
 
   const renew = async (/** @type {string | Promise<string>} */ renewed) => {
@@ -31,24 +49,33 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
 
   return {
     renew,
-    current: () => token,
+    current,
+    forLogin: () => (used = current()),
     isFresh: () => isFresh,
-    onLogin: () => void (isFresh = false),
+
+    onLogin() {
+      isFresh = false;
+      if (used === offered) accept(used);
+    },
 
     /** @param {string} [given] to `login` */
     set(given) {
       needsToken &&= !given;
-      token = given ?? token;
+      if (given !== undefined && given !== null) [token, offered] = [given, undefined];
     },
 
     async prepare() {
       isFresh = needsToken && !!getToken;
-      if (isFresh) token = await getToken?.();
+      if (isFresh) [token, offered] = [await getToken?.(), undefined];
       needsToken = false;
     },
 
     /** The token was refused. @returns whether the next login has another one */
-    discard: () => (needsToken = !!getToken),
+    discard() {
+      if (used === offered) offered = undefined;
+      needsToken = !!getToken;
+      return needsToken || current() !== used;
+    },
 
     onWillExpire: () => void (getToken && renew(Promise.resolve().then(getToken)).catch(console.error)),
 

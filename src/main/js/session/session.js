@@ -161,7 +161,7 @@ export function createSession(options, emit) {
     const urgent = (!!resumeToken && (hasLocks() || storedSession.hadLocks())) || undefined;
     const resume = { resumeToken, attempt: storedSession.nextAttempt(), urgent };
     const page = { reloadMs: reloadMs(!loginReply), announcesLeave: true, withHeld: true };
-    return { id, op: "login", userId, token: token.current(), ...resume, ...page };
+    return { id, op: "login", userId, token: token.forLogin(), ...resume, ...page };
   }
 
   /** @returns {boolean} whether the service keeps something for this client only for so long, or a caller waits */
@@ -334,6 +334,7 @@ export function createSession(options, emit) {
     nodes?.forEach((/** @type {{ url: string }} */ { url }, /** @type {number} */ i) => (urls[ownUrls + i] = url));
     if (type === "WAITING") requests.get(requestId)?.onWaiting?.(message);
     if (type === "LOCK_WANTED") grants.onWanted(message);
+    if (type === "DEADLOCK") claims.onDeadlock(message);
     if (type === "SUBSCRIPTION_ENDED") subscriptions.onEnded(message);
     if (type === "TOKEN_WILL_EXPIRE") token.onWillExpire();
   };
@@ -412,7 +413,13 @@ export function createSession(options, emit) {
 
   function logout() {
     endings++;
-    return (logoutWait ??= leave().finally(() => (logoutWait = undefined)));
+    if (logoutWait) return logoutWait;
+    // Set first, because the app's listeners may call the client while it leaves.
+    /** @type {import("../base/promises.js").Deferred<Reply>} */
+    const { promise, resolve, reject } = deferred();
+    logoutWait = promise;
+    leave().finally(() => (logoutWait = undefined)).then(resolve, reject);
+    return promise;
   }
 
   const parts = { connection, grants, requests, claims, subscriptions, ownTokens, writers, listeners };

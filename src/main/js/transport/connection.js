@@ -26,6 +26,7 @@ import {
   BAD_FRAMES, BROKEN, COMES_BACK, GOING_AWAY, NORMAL, ORIGIN_REFUSED, OVERLOADED, PAGE_LEFT, RATE_IGNORED, TAKEN_OVER, TOKEN_EXPIRED,
 } from "./close-codes.js";
 import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "../base/errors.js";
+import { safely } from "../base/events.js";
 import { ignore } from "../base/promises.js";
 import { toHttp } from "../base/urls.js";
 import { createFailover } from "./failover.js";
@@ -121,6 +122,9 @@ export function createConnection(options, hooks) {
   /** They get that refusal whenever another fresh token is refused. @type {Set<(error: RtmError) => void>} */
   const tokenListeners = new Set();
 
+  /** A change of the state that a listener causes is reported after the present one. @type {Parameters<Hooks["onState"]>[]} */
+  const changes = [];
+
   const setTimer = (/** @type {number} */ delayMs, /** @type {() => void} */ run) => {
     clearTimeout(timer);
     timer = startTimer(run, delayMs);
@@ -135,7 +139,7 @@ export function createConnection(options, hooks) {
       if (!/different request/.test(`${error}`)) throw error;
       throw refusal("send", FAILED, "Cloudflare Workers cannot share a connection between requests: create a client for each request");
     }
-    onFrame?.("out", text);
+    safely(() => onFrame?.("out", text));
     return true;
   };
 
@@ -143,7 +147,12 @@ export function createConnection(options, hooks) {
   const setState = (next, reason, cause) => {
     const previous = state;
     state = next;
-    if (next !== previous) hooks.onState(next, previous, reason, cause);
+    if (next === previous || changes.push([next, previous, reason, cause]) > 1) return;
+    try {
+      for (const change of changes) hooks.onState(...change);
+    } finally {
+      changes.length = 0;
+    }
   };
 
   /** @param {State} next @param {string} reason @param {Cause} [cause] */
@@ -175,8 +184,8 @@ export function createConnection(options, hooks) {
     urlIndex = isShardBack ? Math.max(0, urls.indexOf(latestUrl)) : isLoggedIn ? otherUrlIndex() : (urlIndex + 1) % urls.length;
     const away = since(disconnectedAt) < suspendAfterMs ? "DISCONNECTED" : "SUSPENDED";
     stop(delayMs === Infinity ? "FAILED" : away, reason || `closed: ${code}`, cause);
-    // A listener may have called login meanwhile.
-    if (socket) return;
+    // A listener may have called login or logout meanwhile.
+    if (socket || state !== away) return;
     setTimer(delayMs, connect);
     isYielding = yields;
   };
@@ -201,7 +210,8 @@ export function createConnection(options, hooks) {
 
   const socketClass = () => /** @type {SocketClass} */ (isChosen ? options.WebSocket : (SubstituteSocket ?? globalThis.WebSocket));
 
-  const connect = () => {
+  /** @param {number} [refusedUrls] how many the browser has just refused to open, as it does with `ws:` in a secure page */
+  const connect = (refusedUrls = 0) => {
     const url = urls[urlIndex];
     const WebSocket = socketClass();
     isYielding = false;
@@ -213,6 +223,10 @@ export function createConnection(options, hooks) {
     try {
       socket = new WebSocket(url, PROTOCOL);
     } catch (error) {
+      if (refusedUrls + 1 < urls.length) {
+        urlIndex = (urlIndex + 1) % urls.length;
+        return void connect(refusedUrls + 1);
+      }
       const reason = WebSocket ? `cannot connect to ${url}: ${error}` : "this runtime has no WebSocket: pass one in the WebSocket option";
       return lose(BAD_FRAMES, reason, refusal("login", FAILED, reason));
     }
@@ -290,7 +304,7 @@ export function createConnection(options, hooks) {
     failover.onLoginSent();
     transmit(loginText(), spare.socket);
     // Only the reply to the latest login counts.
-    if (!isLoggedIn) switchToSpare("no answer");
+    if (spare && !isLoggedIn) switchToSpare("no answer");
   };
 
   const listen = (/** @type {Socket} */ mine, /** @type {number} */ sentAt, /** @type {string} */ url) => {
@@ -320,8 +334,7 @@ export function createConnection(options, hooks) {
     mine.onclose = onClose;
     // No close follows in Node's own WebSocket when it could not connect.
     mine.onerror = () => isOpen || onClose({});
-    mine.onmessage = ifCurrent(({ data }) => {
-      onFrame?.("in", data);
+    const onText = ifCurrent((/** @type {string} */ data) => {
       const frame = JSON.parse(data);
       if (mine !== socket) onSpareReply(frame);
       if (mine !== socket) return;
@@ -331,6 +344,10 @@ export function createConnection(options, hooks) {
       // This node may not know that the other login has taken the session, so its heartbeats promise nothing.
       if (frame.event === "heartbeat" && failover.isCommitted()) return hooks.onMessage({ event: frame.event, n: frame.n });
       for (const message of unpack(frame)) if (mine === socket) hooks.onMessage(message);
+    });
+    mine.onmessage = ifCurrent(({ data }) => {
+      safely(() => onFrame?.("in", data));
+      onText(data);
     });
   };
 
@@ -362,7 +379,7 @@ export function createConnection(options, hooks) {
     tokenRefusal = undefined;
     attemptMs = connectTimeoutMs;
     hooks.onLogin(reply, sentAt);
-    setState("CONNECTED", "logged in");
+    if (isLoggedIn) setState("CONNECTED", "logged in");
   };
 
   const onLoginRefused = (/** @type {RtmError} */ error) => {

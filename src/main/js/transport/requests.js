@@ -112,11 +112,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   };
 
   const transmit = (/** @type {Request} */ request) => {
-    const sentAt = now();
+    const { sentAt, sends } = request;
     request.backoff = undefined;
-    if (!pending.has(request.id) || !send(request.text)) return;
-    request.sentAt ??= sentAt;
-    request.sends++;
+    if (!pending.has(request.id)) return;
+    // Counted first, because the app may give the request up in `onFrame`.
+    Object.assign(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
+    if (!send(request.text)) Object.assign(request, { sentAt, sends });
   };
 
   /** Whether a request that no shard has decided is sent again, instead of telling its caller. */
