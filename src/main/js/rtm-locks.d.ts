@@ -821,7 +821,7 @@ export interface RTMOptions {
   requestTimeoutMs?: number;
   /** How long the client may be disconnected before its state becomes `SUSPENDED` and pending requests fail. Defaults to 120,000. */
   suspendAfterMs?: number;
-  /** Called with the text of every frame that is sent or received. */
+  /** Called with the text of every frame that is sent or received. Its errors are logged to the console. */
   onFrame?: (direction: "in" | "out", text: string) => void;
   /**
    * The WebSocket implementation to use, with no fallback. By default, the client uses the browser's `WebSocket`, and falls back to HTTP on
@@ -1052,8 +1052,8 @@ export interface LockApi {
    *
    * The service sees a client as a single owner, so calls by one client for the same lock take turns. A call waits for any earlier
    * `withLock`, and for as long as an `acquireLock` of the same client is waiting for the lock or holding it. `timeoutMs` limits this local
-   * wait and then the wait in the service's queue. With `mode: "shared"`, calls by one client run concurrently, just as calls by different
-   * clients do.
+   * wait and the wait in the service's queue together. With `mode: "shared"`, calls by one client run concurrently, just as calls by
+   * different clients do. A call may overtake one with `lockNames` that is waiting for another of its locks.
    *
    * While a handle or a `keepLock` of this client has the lock, the call joins that hold: it runs with the same grant, in turn with other
    * such calls, and the lock is not released until it has ended. Its options for the service, such as `note`, then have no effect. Unless
@@ -1544,7 +1544,7 @@ export default class RTM {
 
   /**
    * Replaces the login token, so that the session continues with the rights and the expiry time of the new one. Later logins also use the
-   * new token, unless the service refuses it.
+   * new token, unless the service refuses it. That holds even if the client is offline, and the call times out.
    * @example rtm.addEventListener("tokenWillExpire", () => rtm.renewToken(fetchToken()));
    */
   renewToken(token: string | Promise<string>): Promise<Reply>;
@@ -1579,7 +1579,7 @@ export default class RTM {
   locks(channelName: Name, options?: Loose<{ channelType?: ChannelType }>): WebLocks;
 
   /**
-   * Adds an event listener. Errors thrown by a listener are logged to the console, as is an unknown event type.
+   * Adds an event listener. A listener may call the client. Its errors and rejections are logged to the console, as is an unknown type.
    * @example rtm.addEventListener("lockLost", ({ lockName, cause, revokedBy }) => warn(`${lockName}: ${cause} ${revokedBy}`));
    * @example rtm.addEventListener("lockWanted", ({ lockName, waiters, next }) => badge(lockName, `${waiters} wait, ${next} is next`));
    * @example rtm.addEventListener("deadlock", ({ lockName, owner }) => warn(`${owner} has ${lockName} and waits for you`));
