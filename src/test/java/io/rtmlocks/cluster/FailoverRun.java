@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.rtmlocks.RealTime;
 import io.rtmlocks.browser.ReverseProxy;
 import io.rtmlocks.tls.TestCertificate;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,11 +31,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** The program of {@link FailoverIT}. It runs in a {@link Sandbox}, whose end also ends the nodes, the proxies and the clients. */
 final class FailoverRun {
 
-    /** What happens to the node n0. One of its two links has Hazelcast's oldest member at an end. */
+    /** What happens to the node n0, or to its clients. One of its two links has Hazelcast's oldest member at an end. */
     enum Fault {
         UNPLUGGED(true),
         KILLED(true),
@@ -42,6 +45,9 @@ final class FailoverRun {
         CUT_ONE_WAY(true),
         LINK_TO_N1_BROKEN(false),
         LINK_TO_N2_BROKEN(false),
+        LINK_TO_N1_DROPS_LARGE_PACKETS(false),
+        LINK_BROKEN_DURING_MERGE(true),
+        CLIENTS_CHANGE_NETWORK(false),
         CLOCK_SET_BACK(false);
 
         private final boolean takesNodeOut;
@@ -59,13 +65,20 @@ final class FailoverRun {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final int REQUESTS = 12;
+    private static final int WRITE_BYTES = 2_000;
+
+    /** Each way. Opening a WebSocket with TLS then takes longer than a client would expect from its old line. */
+    private static final long MOBILE_DELAY_MILLIS = 150;
 
     private final NetworkNamespaces network = new NetworkNamespaces(NODES);
     private final Map<String, List<String>> urlsByRoute = new LinkedHashMap<>();
     private final ProcessCluster cluster;
     private final Contenders contenders;
     private final HttpClient http;
+    private final Path data;
     private final Path clockFile;
+    private final Vertx vertx = Vertx.vertx();
+    private final List<DelayProxy> clientLines = new ArrayList<>();
 
     /** A node whose links to all leaders work, because the queries of operators take no detour. */
     private int observer;
@@ -92,6 +105,7 @@ final class FailoverRun {
                         "jwt",
                         "RTM_AUTH_HMAC_SECRET",
                         ClientNetwork.SECRET));
+        this.data = data;
         clockFile = Files.writeString(data.resolve("clock"), "+0");
         TestCertificate certificate = new TestCertificate(data, "localhost");
         List<String> nodes = network.addresses().stream()
@@ -138,17 +152,23 @@ final class FailoverRun {
         if (fault == Fault.CLOCK_SET_BACK) {
             restartWithAdjustableClock();
         }
+        FailingMerge merge = fault == Fault.LINK_BROKEN_DURING_MERGE ? new FailingMerge(cluster, network, data) : null;
         await("a healthy cluster")
                 .ignoreExceptions()
                 .until(() -> IntStream.range(0, NODES).allMatch(node -> says(node, "stoppable")));
-        observer = fault == Fault.LINK_TO_N1_BROKEN ? 2 : 1;
+        observer = fault == Fault.LINK_TO_N1_BROKEN || fault == Fault.LINK_TO_N1_DROPS_LARGE_PACKETS ? 2 : 1;
         List<Cell> cells = new ArrayList<>();
-        urlsByRoute.forEach((route, urls) -> Stream.of(Contenders.Kind.values())
-                .forEach(kind -> cells.add(fill(fault + "-" + route + "-" + kind, kind, urls))));
+        urlsByRoute.forEach((route, urls) -> {
+            List<String> used = fault == Fault.CLIENTS_CHANGE_NETWORK
+                    ? urls.stream().map(this::throughClientLine).toList()
+                    : urls;
+            Stream.of(Contenders.Kind.values())
+                    .forEach(kind -> cells.add(fill(fault + "-" + route + "-" + kind, kind, used)));
+        });
 
         System.out.println(Instant.now() + " " + fault);
         int logLength = cluster.logText(0).length();
-        inject(fault);
+        inject(fault, merge);
         RealTime.sleepMillis(FAULT_MILLIS);
 
         checkHealth(fault, findings);
@@ -158,14 +178,21 @@ final class FailoverRun {
                     .doesNotContain("node-left");
         }
         urlsByRoute.forEach((route, urls) -> findings.assertThat(
-                        statusesOfReads(urls.get(fault.takesNodeOut ? urls.size() - 1 : 0)))
-                .as("%s: reads through %s", fault, route)
+                        statusesOfReadsAndWrites(urls.get(fault.takesNodeOut ? urls.size() - 1 : 0)))
+                .as("%s: requests through %s", fault, route)
                 .containsOnly("200"));
         cells.forEach(cell -> findings.check(() -> checkAndHandOver(cell)));
         heal(fault);
     }
 
-    private void inject(Fault fault) throws IOException, InterruptedException {
+    private String throughClientLine(String url) {
+        URI target = URI.create(url);
+        DelayProxy line = new DelayProxy(vertx, SocketAddress.inetSocketAddress(target.getPort(), target.getHost()), 1);
+        clientLines.add(line);
+        return target.getScheme() + "://localhost:" + line.address().port() + target.getPath();
+    }
+
+    private void inject(Fault fault, @Nullable FailingMerge merge) throws IOException, InterruptedException {
         switch (fault) {
             case UNPLUGGED -> {
                 network.partitionFromClients(0);
@@ -177,15 +204,24 @@ final class FailoverRun {
             case CUT_ONE_WAY -> network.dropOwnConnections(0);
             case LINK_TO_N1_BROKEN -> network.dropInboundFrom(0, 1);
             case LINK_TO_N2_BROKEN -> network.dropInboundFrom(0, 2);
+            case LINK_TO_N1_DROPS_LARGE_PACKETS -> {
+                network.dropLargePacketsFrom(0, 1);
+                network.dropLargePacketsFrom(1, 0);
+                // These writes meet the fault first, so they may fail.
+                statusesOfReadsAndWrites(urlsByRoute.get("DIRECT").get(0));
+            }
+            case LINK_BROKEN_DURING_MERGE -> Objects.requireNonNull(merge).run();
+            case CLIENTS_CHANGE_NETWORK -> clientLines.forEach(line -> line.changeNetwork(MOBILE_DELAY_MILLIS));
             case CLOCK_SET_BACK -> Files.writeString(clockFile, "-20");
         }
     }
 
     private void heal(Fault fault) throws IOException, InterruptedException {
-        switch (fault) {
-            case KILLED -> cluster.restart(0);
-            case FROZEN -> cluster.signal(0, "CONT");
-            default -> network.heal(0);
+        IntStream.range(0, NODES).forEach(network::heal);
+        if (fault == Fault.FROZEN) {
+            cluster.signal(0, "CONT");
+        } else if (fault == Fault.KILLED || fault == Fault.LINK_BROKEN_DURING_MERGE) {
+            cluster.restart(0);
         }
     }
 
@@ -212,10 +248,11 @@ final class FailoverRun {
 
     private void checkHealth(Fault fault, SoftAssertions findings) {
         List<Integer> others = List.of(1, 2);
+        boolean allLinksWork = fault == Fault.CLOCK_SET_BACK || fault == Fault.CLIENTS_CHANGE_NETWORK;
         findings.assertThat(others).as("%s: the others take traffic", fault).allMatch(node -> says(node, "serving"));
         findings.assertThat(others)
                 .as("%s: the others may stop only if all links work", fault)
-                .allMatch(node -> says(node, "stoppable") == (fault == Fault.CLOCK_SET_BACK));
+                .allMatch(node -> says(node, "stoppable") == allLinksWork);
     }
 
     private Cell fill(String channel, Contenders.Kind kind, List<String> urls) {
@@ -280,14 +317,23 @@ final class FailoverRun {
         return nodes;
     }
 
-    private List<String> statusesOfReads(String url) {
+    private List<String> statusesOfReadsAndWrites(String url) {
         String api = url.replaceFirst("^ws", "http").replaceFirst("rtm$", "v1/");
-        List<CompletableFuture<String>> reads = IntStream.range(0, REQUESTS)
-                .mapToObj(i -> get(api + "channels/c" + i + "/locks", ClientNetwork.loginToken("backend"))
+        JsonObject item = JsonObject.of("key", "text", "value", "x".repeat(WRITE_BYTES));
+        HttpRequest.BodyPublisher write = HttpRequest.BodyPublishers.ofString(
+                JsonObject.of("data", JsonArray.of(item)).encode());
+        List<CompletableFuture<String>> statuses = IntStream.range(0, REQUESTS)
+                .mapToObj(i -> api + "channels/c" + i)
+                .flatMap(channel -> Stream.of(
+                        request(channel + "/locks"),
+                        request(channel + "/storage")
+                                .header("Content-Type", "application/json")
+                                .method("PATCH", write)))
+                .map(request -> send(request, ClientNetwork.loginToken("backend"))
                         .handle((response, failure) ->
                                 String.valueOf(failure == null ? response.statusCode() : failure)))
                 .toList();
-        return reads.stream().map(CompletableFuture::join).toList();
+        return statuses.stream().map(CompletableFuture::join).toList();
     }
 
     private boolean says(int node, String check) {
@@ -296,15 +342,16 @@ final class FailoverRun {
 
     private HttpResponse<String> manage(int node, String path) {
         NodeAddresses address = network.addresses().get(node);
-        return get("http://" + address.webHost() + ":" + address.managementPort() + "/" + path, ClientNetwork.SECRET)
-                .join();
+        String url = "http://" + address.webHost() + ":" + address.managementPort() + "/" + path;
+        return send(request(url), ClientNetwork.SECRET).join();
     }
 
-    private CompletableFuture<HttpResponse<String>> get(String url, String token) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                .header("Authorization", "Bearer " + token)
-                .timeout(REQUEST_TIMEOUT)
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    private static HttpRequest.Builder request(String url) {
+        return HttpRequest.newBuilder(URI.create(url)).timeout(REQUEST_TIMEOUT);
+    }
+
+    private CompletableFuture<HttpResponse<String>> send(HttpRequest.Builder request, String token) {
+        return http.sendAsync(
+                request.header("Authorization", "Bearer " + token).build(), HttpResponse.BodyHandlers.ofString());
     }
 }

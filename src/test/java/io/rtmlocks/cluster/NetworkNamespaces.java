@@ -98,6 +98,11 @@ final class NetworkNamespaces {
         addDropRule(node, "INPUT -i mesh -s " + addresses.get(other).clusterHost());
     }
 
+    /** Drops the large packets that the node gets from one other node, as a link with a wrong MTU does. */
+    void dropLargePacketsFrom(int node, int other) {
+        addDropRule(node, "INPUT -i mesh -s " + addresses.get(other).clusterHost() + " -m length --length 1401:65535");
+    }
+
     /** The node cannot connect to the others, but they can connect to it, so its messages are lost while theirs arrive. */
     void dropOwnConnections(int node) {
         addDropRule(node, "OUTPUT -o mesh -p tcp --dport " + BUS_PORT);

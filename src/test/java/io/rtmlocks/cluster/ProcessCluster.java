@@ -209,6 +209,10 @@ final class ProcessCluster implements AutoCloseable {
         return processes.get(node).exitValue();
     }
 
+    boolean isRunning(int node) {
+        return processes.get(node).isAlive();
+    }
+
     void signal(int node, String name) throws IOException, InterruptedException {
         new ProcessBuilder("kill", "-" + name, String.valueOf(nodeProcess(node).pid()))
                 .start()
