@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Logs go to standard error. Standard output is for the results of commands. -->
+<!-- Logs go to standard error. Standard output is for the results of commands. A node puts a queue in front of every appender. -->
 <configuration>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

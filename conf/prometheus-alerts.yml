@@ -80,6 +80,18 @@ groups:
         annotations:
           summary: "Commands are failing with an internal error on {{ $labels.instance }}"
 
+      - alert: RtmInternalErrors
+        expr: increase(rtm_internal_errors_total[15m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has had internal errors in the scope {{ $labels.scope }}: look for internal-error in its log"
+
+      - alert: RtmLogLinesDropped
+        expr: increase(rtm_log_lines_dropped_total[15m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines, because their reader is too slow"
+
       - alert: RtmLeadersRestless
         expr: increase(rtm_leader_changes_total{change="lost"}[15m]) > 30
         labels: {severity: ticket}

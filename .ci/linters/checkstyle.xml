@@ -34,6 +34,31 @@
       <property name="checks" value="MissingJavadocType"/>
       <property name="query" value="//OBJBLOCK//*"/>
     </module>
+    <!-- The clients, the commands and the storage have failure policies of their own. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="id" value="node"/>
+      <property name="files" value="src.(test|bench|main.integrations).|rtmlocks.(cli|client|storage|testing)."/>
+    </module>
+    <module name="SuppressWithNearbyCommentFilter">
+      <property name="commentFormat" value="Expected: \w"/>
+      <property name="idFormat" value="node"/>
+      <property name="influenceFormat" value="-1"/>
+    </module>
+    <module name="MatchXpath">
+      <property name="id" value="node"/>
+      <property name="query" value="//LITERAL_CATCH
+          [./PARAMETER_DEF/TYPE//IDENT[@text = ('Throwable', 'Error', 'Exception', 'RuntimeException')]]
+          [not(./SLIST/LITERAL_THROW or ./SLIST//IDENT[@text = ('FailureScope', 'Failures')])]"/>
+      <message key="matchxpath.match"
+               value="This swallows a failure. Use a FailureScope, rethrow, or begin the block with a comment: Expected: the reason."/>
+    </module>
+    <module name="MatchXpath">
+      <property name="id" value="node"/>
+      <property name="query" value="//VARIABLE_DEF[./IDENT[starts-with(@text, 'unused')]]
+          [.//METHOD_CALL/DOT/IDENT[matches(@text, '^(then[A-Z]|whenComplete|handle|exceptionally|runAsync|submit|schedule)')]]
+          [not(.//IDENT[@text = 'FailureScope'])]"/>
+      <message key="matchxpath.match" value="This future swallows what its task throws. Use Failures.reportIfFailed, or a FailureScope."/>
+    </module>
     <module name="TodoComment">
       <property name="format" value="\b(TODO|FIXME|XXX)\b"/>
     </module>

@@ -5,6 +5,7 @@ import io.rtmlocks.admin.NodeQuery.Kind;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.shard.HostedShards;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.wire.UnicodeText;
@@ -79,7 +80,9 @@ public final class Admin implements Handler<HttpServerRequest> {
         vertx.setPeriodic(1, ACTIVITY_CHECK_MILLIS, id -> {
             long nowMillis = utcMillis.getAsLong();
             if (activity.isDue(nowMillis)) {
-                cluster.node().totals().onSuccess(totals -> activity.add(nowMillis, totals));
+                cluster.node()
+                        .totals()
+                        .onComplete(totals -> activity.add(nowMillis, totals), FailureScope.TASK::report);
             }
         });
         return nodes.start();

@@ -90,6 +90,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
                     .onSuccess(message::reply)
                     .onFailure(failure -> message.reply(failureReply(String.valueOf(failure.getMessage()))));
         } catch (RuntimeException e) {
+            // Expected: a query of another release may lack what this one reads.
             message.reply(failureReply("the node does not understand the query: run the same version on all nodes"));
         }
     }

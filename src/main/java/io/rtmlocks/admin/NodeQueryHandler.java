@@ -19,6 +19,7 @@ import io.rtmlocks.shard.LeaderWebhooks;
 import io.rtmlocks.shard.LockHistory;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.shard.UnknownOutcomeException;
+import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -30,9 +31,12 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Replies to a {@link NodeQuery} with the state of this node and of its shards. Reads each shard on the context of the shard. */
 record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, AuditLog auditLog, Activity activity) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeQueryHandler.class);
 
     /** Of each kind. */
     static final int ATTENTION_ENTRIES_MAX = 5;
@@ -73,7 +77,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                 queryReplicas(NodeQueryHandler::refusedEvents).map(replicas -> JsonObject.of("shards", replicas));
             case SKIP_EVENT, RESEND_EVENT -> queryShard(query, shard -> executeOnEvent(shard.webhooks(), query));
             case DRAIN -> {
-                node.drain();
+                node.drain().onFailure(failure -> LogEvent.DRAIN_INCOMPLETE.log(LOG, "why", failure));
                 yield Future.succeededFuture(new JsonObject());
             }
             case REMOVE_NODE -> {

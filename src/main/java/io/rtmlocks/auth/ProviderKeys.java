@@ -2,6 +2,7 @@
 package io.rtmlocks.auth;
 
 import io.rtmlocks.outbound.OutboundClient;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,7 +157,10 @@ public final class ProviderKeys {
     private void fetch() {
         isFetching = true;
         fetches++;
-        var unused = download.get().whenComplete(this::onFetched);
+        Failures.reportIfFailed(download.get().handle((fetched, failure) -> {
+            onFetched(fetched, failure);
+            return null;
+        }));
     }
 
     private synchronized void onFetched(KeyParser.@Nullable ParsedKeys fetched, @Nullable Throwable failure) {

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.Future;
+import io.rtmlocks.telemetry.FailureScope;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
@@ -216,7 +217,8 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         }
         if (allocation.isCounted() && !isRecheckScheduled) {
             isRecheckScheduled = true;
-            Future<?> unused = channel.eventLoop().schedule(this::recheck, RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> unused = channel.eventLoop()
+                    .schedule(() -> FailureScope.TASK.run(this::recheck), RECHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerConnection;
@@ -288,6 +289,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     }
 
     private void later(long millis, Runnable action) {
-        Future<?> unused = context.executor().schedule(action, millis, TimeUnit.MILLISECONDS);
+        Future<?> unused =
+                context.executor().schedule(() -> FailureScope.TASK.run(action), millis, TimeUnit.MILLISECONDS);
     }
 }

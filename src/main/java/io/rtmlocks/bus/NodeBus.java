@@ -4,6 +4,7 @@ package io.rtmlocks.bus;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -140,7 +141,7 @@ public final class NodeBus {
         return vertx.eventBus()
                 .consumer(
                         receiver,
-                        message -> NodeMessageCodec.decodeOrDrop(message).forEach(each -> each.deliver(this)))
+                        message -> NodeMessageCodec.decodeOrDrop(message).forEach(each -> deliver(each, this)))
                 .completion();
     }
 
@@ -174,8 +175,13 @@ public final class NodeBus {
         if (local == null) {
             outbox.post(receiver, message);
         } else {
-            message.deliver(local);
+            deliver(message, local);
         }
+    }
+
+    /** A message whose receiver fails counts as lost. That affects neither its sender nor the other messages of its bundle. */
+    private static void deliver(NodeMessage message, NodeBus receiver) {
+        FailureScope.STREAM.run(() -> message.deliver(receiver));
     }
 
     /** Sends a message to every node that is up, this one included. */
@@ -313,7 +319,7 @@ public final class NodeBus {
         }
 
         void runLater(Consumer<T> call) {
-            context.runOnContext(v -> call.accept(endpoint));
+            context.runOnContext(v -> FailureScope.STREAM.run(() -> call.accept(endpoint)));
         }
     }
 }

@@ -77,6 +77,7 @@ final class NodeMessageCodec {
                 return decode(bytes);
             }
         } catch (BadMessageException | RuntimeException e) {
+            // Expected: any bytes can arrive, and decoding them has no effect.
             LogEvent.MESSAGE_UNREADABLE.on(LOG).setCause(e).log();
         }
         DROPPED_COUNT.increment();

@@ -2,6 +2,7 @@
 package io.rtmlocks.bus;
 
 import io.netty.channel.ConnectTimeoutException;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.EventBus;
@@ -107,7 +108,16 @@ final class Outbox {
         byReceiver.forEach((receiver, bundle) -> send(receiver, bundle.messages));
     }
 
+    /** If the bundle fails, its messages go one by one, so that only the one that cannot be sent is lost. */
     private void send(String receiver, List<NodeMessage> messages) {
+        FailureScope.STREAM.run(() -> sendBundle(receiver, messages), failure -> {
+            if (messages.size() > 1) {
+                messages.forEach(each -> send(receiver, List.of(each)));
+            }
+        });
+    }
+
+    private void sendBundle(String receiver, List<NodeMessage> messages) {
         byte[] body = NodeMessageCodec.encode(messages, versions.applyAsInt(receiver));
         String relay = relays.apply(receiver);
         if (relay == null) {

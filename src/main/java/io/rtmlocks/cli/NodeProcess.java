@@ -76,18 +76,18 @@ record NodeProcess(
         try (ProcessExit exit = ProcessExit.install()) {
             Thread shutdownHook = new Thread(() -> drainAndHalt(startingNodes, exit), "drain");
             Runtime.getRuntime().addShutdownHook(shutdownHook);
-            int status = serve(startingNodes);
+            int status = serve(startingNodes, exit);
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
             return status;
         }
     }
 
-    private int serve(List<Future<Node>> startingNodes) throws InterruptedException {
+    private int serve(List<Future<Node>> startingNodes, ProcessExit exit) throws InterruptedException {
         try {
             configs.forEach(config -> startingNodes.add(Node.start(vertxOptions(config), config, demoNodes, notes)));
             List<Node> nodes =
                     await(Future.all(startingNodes), startTimeoutSeconds()).list();
-            announceReady(nodes);
+            announceReady(nodes, exit);
             awaitFailure(nodes);
             return ExitStatus.FAILED;
         } catch (ExecutionException e) {
@@ -147,14 +147,16 @@ record NodeProcess(
         return configs.get(0).cluster().isSingleNode() ? START_TIMEOUT_SECONDS : Integer.MAX_VALUE;
     }
 
-    private void announceReady(List<Node> nodes) {
+    private void announceReady(List<Node> nodes, ProcessExit exit) {
         for (int i = 0; i < nodes.size(); i++) {
-            announceReady(configs.get(i), nodes.get(i));
+            logReady(configs.get(i), nodes.get(i));
+            exit.awaitLog();
+            printReady(configs.get(i), nodes.get(i));
         }
         hints.forEach(command.out()::println);
     }
 
-    private void announceReady(Config config, Node node) {
+    private void logReady(Config config, Node node) {
         if (config.isOpenToAnonymous()) {
             command.err().printLines(ANONYMOUS_WARNING);
             LogEvent.OPEN_TO_ALL.log(LOG, "node", config.node().name());
@@ -170,6 +172,9 @@ record NodeProcess(
                 .addKeyValue("port", node.httpPort())
                 .addKeyValue("login", config.auth().mode())
                 .log();
+    }
+
+    private void printReady(Config config, Node node) {
         String url = config.http().url(node.httpPort());
         String managementUrl = config.management().url(node.managementPort());
         command.out().println("ready " + url + " (management " + managementUrl + "health/ready)");

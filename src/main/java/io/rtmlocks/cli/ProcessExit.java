@@ -56,6 +56,11 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
         }
     }
 
+    /** So that what has been logged precedes what is printed next. */
+    void awaitLog() {
+        log.awaitWritten();
+    }
+
     void halt(int status) {
         try {
             log.flush();

@@ -6,6 +6,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodePulses;
+import io.rtmlocks.telemetry.Failures;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -204,7 +205,7 @@ final class MemberDirectory extends HazelcastClusterManager {
         isLeaving = true;
         Promise<Void> listenersRemoved = Promise.promise();
         super.leave(listenersRemoved);
-        var unused = listenersRemoved
+        Failures.reportIfFailed(listenersRemoved
                 .future()
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -212,6 +213,6 @@ final class MemberDirectory extends HazelcastClusterManager {
                 .whenComplete((nothing, failure) -> Membership.runOnNewThread(() -> {
                     getHazelcastInstance().shutdown();
                     left.complete(null, failure);
-                }));
+                })));
     }
 }

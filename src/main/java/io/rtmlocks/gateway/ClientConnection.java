@@ -165,7 +165,7 @@ final class ClientConnection implements ClientSocket.Listener {
         Login login = new Login(gateway.login(), this, frame);
         if (admitLogin(frame, login, frame.userId())) {
             login.start(userId -> admitLogin(frame, login, userId))
-                    .onSuccess(access -> admission.chargeToken(access.userId(), Cost.LOGIN, length));
+                    .onComplete(access -> admission.chargeToken(access.userId(), Cost.LOGIN, length), refused -> {});
         }
     }
 

@@ -328,7 +328,8 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private <T> Future<T> onContext(Supplier<Future<T>> task) {
-        return Future.future(done -> context.runOnContext(v -> task.get().onComplete(done)));
+        return Future.future(done -> context.runOnContext(
+                v -> Future.succeededFuture().compose(none -> task.get()).onComplete(done)));
     }
 
     public Future<ShardHealth> shardHealth() {

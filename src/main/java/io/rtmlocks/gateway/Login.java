@@ -111,8 +111,9 @@ final class Login implements PendingLogin {
         return gateway.authenticator()
                 .authenticate(userId, token)
                 .onComplete(
-                        granted -> onAuthenticated(granted, admits),
-                        failure -> onTokenRefused((LoginRefusedException) failure));
+                        granted -> connection.socket().runOrClose(() -> onAuthenticated(granted, admits)),
+                        failure ->
+                                connection.socket().runOrClose(() -> onTokenRefused((LoginRefusedException) failure)));
     }
 
     private void onTokenRefused(LoginRefusedException refusal) {

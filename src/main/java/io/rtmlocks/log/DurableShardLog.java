@@ -14,6 +14,8 @@ import io.rtmlocks.storage.ShardContents.StoredSnapshot;
 import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener.StorageStatus;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.time.Slices;
 import io.rtmlocks.wire.BadMessageException;
@@ -39,6 +41,7 @@ public final class DurableShardLog implements ShardLog {
     private final DurableLog disk;
     private final ShardStorage storage;
     private final Executor executor;
+    private final Slices timers;
     private final ShardClock clock;
     private final ShardStateMachine stateMachine;
     private final int snapshotEveryBytes;
@@ -46,7 +49,9 @@ public final class DurableShardLog implements ShardLog {
     private final PendingReads reads = new PendingReads();
     private ShardLogEntry.Builder nextEntry = new ShardLogEntry.Builder();
     private AppliedMark mark = AppliedMark.none();
+    private boolean isStarted;
     private boolean isLeader;
+    private boolean isHalted;
     private int pendingCommands;
     private long term;
     private long lastEntryIndex;
@@ -70,6 +75,7 @@ public final class DurableShardLog implements ShardLog {
         this.disk = disk;
         this.storage = disk.shard(shard, executor);
         this.executor = executor;
+        this.timers = slices;
         this.clock = clock;
         this.stateMachine = stateMachine;
         this.snapshotEveryBytes = snapshotEveryBytes;
@@ -96,10 +102,48 @@ public final class DurableShardLog implements ShardLog {
             scan.sessions().forEachRemaining(this::takeOffline);
         }
         write();
-        storage.whenDurable(() -> {
+        isStarted = true;
+        leadWhenApplied();
+    }
+
+    private void leadWhenApplied() {
+        storage.whenDurable(() -> runOrHalt(() -> {
             isLeader = true;
+            reads.reset();
             stateMachine.onLeader(Math.toIntExact(term));
-        });
+        }));
+    }
+
+    /** The new term begins when the commands of the old one have been applied. */
+    @Override
+    public void endTerm() {
+        isLeader = false;
+        reads.drop(0).forEach(stateMachine::onCommandsDropped);
+        timers.schedule(
+                TERM_PAUSE_MILLIS,
+                () -> runOrHalt(() -> {
+                    write();
+                    term++;
+                    leadWhenApplied();
+                }));
+    }
+
+    /** A failure while the table is restored is thrown by {@link #start} instead. */
+    @Override
+    public void halt(Throwable failure) {
+        isHalted = true;
+        isLeader = false;
+        snapshots.cancel();
+        if (isStarted) {
+            Failures.endProcess("the only replica of shard " + shard + " has stopped", failure);
+        }
+    }
+
+    /** After a step that has stored or applied a part of an entry, nothing more may be stored, applied or put into a snapshot. */
+    private void runOrHalt(Runnable step) {
+        if (!isHalted) {
+            FailureScope.REPLICA.run(step, stateMachine::onLogFailed);
+        }
     }
 
     private void takeOffline(Snapshot.SessionState session) {
@@ -171,12 +215,12 @@ public final class DurableShardLog implements ShardLog {
             return AppendResult.BUSY;
         }
         if (nextEntry.proposals().isEmpty()) {
-            executor.execute(this::write);
+            executor.execute(() -> runOrHalt(this::write));
         }
-        reads.onCommandAccepted();
         nextEntry.add(gateway, command, stateMachine.version());
+        reads.onCommandAccepted();
         if (nextEntry.isFull(ENTRY_COMMANDS_MAX, ENTRY_BYTES_MAX)) {
-            write();
+            runOrHalt(this::write);
         }
         return AppendResult.ACCEPTED;
     }
@@ -216,7 +260,7 @@ public final class DurableShardLog implements ShardLog {
         }
         long index = ++lastEntryIndex;
         pendingCommands += entry.proposals().size();
-        storage.whenDurable(() -> onDurable(index, entry, payload.length));
+        storage.whenDurable(() -> runOrHalt(() -> onDurable(index, entry, payload.length)));
     }
 
     private void onDurable(long index, ShardLogEntry entry, int payloadBytes) {
@@ -227,7 +271,7 @@ public final class DurableShardLog implements ShardLog {
                 && SnapshotTask.isWorthwhile(bytesSinceSnapshot, snapshotBytes)
                 && !snapshots.isRunning()) {
             bytesSinceSnapshot = 0;
-            snapshots.start(stateMachine.scan(), snapshot -> save(index, snapshot));
+            FailureScope.TASK.run(() -> snapshots.start(stateMachine.scan(), snapshot -> save(index, snapshot)));
         }
     }
 

@@ -2,7 +2,10 @@
 package io.rtmlocks.log;
 
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.time.ShardClock;
+import io.rtmlocks.time.Slices;
 
 /**
  * The log of a shard with a single replica in memory. It applies each command at once, and pauses grants while clients may trust those
@@ -10,14 +13,17 @@ import io.rtmlocks.time.ShardClock;
  */
 public final class LocalLog implements ShardLog {
 
-    private static final int TERM = 1;
-
+    private final Slices timers;
     private final ShardClock clock;
     private final ShardStateMachine stateMachine;
     private final EarlierGrants earlierGrants;
     private long lastIndex;
+    private int term;
+    private boolean isLeader;
+    private boolean isHalted;
 
-    public LocalLog(ShardClock clock, ShardStateMachine stateMachine, EarlierGrants earlierGrants) {
+    public LocalLog(Slices timers, ShardClock clock, ShardStateMachine stateMachine, EarlierGrants earlierGrants) {
+        this.timers = timers;
         this.clock = clock;
         this.stateMachine = stateMachine;
         this.earlierGrants = earlierGrants;
@@ -29,12 +35,37 @@ public final class LocalLog implements ShardLog {
         if (trustedMillis > 0) {
             stateMachine.pauseGrants(trustedMillis);
         }
-        stateMachine.onLeader(TERM);
+        lead();
+    }
+
+    private void lead() {
+        if (!isHalted) {
+            isLeader = true;
+            stateMachine.onLeader(++term);
+        }
+    }
+
+    @Override
+    public void endTerm() {
+        isLeader = false;
+        timers.schedule(TERM_PAUSE_MILLIS, this::lead);
+    }
+
+    @Override
+    public void halt(Throwable failure) {
+        stop();
+        Failures.endProcess("the only replica of a shard has stopped", failure);
+    }
+
+    @Override
+    public void stop() {
+        isHalted = true;
+        isLeader = false;
     }
 
     @Override
     public boolean isLeader() {
-        return true;
+        return isLeader;
     }
 
     @Override
@@ -45,7 +76,11 @@ public final class LocalLog implements ShardLog {
 
     @Override
     public AppendResult append(String gateway, Command command) {
-        stateMachine.apply(++lastIndex, clock.now(), gateway, command);
+        if (!isLeader) {
+            return AppendResult.NOT_LEADER;
+        }
+        FailureScope.REPLICA.run(
+                () -> stateMachine.apply(++lastIndex, clock.now(), gateway, command), stateMachine::onLogFailed);
         return AppendResult.ACCEPTED;
     }
 }

@@ -9,12 +9,14 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.time.Slices;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * any      | is asked for a copy, and lacks such a command   | stay silent, which does not count as a refusal
  * LEADER   | not settled                                     | confirm the own skips, and withhold the effects until then
  * LEADER   | a tick or the announcement of a session fails   | delay what would make its sender repeat it
+ * LEADER   | a step of the leader throws                     | FOLLOWER; the log ends the term
  * any      | the log does not lead any more                  | FOLLOWER; withheld effects are dropped
  * </pre>
  *
@@ -86,7 +89,6 @@ public final class ReplicaTable {
         /** A command was applied or skipped. After {@link #onSettledLeader}, clients may be told of these effects. */
         void onApplied(Moment moment, String gateway, Command command, List<Effect> effects);
 
-        /** The command threw, or {@link #onApplied} did for it. */
         void onCommandFailed(Command command, Throwable failure);
 
         /** The log leads and the table is settled. */
@@ -107,6 +109,7 @@ public final class ReplicaTable {
     private final Queue<Applied> withheld = new ArrayDeque<>();
     private final Queue<Applied> delayed = new ArrayDeque<>();
     private final Set<String> unannouncedSessions = new HashSet<>();
+    private final Consumer<Throwable> endTerm = failure -> endTerm();
     private UndoableTable undoable;
     private Role role = Role.FOLLOWER;
     private int term;
@@ -248,12 +251,25 @@ public final class ReplicaTable {
         delayed.add(applied);
     }
 
-    /** An exception in the host must not prevent the remaining commands of the entry from being applied. */
     private void deliver(Moment moment, String gateway, Command command, List<Effect> effects) {
-        try {
-            host.onApplied(moment, gateway, command, effects);
-        } catch (RuntimeException e) {
-            host.onCommandFailed(command, e);
+        runInTerm(() -> host.onApplied(moment, gateway, command, effects));
+    }
+
+    /**
+     * Runs a step of the leader. If it fails, effects may be lost without a gap in any stream, so the term ends: every gateway then starts
+     * a new stream with the next leader. The table is intact, and goes on applying commands.
+     */
+    public void runInTerm(Runnable step) {
+        FailureScope.TERM.run(step, endTerm);
+    }
+
+    private void endTerm() {
+        if (role != Role.FOLLOWER) {
+            try {
+                onFollower();
+            } finally {
+                host.log().endTerm();
+            }
         }
     }
 
@@ -271,7 +287,7 @@ public final class ReplicaTable {
             endFetch();
             if (role == Role.ELECTED) {
                 role = Role.LEADER;
-                host.onSettledLeader(term);
+                runInTerm(() -> host.onSettledLeader(term));
             }
         } else if (role == Role.LEADER) {
             confirm();

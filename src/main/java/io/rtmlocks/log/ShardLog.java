@@ -7,6 +7,7 @@ import io.rtmlocks.lock.model.Demand;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.time.ShardClock;
+import io.rtmlocks.time.Slices;
 import io.rtmlocks.version.Release;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -27,6 +28,9 @@ public interface ShardLog {
 
     /** How many accepted commands may wait to be applied. */
     int PENDING_COMMANDS_MAX = 20_000;
+
+    /** Keeps a failure that recurs in every term from taking all of an event loop's time. */
+    long TERM_PAUSE_MILLIS = 100;
 
     /**
      * Appends a command. A command that is not accepted is never applied.
@@ -141,7 +145,16 @@ public interface ShardLog {
         return false;
     }
 
-    /** Stops the replica because its state machine cannot go on. The files stay as they are. */
+    /**
+     * Ends the term of this leader, whose state machine has already stopped leading. A new term begins after {@link #TERM_PAUSE_MILLIS}, on
+     * another replica if there is one.
+     */
+    default void endTerm() {}
+
+    /**
+     * Stops the replica because its state machine cannot go on. The files stay as they are. The only replica of a shard ends the process,
+     * because nothing but a restart rebuilds it.
+     */
     default void halt(Throwable failure) {}
 
     default void stop() {}
@@ -240,7 +253,8 @@ public interface ShardLog {
 
         /** Opens logs with a single replica in memory. */
         static Factory inMemory(EarlierGrants earlierGrants) {
-            return (shard, vertx, context, clock, stateMachine) -> new LocalLog(clock, stateMachine, earlierGrants);
+            return (shard, vertx, context, clock, stateMachine) ->
+                    new LocalLog(Slices.on(vertx), clock, stateMachine, earlierGrants);
         }
     }
 }

@@ -84,20 +84,26 @@ public final class ShardLogEntry {
         private String lastGateway = "";
 
         /**
-         * Writes the gateway only if it differs from that of the command before.
+         * Writes the gateway only if it differs from that of the command before. One that cannot be encoded changes nothing.
          *
          * @param version the table's format version
          */
         public void add(String gateway, Command command, int version) {
             out.setVersion(version);
-            proposals.add(new Proposal(gateway, command));
+            int sizeBefore = out.size();
             boolean isSameGateway = gateway.equals(lastGateway);
-            out.flag(isSameGateway);
-            if (!isSameGateway) {
-                lastGateway = gateway;
-                out.text(gateway);
+            try {
+                out.flag(isSameGateway);
+                if (!isSameGateway) {
+                    out.text(gateway);
+                }
+                COMMAND.encode(out, command);
+            } catch (RuntimeException e) {
+                out.truncate(sizeBefore);
+                throw e;
             }
-            COMMAND.encode(out, command);
+            lastGateway = gateway;
+            proposals.add(new Proposal(gateway, command));
         }
 
         public boolean isFull(int commandsMax, int bytesMax) {

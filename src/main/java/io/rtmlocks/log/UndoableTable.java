@@ -91,6 +91,7 @@ public final class UndoableTable {
             lastEffects = applier.apply(table, index, moment, command);
             return true;
         } catch (RuntimeException | Error e) {
+            // Expected: a command that throws is skipped, and onFailure reports it.
             if (e instanceof OutOfMemoryError || command instanceof Command.VersionRaised) {
                 throw e;
             }
@@ -114,6 +115,7 @@ public final class UndoableTable {
         try {
             table.reset(table.snapshot());
         } catch (RuntimeException e) {
+            // Expected: partial changes may be no valid state. The caller rebuilds the table.
             return false;
         }
         nextBase.cancel();

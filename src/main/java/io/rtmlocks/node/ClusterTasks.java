@@ -12,6 +12,8 @@ import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.raft.RaftSettings;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.ReplicatedLogFactory;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Future;
@@ -49,7 +51,7 @@ final class ClusterTasks {
                 data == null ? Map.of() : data.storedBootstraps(),
                 node.shards()::replicas,
                 node.earlierGrants()::trustedMillis,
-                this::hostShards);
+                this::onBootstrap);
         this.leaderBalancer = new LeaderBalancer(node, cluster::map, cluster::isUnfitToLead, cluster::isSelfDraining);
     }
 
@@ -65,6 +67,10 @@ final class ClusterTasks {
     /** The verticle to deploy before {@link #start}. */
     Cluster cluster() {
         return cluster;
+    }
+
+    void onBootstrap(ShardBootstrap bootstrap, BitSet bootstrappedShards) {
+        FailureScope.REPLICA.run(() -> hostShards(bootstrap, bootstrappedShards), ClusterTasks::onNotHosted);
     }
 
     /** Every node has a replica of every shard. Those outside the shard's group are empty, and wait until the leader adds them. */
@@ -90,8 +96,13 @@ final class ClusterTasks {
         });
         hosting = hosting.transform(earlier -> keepState(bootstrap, bootstrappedShards))
                 .compose(v -> node.shards().host(bootstrappedShards.stream(), logFactory))
-                .onFailure(failure ->
-                        LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log());
+                .onFailure(ClusterTasks::onNotHosted);
+    }
+
+    /** The cluster announces each bootstrap once, so only a restart would start these replicas. */
+    private static void onNotHosted(Throwable failure) {
+        LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
+        Failures.endProcess("the replicas on this node failed to start", failure);
     }
 
     /** Stops the replicas and saves their state on disk, so that the bootstrap loses none of it. Retries until that succeeds. */
@@ -108,6 +119,7 @@ final class ClusterTasks {
                 }))
                 .<Void>mapEmpty()
                 .recover(failure -> {
+                    Failures.endProcessIfError(failure);
                     LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
                     return node.vertx()
                             .timer(KEEP_STATE_RETRY_SECONDS, TimeUnit.SECONDS)
@@ -156,7 +168,7 @@ final class ClusterTasks {
 
     private void rebalance() {
         cluster.setDiskFit(!node.isDiskFull() && !node.isDiskStalled());
-        leaderBalancer.rebalance();
+        leaderBalancer.rebalance().onFailure(FailureScope.TASK::report);
     }
 
     /** Transfers the leadership at once when the disk stalls: the entries of this node may take long to become durable. */

@@ -190,8 +190,8 @@ public final class Node {
 
     private Future<Node> whenServing() {
         Promise<Node> serving = Promise.promise();
-        failed().onSuccess(v -> serving.tryFail("the disk failed"));
-        service.start().onSuccess(v -> serving.tryComplete(this));
+        failed().onComplete(v -> serving.tryFail("the disk failed"));
+        service.start().onComplete(v -> serving.tryComplete(this), serving::tryFail);
         return serving.future();
     }
 

@@ -4,6 +4,8 @@ package io.rtmlocks.node;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Context;
@@ -43,7 +45,7 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
         var unused = ((VertxInternal) joined.vertx())
                 .eventLoopGroup()
                 .terminationFuture()
-                .addListener(ended -> gatewayVertx.close());
+                .addListener(ended -> gatewayVertx.close().onFailure(FailureScope.TASK::report));
         VerticleBase closer = new VerticleBase() {
             @Override
             public Future<?> stop() {
@@ -61,7 +63,8 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
     static Future<?> startPulses(Membership.JoinedNode joined, NodePulses pulses) {
         AlignedTimers timers = new AlignedTimers(joined.vertx(), NodeClocks.SYSTEM.nanos());
         joined.busContext().runOnContext(v -> {
-            pulses.open(NodeClocks.SYSTEM::monotonicMillis);
+            pulses.open(NodeClocks.SYSTEM::monotonicMillis)
+                    .onFailure(failure -> Failures.endProcess("the node cannot receive pulses", failure));
             timers.schedulePeriodic(NodePulses.LISTENING_PERIOD_MILLIS, pulses::onListening);
         });
         Promise<AlignedTimers.PeriodicTask> sending = Promise.promise();
@@ -70,7 +73,9 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
         return joined.vertx().deployVerticle(new VerticleBase() {
             @Override
             public Future<?> stop() {
-                joined.pulseContext().runOnContext(v -> sending.future().onSuccess(AlignedTimers.PeriodicTask::cancel));
+                joined.pulseContext()
+                        .runOnContext(v -> sending.future()
+                                .onComplete(AlignedTimers.PeriodicTask::cancel, FailureScope.TASK::report));
                 return Future.succeededFuture();
             }
         });

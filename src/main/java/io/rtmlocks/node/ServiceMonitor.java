@@ -3,6 +3,7 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.time.NodeClocks;
@@ -60,7 +61,7 @@ final class ServiceMonitor {
         node.every(INTERVAL_MILLIS, this::observe);
         if (cluster == null) {
             long timer = node.vertx().setPeriodic(FIRST_INTERVAL_MILLIS, id -> observe());
-            served.future().onSuccess(v -> node.vertx().cancelTimer(timer));
+            served.future().onComplete(v -> node.vertx().cancelTimer(timer));
             observe();
         }
         return served.future();
@@ -104,21 +105,27 @@ final class ServiceMonitor {
         }
     }
 
+    /** An observation that fails is reported, and the next one is made as usual. */
     private void observe() {
-        reportToCluster();
-        if (!beginObservation()) {
-            return;
+        FailureScope.TASK.run(this::reportToCluster);
+        if (beginObservation()) {
+            Future.succeededFuture()
+                    .compose(v -> observation())
+                    .onFailure(FailureScope.TASK::report)
+                    .onComplete(observation -> {
+                        if (endObservation(observation.result())) {
+                            served.tryComplete();
+                        }
+                    });
         }
+    }
+
+    private Future<ServiceRules.Observation> observation() {
         Future<ShardHealth> shards = node.gateways().shardHealth();
         Future<List<Boolean>> loading =
                 node.shards().callAll(shard -> shard.log().isCatchingUp());
-        Future.all(shards, loading)
-                .map(done -> observation(shards.result(), loading.result().contains(true)))
-                .onComplete(observation -> {
-                    if (endObservation(observation.result())) {
-                        served.tryComplete();
-                    }
-                });
+        return Future.all(shards, loading)
+                .map(done -> observation(shards.result(), loading.result().contains(true)));
     }
 
     private ServiceRules.Observation observation(ShardHealth shards, boolean isLoading) {
@@ -141,8 +148,9 @@ final class ServiceMonitor {
         if (observation == null || isDraining) {
             return false;
         }
-        changedMillis = nowMillis();
-        observed = rules.evaluate(observation, changedMillis);
+        long nowMillis = nowMillis();
+        observed = rules.evaluate(observation, nowMillis);
+        changedMillis = nowMillis;
         servedShards = observation.servedShards();
         return observed.isReady();
     }

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.Metric;
 import io.rtmlocks.telemetry.ServiceState;
@@ -145,9 +146,9 @@ public final class ManagementVerticle extends VerticleBase {
 
     /** Schedules single timers: a periodic timer would catch up on the probes that a suspended process has missed. */
     private void probeEventLoops(EventLoopMonitor monitor) {
+        vertx.setTimer(EventLoopMonitor.PROBE_INTERVAL_MILLIS, id -> probeEventLoops(monitor));
         monitor.probeAll();
         stuckMillis = monitor.stuckMillis();
-        vertx.setTimer(EventLoopMonitor.PROBE_INTERVAL_MILLIS, id -> probeEventLoops(monitor));
     }
 
     private long stuckSeconds() {
@@ -248,6 +249,7 @@ public final class ManagementVerticle extends VerticleBase {
                 .compose(done -> processMetrics)
                 .compose(bound -> vertx.executeBlocking(() -> metrics.scrape(), false))
                 .onSuccess(text -> send(request, 200, METRICS_CONTENT_TYPE, text))
+                .onFailure(FailureScope.TASK::report)
                 .onFailure(failure -> respond(request, 500, "failed", failure.toString()));
     }
 

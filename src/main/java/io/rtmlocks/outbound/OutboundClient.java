@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.proxy.ProxyConnectException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -81,16 +83,8 @@ public final class OutboundClient {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
-    /** Created by the first request of the process, on one of the {@link #THREADS}. */
-    private static final class EventLoop {
-        static final Context CONTEXT = Vertx.vertx(new VertxOptions()
-                        .setEventLoopPoolSize(1)
-                        .setUseDaemonThread(true)
-                        .setFileSystemOptions(new FileSystemOptions()
-                                .setFileCachingEnabled(false)
-                                .setClassPathResolvingEnabled(false)))
-                .getOrCreateContext();
-    }
+    /** Created by the first request of the process that has the file descriptors for it. */
+    private static @Nullable Context eventLoop;
 
     private final HttpUrl url;
     private final @Nullable HttpUrl proxy;
@@ -141,6 +135,20 @@ public final class OutboundClient {
     }
 
     /** Blocks the first time. */
+    private static synchronized Context eventLoop() {
+        if (eventLoop == null) {
+            Vertx vertx = Vertx.vertx(new VertxOptions()
+                    .setEventLoopPoolSize(1)
+                    .setUseDaemonThread(true)
+                    .setFileSystemOptions(
+                            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+            Failures.reportUncaught(vertx);
+            eventLoop = vertx.getOrCreateContext();
+        }
+        return eventLoop;
+    }
+
+    /** Blocks the first time. */
     private synchronized HttpClient http() throws IOException {
         if (http == null) {
             HttpClientOptions options = new HttpClientOptions()
@@ -152,7 +160,7 @@ public final class OutboundClient {
             }
             PoolOptions pool =
                     new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX).setMaxLifetime(CONNECTION_LIFE_SECONDS);
-            http = EventLoop.CONTEXT.owner().createHttpClient(options, pool);
+            http = eventLoop().owner().createHttpClient(options, pool);
         }
         return http;
     }
@@ -222,24 +230,32 @@ public final class OutboundClient {
         }
 
         CompletableFuture<Response> start(Supplier<Map<String, String>> headers) {
-            THREADS.execute(() -> {
-                try {
-                    HttpClient client = http();
-                    var unused = result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-                    List<InetAddress> addresses = List.of(resolver.resolve(
-                            Objects.requireNonNullElse(proxy, url).host()));
-                    Map<String, String> given = headers.get();
-                    EventLoop.CONTEXT.runOnContext(v -> race.connect(
-                                    EventLoop.CONTEXT.owner(),
-                                    addresses,
-                                    address -> client.request(options(address, given)))
-                            .compose(this::send)
-                            .onComplete(result::complete, result::completeExceptionally));
-                } catch (IOException | RuntimeException e) {
-                    result.completeExceptionally(e);
-                }
-            });
+            THREADS.execute(() -> FailureScope.TASK.run(() -> prepare(headers), result::completeExceptionally));
             return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure)));
+        }
+
+        /** Blocks. */
+        @SuppressWarnings("FutureReturnValueIgnored") // orTimeout returns the same future
+        private void prepare(Supplier<Map<String, String>> headers) {
+            try {
+                HttpClient client = http();
+                result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+                List<InetAddress> addresses = List.of(
+                        resolver.resolve(Objects.requireNonNullElse(proxy, url).host()));
+                Map<String, String> given = headers.get();
+                eventLoop()
+                        .runOnContext(v -> FailureScope.TASK.run(
+                                () -> connect(client, addresses, given), result::completeExceptionally));
+            } catch (IOException e) {
+                result.completeExceptionally(e);
+            }
+        }
+
+        private void connect(HttpClient client, List<InetAddress> addresses, Map<String, String> headers) {
+            race.connect(eventLoop().owner(), addresses, address -> client.request(options(address, headers)))
+                    .compose(this::send)
+                    .onFailure(Failures::endProcessIfError)
+                    .onComplete(result::complete, result::completeExceptionally);
         }
 
         private RequestOptions options(InetAddress address, Map<String, String> headers) {
@@ -254,11 +270,12 @@ public final class OutboundClient {
         /** A failure, such as the timeout, closes the connection. */
         private Future<Response> send(HttpClientRequest request) {
             request.exceptionHandler(result::completeExceptionally);
-            var unused = result.whenComplete((response, failure) -> {
+            Failures.reportIfFailed(result.handle((response, failure) -> {
                 if (failure != null) {
-                    EventLoop.CONTEXT.runOnContext(v -> request.reset());
+                    eventLoop().runOnContext(v -> request.reset());
                 }
-            });
+                return null;
+            }));
             try {
                 OutboundTls.verifyHost(url, request.connection().sslSession());
             } catch (SSLException | CertificateException e) {

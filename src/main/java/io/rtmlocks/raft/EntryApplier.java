@@ -46,9 +46,6 @@ final class EntryApplier {
         void beforeCommand();
 
         void onApplied(ShardLogEntry entry);
-
-        /** The replica cannot go on. */
-        void halt(Throwable failure);
     }
 
     /** @param entry null for a change of the group */
@@ -87,7 +84,7 @@ final class EntryApplier {
         this.tasks = tasks;
         this.stateMachine = stateMachine;
         this.host = host;
-        this.slices = (delayMillis, task) -> executor.schedule(delayMillis, () -> runOrHalt(task));
+        this.slices = (delayMillis, task) -> executor.schedule(delayMillis, () -> tasks.runUnlessStopped(task));
         this.compaction = new LogCompaction(raft, settings, stateMachine, store, slices);
         this.mark = mark;
     }
@@ -99,7 +96,7 @@ final class EntryApplier {
 
     /** @param entry null for a change of the group */
     void onCommitted(long index, @Nullable ShardLogEntry entry) {
-        runOrHalt(() -> {
+        tasks.runUnlessStopped(() -> {
             compaction.onCommitted();
             backlog.add(new Committed(index, entry));
             if (loadingIndex != 0) {
@@ -161,9 +158,9 @@ final class EntryApplier {
         compaction.onSnapshotReplaced();
         loadingIndex = index;
         Callable<LoadedTable> load = () -> LoadedTable.of(parts);
-        runOrHalt(() -> executor.runBlocking(
+        tasks.runUnlessStopped(() -> executor.runBlocking(
                 load,
-                (table, failure) -> runOrHalt(() -> {
+                (table, failure) -> tasks.runUnlessStopped(() -> {
                     if (loadingIndex != index) {
                         return;
                     }
@@ -181,16 +178,5 @@ final class EntryApplier {
         stateMachine.install(loaded);
         compaction.onTableInstalled(loaded.snapshot().bytes());
         applySlice();
-    }
-
-    /** Stops the replica if its state machine cannot go on. The files stay as they are. */
-    private void runOrHalt(Runnable task) {
-        tasks.runUnlessStopped(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException | Error e) {
-                host.halt(e);
-            }
-        });
     }
 }

@@ -23,6 +23,7 @@ final class EntryBatcher {
     private final RaftNode node;
     private final RaftSettings settings;
     private final RaftPorts ports;
+    private final ScaledExecutor tasks;
     private final Listener listener;
     private ShardLogEntry.Builder nextEntry = new ShardLogEntry.Builder();
     private int pendingCommands;
@@ -30,10 +31,11 @@ final class EntryBatcher {
     /** Whether the batcher is waiting for a round to start, or for its entry to be committed. */
     private boolean isInRound;
 
-    EntryBatcher(RaftNode node, RaftSettings settings, RaftPorts ports, Listener listener) {
+    EntryBatcher(RaftNode node, RaftSettings settings, RaftPorts ports, ScaledExecutor tasks, Listener listener) {
         this.node = node;
         this.settings = settings;
         this.ports = ports;
+        this.tasks = tasks;
         this.listener = listener;
     }
 
@@ -44,10 +46,10 @@ final class EntryBatcher {
 
     /** @param version the table's format version */
     void add(String gateway, Command command, int version) {
-        pendingCommands++;
         nextEntry.add(gateway, command, version);
+        pendingCommands++;
         if (nextEntry.isFull(settings.batchCommandsMax(), settings.batchBytesMax())) {
-            propose(() -> {});
+            tasks.runOrHalt(() -> propose(() -> {}));
         } else {
             joinRound();
         }
@@ -56,7 +58,7 @@ final class EntryBatcher {
     private void joinRound() {
         if (!isInRound && !nextEntry.proposals().isEmpty()) {
             isInRound = true;
-            ports.rounds().join(ports.executor(), round -> propose(() -> leaveRound(round)));
+            ports.rounds().join(ports.executor(), round -> tasks.runOrHalt(() -> propose(() -> leaveRound(round))));
         }
     }
 
@@ -74,7 +76,7 @@ final class EntryBatcher {
         }
         ShardLogEntry entry = nextEntry.build(ports.clock().now());
         nextEntry = new ShardLogEntry.Builder();
-        var unused = node.replicate(entry).whenComplete((result, failure) -> {
+        tasks.whenComplete(node.replicate(entry), failure -> {
             complete(proposals, failure == null);
             if (failure != null) {
                 dropUnproposed();

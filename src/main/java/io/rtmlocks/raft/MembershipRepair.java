@@ -188,9 +188,7 @@ final class MembershipRepair {
             voters.stream()
                     .filter(each -> planned.contains(each.node()) && isUp(each))
                     .findFirst()
-                    .ifPresent(target -> {
-                        var unused = raft.node().transferLeadership(target);
-                    });
+                    .ifPresent(raft::transferLeadership);
         }
 
         private boolean isMajorityUpWithout(ReplicaEndpoint member) {

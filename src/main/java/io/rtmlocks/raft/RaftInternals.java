@@ -6,7 +6,6 @@ import io.microraft.QueryPolicy;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftRole;
-import io.microraft.exception.RaftNodeFatalException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.handler.AppendEntriesRequestHandler;
 import io.microraft.impl.handler.InstallSnapshotRequestHandler;
@@ -134,10 +133,6 @@ final class RaftInternals {
         return node.getClock().millis();
     }
 
-    void fail(RaftNodeFatalException failure) {
-        node.failNode(failure);
-    }
-
     /** Handles the request in this turn, whereas {@link RaftNode#handle} does so in a later one. */
     void handleNow(AppendEntriesRequest request) {
         new AppendEntriesRequestHandler(node, request).run();
@@ -204,6 +199,12 @@ final class RaftInternals {
         LeaderState leader = node.state().leaderState();
         FollowerState state = leader == null ? null : leader.getFollowerStateOrNull(endpoint);
         return state == null ? null : new Follower(node, endpoint, state);
+    }
+
+    /** Starts a transfer. One that fails leaves this replica the leader, which the reports show. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    void transferLeadership(RaftEndpoint target) {
+        node.transferLeadership(target);
     }
 
     boolean isTransferringLeadership() {

@@ -12,13 +12,15 @@ import java.util.function.Consumer;
 final class ReadBarrier {
 
     private final RaftInternals raft;
+    private final ScaledExecutor tasks;
     private final PendingReads reads;
     private final Consumer<String> onDropped;
     private boolean isUnderWay;
 
     /** @param onDropped gets each gateway whose reads could not be confirmed */
-    ReadBarrier(RaftInternals raft, PendingReads reads, Consumer<String> onDropped) {
+    ReadBarrier(RaftInternals raft, ScaledExecutor tasks, PendingReads reads, Consumer<String> onDropped) {
         this.raft = raft;
+        this.tasks = tasks;
         this.reads = reads;
         this.onDropped = onDropped;
     }
@@ -37,7 +39,7 @@ final class ReadBarrier {
             return;
         }
         long lastNumber = reads.lastNumber();
-        var unused = raft.confirmLeadership().whenComplete((result, failure) -> {
+        tasks.whenComplete(raft.confirmLeadership(), failure -> {
             isUnderWay = false;
             if (failure == null) {
                 reads.runUpTo(lastNumber);

@@ -112,6 +112,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
             log = new ReplicatedLog(
                     shard, self, initialMembers, factory.settings(), ports, storage, stateMachine, this);
         } catch (RuntimeException | Error e) {
+            // Expected: the stored state may be unreadable. onLogFailed reports it.
             wasVoter = storage != null && storage.isVoter();
             stateMachine.onLogFailed(e);
             ports.executor().schedule(retryMillis, () -> {
@@ -135,6 +136,14 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     private void stopLog() {
         if (log != null) {
             log.stop();
+        }
+    }
+
+    @Override
+    public void endTerm() {
+        if (log != null) {
+            log.endTerm(() ->
+                    transferLeadershipTo(group().voters().stream().sorted().toList()));
         }
     }
 

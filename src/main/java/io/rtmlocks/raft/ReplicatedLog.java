@@ -10,6 +10,7 @@ import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.AppliedMark;
 import io.rtmlocks.log.PendingReads;
+import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.log.ShardLog.AppendResult;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
@@ -35,12 +36,15 @@ import org.jspecify.annotations.Nullable;
  * ELECTED  | a later term, or no quorum responds | FOLLOWER   |
  * LEADER   | append                              | LEADER     | ACCEPTED, or BUSY when too many commands are pending
  * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
+ * LEADER   | endTerm                             | FOLLOWER   | after a transfer of leadership, or a second
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
  * any      | it cannot start, store or apply     | (ended)    | as for a later term, then onFailed
  * </pre>
  */
 public final class ReplicatedLog {
+
+    private static final long TRANSFER_MILLIS_MAX = 1_000;
 
     private enum State {
         FOLLOWER,
@@ -107,7 +111,7 @@ public final class ReplicatedLog {
                 settings.timeScale(),
                 this::flush,
                 () -> liveness().refresh(),
-                failure -> raft().fail(failure));
+                this::halt);
         RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
         BatchStateMachine entries = new BatchStateMachine();
         RestoredRaftState restored = storage == null ? null : storage.restore(self);
@@ -120,12 +124,12 @@ public final class ReplicatedLog {
                 .setRandom(ports.random())
                 .setClock(executor.clock(ports.monotonicMillis()))
                 .build());
-        this.batcher = new EntryBatcher(raft.node(), settings, ports, this::complete);
+        this.batcher = new EntryBatcher(raft.node(), settings, ports, executor, this::complete);
         this.spare = new SpareFollower(raft, settings, ports, executor);
         this.liveness = new PeerLiveness(raft, ports, settings, executor);
         Candidacy candidacy = new Candidacy(raft, ports, settings, liveness);
         this.messageHandler = new RaftMessageHandler(raft, candidacy, spare, this::takesEntries, this::onRemoved);
-        this.readBarrier = new ReadBarrier(raft, reads, stateMachine::onCommandsDropped);
+        this.readBarrier = new ReadBarrier(raft, executor, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(raft);
         this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());
         this.mark = storage == null ? AppliedMark.none() : storage.onRestored(stateMachine.release());
@@ -169,7 +173,11 @@ public final class ReplicatedLog {
     }
 
     void start() {
-        var unused = raft.node().start();
+        executor.whenComplete(raft.node().start(), failure -> {
+            if (failure != null) {
+                halt(failure);
+            }
+        });
     }
 
     /** Stops at once. To the other replicas it looks like a crash. */
@@ -185,8 +193,8 @@ public final class ReplicatedLog {
         if (pendingCommands() >= settings.pendingCommandsMax() || !takesEntries()) {
             return AppendResult.BUSY;
         }
-        reads.onCommandAccepted();
         batcher.add(gateway, command, stateMachine.version());
+        reads.onCommandAccepted();
         return AppendResult.ACCEPTED;
     }
 
@@ -240,7 +248,30 @@ public final class ReplicatedLog {
 
     /** Transfers leadership to another voter, if possible. Commands are dropped during the transfer. */
     void transferLeadership(ReplicaEndpoint target) {
-        var unused = raft.node().transferLeadership(target);
+        raft.transferLeadership(target);
+    }
+
+    /**
+     * Ends the present term of this leader. A transfer takes one round trip, whereas followers wait for a leader that has merely stepped
+     * down.
+     *
+     * @param transfer starts a transfer of leadership, if another voter can lead
+     */
+    void endTerm(Runnable transfer) {
+        int term = term();
+        whileLeading(term, ShardLog.TERM_PAUSE_MILLIS, transfer);
+        whileLeading(term, TRANSFER_MILLIS_MAX, () -> raft.toFollower(term));
+    }
+
+    private void whileLeading(int term, long delayMillis, Runnable task) {
+        ports.executor()
+                .schedule(
+                        delayMillis,
+                        () -> executor.execute(() -> {
+                            if (isLeader() && term() == term) {
+                                task.run();
+                            }
+                        }));
     }
 
     private void onReport(RaftNodeReport report) {
@@ -373,11 +404,6 @@ public final class ReplicatedLog {
                 reads.reset();
                 stateMachine.onLeader(term());
             }
-        }
-
-        @Override
-        public void halt(Throwable failure) {
-            ReplicatedLog.this.halt(failure);
         }
 
         @Override

@@ -3,11 +3,11 @@ package io.rtmlocks.raft;
 
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.ShardClock;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.util.Map;
@@ -90,7 +90,7 @@ public record ReplicatedLogFactory(
         public <T> void runBlocking(Callable<T> work, BiConsumer<T, @Nullable Throwable> onDone) {
             WorkerExecutor worker = timers.vertx().createSharedWorkerExecutor("rtm-table-loader", 1);
             worker.executeBlocking(work, false).onComplete(result -> {
-                Future<Void> unused = worker.close();
+                worker.close().onFailure(FailureScope.TASK::report);
                 onDone.accept(result.result(), result.cause());
             });
         }

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import io.microraft.exception.RaftNodeFatalException;
 import io.microraft.executor.RaftNodeExecutor;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of a replica on its shard's context, with delays divided by the time scale. MicroRaft gives periods in
@@ -30,7 +33,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
     private final int timeScale;
     private final Runnable flushTask;
     private final Runnable beforePeriodicTask;
-    private final Consumer<RaftNodeFatalException> onFatalFailure;
+    private final Consumer<Throwable> halt;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isRunScheduled;
     private boolean isStopped;
@@ -40,19 +43,19 @@ final class ScaledExecutor implements RaftNodeExecutor {
     /**
      * @param flushTask replaces MicroRaft's flush task, which assumes that everything written is durable
      * @param beforePeriodicTask runs before each of the tasks in which MicroRaft judges timeouts
-     * @param onFatalFailure called when a task fails in a way after which MicroRaft cannot go on
+     * @param halt stops the replica when a task fails. It may have been the one that schedules the next heartbeat or election
      */
     ScaledExecutor(
             RaftPorts.ShardExecutor executor,
             int timeScale,
             Runnable flushTask,
             Runnable beforePeriodicTask,
-            Consumer<RaftNodeFatalException> onFatalFailure) {
+            Consumer<Throwable> halt) {
         this.executor = executor;
         this.timeScale = timeScale;
         this.flushTask = flushTask;
         this.beforePeriodicTask = beforePeriodicTask;
-        this.onFatalFailure = onFatalFailure;
+        this.halt = halt;
     }
 
     /** A clock that is sped up by the same factor as the tasks. It does not tell the time of day. */
@@ -137,13 +140,25 @@ final class ScaledExecutor implements RaftNodeExecutor {
     }
 
     void runUnlessStopped(Runnable task) {
-        if (isStopped) {
-            return;
+        if (!isStopped) {
+            runOrHalt(task);
         }
-        try {
-            task.run();
-        } catch (RaftNodeFatalException failure) {
-            onFatalFailure.accept(failure);
-        }
+    }
+
+    /**
+     * Runs a task when MicroRaft completes a future, which would swallow what the task throws.
+     *
+     * @param task gets the failure of the future, or null
+     */
+    void whenComplete(CompletableFuture<?> future, Consumer<@Nullable Throwable> task) {
+        Failures.reportIfFailed(future.handle((result, failure) -> {
+            runOrHalt(() -> task.accept(failure));
+            return null;
+        }));
+    }
+
+    /** Runs a task at once, and stops the replica if it fails. */
+    void runOrHalt(Runnable task) {
+        FailureScope.REPLICA.run(task, halt);
     }
 }

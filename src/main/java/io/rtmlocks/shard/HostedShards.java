@@ -6,6 +6,7 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.webhook.Webhooks;
 import io.vertx.core.CompositeFuture;
@@ -89,7 +90,13 @@ public final class HostedShards {
         Future<String> deployment = deployments.remove(shard);
         return deployment == null
                 ? Future.succeededFuture()
-                : deployment.compose(vertx::undeploy).otherwiseEmpty();
+                : deployment.transform(
+                        deployed -> deployed.failed() ? Future.succeededFuture() : undeploy(deployed.result()));
+    }
+
+    /** A replica that fails to stop is gone all the same. */
+    private Future<Void> undeploy(String id) {
+        return vertx.undeploy(id).onFailure(FailureScope.TASK::report).otherwiseEmpty();
     }
 
     /** Calls each of these shards that has a replica here, on its context. */
@@ -108,7 +115,7 @@ public final class HostedShards {
     /** Calls each shard that has a replica here, on its context. */
     public void forEach(Consumer<ShardVerticle> call) {
         callEach(shard -> true, verticle -> {
-            call.accept(verticle);
+            FailureScope.TASK.run(() -> call.accept(verticle));
             return true;
         });
     }

@@ -3,18 +3,16 @@ package io.rtmlocks.shard;
 
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts and logs the failures of a replica, and ends the process if it has run out of memory. Confined to the shard's context. */
+/** Counts and logs the failures of a replica. Confined to the shard's context. */
 final class ReplicaFailures {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardVerticle.class);
-
-    /** The exit code of Java with {@code -XX:+ExitOnOutOfMemoryError}. */
-    private static final int OUT_OF_MEMORY_STATUS = 3;
 
     private final int shard;
     private final ShardMeters meters;
@@ -43,18 +41,12 @@ final class ReplicaFailures {
         }
     }
 
-    /** The replica has stopped. After an {@link OutOfMemoryError} the process exits, so that its supervisor can start a fresh one. */
     void onStopped(Throwable failure) {
-        try {
-            LogEvent.REPLICA_FAILED
-                    .on(LOG)
-                    .addKeyValue("shard", shard)
-                    .setCause(failure)
-                    .log();
-        } finally {
-            if (failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError) {
-                Runtime.getRuntime().halt(OUT_OF_MEMORY_STATUS);
-            }
-        }
+        Failures.endProcessIfError(failure);
+        LogEvent.REPLICA_FAILED
+                .on(LOG)
+                .addKeyValue("shard", shard)
+                .setCause(failure)
+                .log();
     }
 }

@@ -14,6 +14,7 @@ import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.time.Slices;
 import io.rtmlocks.version.FormatVersion;
@@ -48,6 +49,7 @@ final class ShardLeader {
     private final NodeBus bus;
     private final ShardClock clock;
     private final Context context;
+    private final Executor termScope;
     private final GatewayStreams gatewayStreams;
     private final OperatorCommands operatorCommands = new OperatorCommands();
     private final CommandQueue queue;
@@ -65,6 +67,7 @@ final class ShardLeader {
     private boolean isClosed;
     private long indexAtLastSweep;
 
+    /** @param termScope runs a step at once, and ends the term if it fails. The caller uses it for its own calls too */
     ShardLeader(
             int shard,
             int term,
@@ -74,7 +77,8 @@ final class ShardLeader {
             NodeBus bus,
             ShardClock clock,
             Webhooks configured,
-            Context context) {
+            Context context,
+            Executor termScope) {
         this.shard = shard;
         this.term = term;
         this.table = table;
@@ -82,6 +86,8 @@ final class ShardLeader {
         this.bus = bus;
         this.clock = clock;
         this.context = context;
+        this.termScope = termScope;
+        Slices timers = (delayMillis, task) -> context.owner().setTimer(delayMillis, id -> termScope.execute(task));
         this.gatewayStreams = new GatewayStreams(shard, bus);
         this.queue = new CommandQueue(table, log, clock::millis);
         this.waitRights = new WaitRights(table, gatewayStreams);
@@ -91,15 +97,17 @@ final class ShardLeader {
                 new EffectRouter(table, history, clock::nanos, () -> clock.now().utcMillis(), gatewayStreams::send);
         this.lostGateways = new LostGateways(
                 table,
-                Slices.on(context.owner()),
+                timers,
                 gateway -> bus.liveNodes().isLive(gateway),
                 command -> !isClosed && log.room() > 0 && tryAppendOwn(command));
         this.settings = new SettingsKeeper(table, bus, gatewayStreams, this::appendOwn);
-        this.timer = new EarliestTimer(context.owner(), this::onTimer);
-        Executor onContext = task -> context.runOnContext(v -> task.run());
+        this.timer = new EarliestTimer(context.owner(), () -> termScope.execute(this::onTimer));
         this.webhooks = new LeaderWebhooks(
-                configured,
-                new WebhookDelivery.Shard(shard, table, this::appendOwn, onContext, Slices.on(context.owner())));
+                configured, new WebhookDelivery.Shard(shard, table, this::appendOwn, this::runLater, timers));
+    }
+
+    private void runLater(Runnable step) {
+        context.runOnContext(v -> termScope.execute(step));
     }
 
     void start() {
@@ -150,6 +158,13 @@ final class ShardLeader {
             bus.send(batch.gateway(), batch.refused());
             return;
         }
+        FailureScope.STREAM.run(() -> enqueue(batch), failure -> endStream(batch));
+        if (!isAppending) {
+            appendQueued(log.room(), quota::takesCommands);
+        }
+    }
+
+    private void enqueue(CommandBatch batch) {
         if (batch.sequenceNumber() == 0) {
             effectRouter.onStreamStarted(batch.gateway());
         }
@@ -160,9 +175,6 @@ final class ShardLeader {
             waitRights.onRights(granted).forEach(verdict -> enqueue(batch, verdict));
         }
         batch.commands().forEach(command -> enqueue(batch, command));
-        if (!isAppending) {
-            appendQueued(log.room(), quota::takesCommands);
-        }
     }
 
     private void enqueue(CommandBatch batch, Command command) {
@@ -221,10 +233,14 @@ final class ShardLeader {
         ShardLog.AppendResult result = command.isReadOnly() ? log.read(gateway, command) : log.append(gateway, command);
         if (result != ShardLog.AppendResult.ACCEPTED) {
             quota.onDone(command);
-            gatewayStreams.close(gateway);
-            queue.removeAllOf(gateway);
-            bus.send(gateway, new CommandBatch.Refused(shard, batch.stream(), batch.sequenceNumber() + 1));
+            endStream(batch);
         }
+    }
+
+    private void endStream(CommandBatch last) {
+        gatewayStreams.close(last.gateway());
+        queue.removeAllOf(last.gateway());
+        bus.send(last.gateway(), new CommandBatch.Refused(shard, last.stream(), last.sequenceNumber() + 1));
     }
 
     /** Answers a read. If it throws or the table is not settled, it is appended to the log, whose failure handling covers both cases. */
@@ -233,10 +249,11 @@ final class ShardLeader {
         try {
             effects = table.skipped().isSettled() ? table.read(moment, command) : null;
         } catch (RuntimeException e) {
+            // Expected: a read changes nothing, and the log repeats it as a command.
             effects = null;
         }
         if (effects == null) {
-            context.runOnContext(v -> appendLate(gateway, command));
+            runLater(() -> appendLate(gateway, command));
         } else {
             effectRouter.route(gateway, effects);
             scheduleFlush();
@@ -258,7 +275,7 @@ final class ShardLeader {
         quota.onDone(command);
         webhooks.onApplied(command);
         if (command instanceof Command.VersionRaised) {
-            context.runOnContext(v -> settings.applyOwnLimits());
+            runLater(settings::applyOwnLimits);
             announce();
         }
         if (log.isLeader()) {
@@ -266,7 +283,7 @@ final class ShardLeader {
             effectRouter.route(gateway, effects);
             scheduleFlush();
             for (Command verdict : waitRights.onApplied(gateway, command)) {
-                context.runOnContext(v -> appendLate(gateway, verdict));
+                runLater(() -> appendLate(gateway, verdict));
             }
         }
     }
@@ -308,7 +325,7 @@ final class ShardLeader {
     private void scheduleFlush() {
         if (!isAppending && !isFlushScheduled) {
             isFlushScheduled = true;
-            context.runOnContext(v -> {
+            runLater(() -> {
                 isFlushScheduled = false;
                 appendQueued(log.room(), quota::takesCommands);
             });

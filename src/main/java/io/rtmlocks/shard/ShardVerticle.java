@@ -24,6 +24,7 @@ import io.rtmlocks.log.LoadedTable;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.log.ReplicaTable;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.time.Slices;
@@ -32,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -121,8 +123,14 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     }
 
     private void sweep() {
-        if (leader != null) {
-            leader.sweep();
+        withLeader(ShardLeader::sweep);
+    }
+
+    /** Calls the leader, if this replica leads. A failure ends its term. */
+    private void withLeader(Consumer<ShardLeader> call) {
+        ShardLeader present = leader;
+        if (present != null) {
+            replicaTable.runInTerm(() -> call.accept(present));
         }
     }
 
@@ -144,29 +152,23 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         if (leader == null) {
             bus.send(batch.gateway(), batch.refused());
         } else {
-            leader.onCommands(batch);
+            withLeader(present -> present.onCommands(batch));
         }
     }
 
     @Override
     public void onNoSubscribers(CommandBatch.NoSubscribers noSubscribers) {
-        if (leader != null) {
-            leader.onNoSubscribers(noSubscribers);
-        }
+        withLeader(present -> present.onNoSubscribers(noSubscribers));
     }
 
     @Override
     public void onLockLostAck(EffectBatch.LockLostAck ack) {
-        if (leader != null) {
-            leader.onLockLostAck(ack);
-        }
+        withLeader(present -> present.onLockLostAck(ack));
     }
 
     @Override
     public void onBlocksWanted(BlockList.Wanted wanted) {
-        if (leader != null) {
-            leader.sendBlocks(wanted.gateway());
-        }
+        withLeader(present -> present.sendBlocks(wanted.gateway()));
     }
 
     @Override
@@ -191,9 +193,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     @Override
     public void read(Moment moment, String gateway, Command command) {
-        if (leader != null) {
-            leader.read(moment, gateway, command);
-        }
+        withLeader(present -> present.read(moment, gateway, command));
     }
 
     /** Never looser than the limits in force, because other nodes may have stricter ones. See {@link SettingsKeeper}. */
@@ -252,9 +252,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     @Override
     public void onCommandsDropped(String gateway) {
-        if (leader != null) {
-            leader.onCommandsDropped(gateway);
-        }
+        withLeader(present -> present.onCommandsDropped(gateway));
     }
 
     private final class TableHost implements ReplicaTable.Host {
@@ -288,16 +286,18 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         @Override
         public void onSettledLeader(int term) {
             meters.onLeadershipGained();
-            leader = new ShardLeader(shard, term, table(), history, log, bus, clock, webhooks, context);
+            leader = new ShardLeader(
+                    shard, term, table(), history, log, bus, clock, webhooks, context, replicaTable::runInTerm);
             leader.start();
         }
 
         @Override
         public void onNotLeader() {
-            if (leader != null) {
-                meters.onLeadershipLost();
-                leader.close();
+            ShardLeader former = leader;
+            if (former != null) {
                 leader = null;
+                meters.onLeadershipLost();
+                former.close();
             }
         }
 
@@ -313,7 +313,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     public <T> Future<T> call(Function<ShardVerticle, T> function) {
         Promise<T> result = Promise.promise();
         context.runOnContext(v -> Future.succeededFuture(this).map(function).onComplete(result));
-        return result.future();
+        return result.future().onFailure(Failures::endProcessIfError);
     }
 
     public int shard() {
@@ -368,7 +368,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                         log.status());
     }
 
-    /** Whether a client may trust a grant that this replica has applied, as a leader or not. One that has given up its table cannot tell. */
+    /** Whether a client may trust a grant that this replica has applied, as a leader or not. One without its table cannot tell. */
     public boolean mayHaveGrants() {
         ShardLog.LogStatus status = log.status();
         return table().counts().held() > 0 || (!log.isVoter() && status.restarts() + status.failures() > 0);

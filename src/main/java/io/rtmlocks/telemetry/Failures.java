@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ThrowableProxy;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.FutureInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -117,6 +118,16 @@ public final class Failures {
         if (!FalseAlarms.isPromiseCompletedTwice(new ThrowableProxy(failure))) {
             report(FailureScope.TASK, failure);
         }
+    }
+
+    /** For the last stage of a chain that nobody waits for. A future swallows what its callbacks throw. */
+    @SuppressWarnings("FutureReturnValueIgnored") // this stage only reports
+    public static void reportIfFailed(CompletionStage<?> last) {
+        last.whenComplete((result, failure) -> {
+            if (failure != null) {
+                onUncaught(failure);
+            }
+        });
     }
 
     /** Runs a simulation, whose observer gets the failures of this thread in place of the log. */

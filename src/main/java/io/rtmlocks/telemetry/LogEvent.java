@@ -50,6 +50,7 @@ public enum LogEvent {
     COMMAND_FAILED(Level.ERROR, "internal error: a command failed, and the shard skipped it"),
     DRAINING(Level.INFO, "the node is draining: handing over its shards and disconnecting its clients"),
     DRAINED(Level.INFO, "the node has drained and is shutting down"),
+    DRAIN_INCOMPLETE(Level.WARN, "the node could not finish the drain that an operator asked for"),
     NOT_DRAINED(Level.WARN, "the node is shutting down before it has finished draining"),
     CLOSE_FAILED(Level.DEBUG, "a component failed to close"),
 

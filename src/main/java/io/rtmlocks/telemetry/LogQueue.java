@@ -109,7 +109,8 @@ public final class LogQueue implements AutoCloseable {
         awaitWritten();
     }
 
-    private void awaitWritten() {
+    /** Waits until the queued lines are written, for one second at most. */
+    public synchronized void awaitWritten() {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FLUSH_STEP_MILLIS);
         long leftMillis = FLUSH_STEP_MILLIS;
         while ((isWriting || !lines.isEmpty()) && leftMillis > 0 && await(leftMillis)) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.time;
 
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -24,7 +23,7 @@ public record AlignedTimers(Vertx vertx, LongSupplier nanos) {
         long periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
         long nowNanos = nanos.getAsLong();
         long nearestNanos = Math.floorDiv(nowNanos + periodNanos + periodNanos / 2, periodNanos) * periodNanos;
-        Future<Void> unused = vertx.timer(nearestNanos - nowNanos, TimeUnit.NANOSECONDS)
+        vertx.timer(nearestNanos - nowNanos, TimeUnit.NANOSECONDS)
                 .onSuccess(v -> task.accept(TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - nearestNanos)));
     }
 

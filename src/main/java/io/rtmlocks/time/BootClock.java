@@ -3,8 +3,10 @@ package io.rtmlocks.time;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -67,24 +69,39 @@ public final class BootClock implements LongSupplier {
             // Not a channel: that would be closed for good when a thread is interrupted while it reads the clock.
             RandomAccessFile uptime = new RandomAccessFile(UPTIME, "r");
             readUptime(uptime);
-            return () -> {
-                try {
-                    return readUptime(uptime);
-                } catch (IOException e) {
-                    throw new IllegalStateException("cannot read " + UPTIME, e);
-                }
-            };
-        } catch (IOException | NumberFormatException e) {
+            return withFallback(() -> readUptime(uptime), wallClock);
+        } catch (IOException | UncheckedIOException | NumberFormatException e) {
             return wallClock;
         }
     }
 
+    /**
+     * While the uptime cannot be read, as when the file system that provides it to a container has ended, the wall clock continues from the
+     * last reading. Every timer and deadline depends on this clock, so it never throws.
+     */
+    static LongSupplier withFallback(LongSupplier uptime, LongSupplier wallClock) {
+        AtomicLong uptimeMinusWallClock = new AtomicLong();
+        return () -> {
+            try {
+                long nanos = uptime.getAsLong();
+                uptimeMinusWallClock.set(nanos - wallClock.getAsLong());
+                return nanos;
+            } catch (UncheckedIOException | NumberFormatException e) {
+                return wallClock.getAsLong() + uptimeMinusWallClock.get();
+            }
+        };
+    }
+
     /** The file has the seconds since the start of the machine, with two decimals, then other numbers. */
-    private static long readUptime(RandomAccessFile uptime) throws IOException {
+    private static long readUptime(RandomAccessFile uptime) {
         byte[] content = new byte[UPTIME_LENGTH_MAX];
-        uptime.seek(0);
-        String text = new String(content, 0, Math.max(0, uptime.read(content)), StandardCharsets.US_ASCII);
-        return (long)
-                (Double.parseDouble(text.substring(0, Math.max(0, text.indexOf(' ')))) * TimeUnit.SECONDS.toNanos(1));
+        try {
+            uptime.seek(0);
+            String text = new String(content, 0, Math.max(0, uptime.read(content)), StandardCharsets.US_ASCII);
+            double seconds = Double.parseDouble(text.substring(0, Math.max(0, text.indexOf(' '))));
+            return (long) (seconds * TimeUnit.SECONDS.toNanos(1));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -2,6 +2,7 @@
 package io.rtmlocks.webhook;
 
 import io.rtmlocks.outbound.OutboundClient;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.LogThrottle;
 import io.rtmlocks.time.NodeClocks;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -59,9 +59,9 @@ final class HttpEndpoint implements WebhookEndpoint {
 
     @Override
     public void post(WebhookMessage message, Consumer<Outcome> onOutcome) {
-        CompletableFuture<Void> unused = client.post(() -> headers(message), message.body())
+        Failures.reportIfFailed(client.post(() -> headers(message), message.body())
                 .handle((response, failure) -> failure == null ? outcomeOf(response) : outcomeOf(failure))
-                .thenAccept(onOutcome);
+                .thenAccept(onOutcome));
     }
 
     @Override

@@ -70,6 +70,11 @@ public final class BinaryWriter {
         isLossy |= since > version;
     }
 
+    /** Takes back what was written since the writer had this size. */
+    public void truncate(int formerSize) {
+        size = formerSize;
+    }
+
     private void put(int value) {
         ensureCapacity(1);
         bytes[size++] = (byte) value;

@@ -80,4 +80,13 @@ class OutboxTest {
         runScheduledTasks();
         assertThat(sent).containsExactly("a", "b");
     }
+
+    @Test
+    void messageCannotBeEncoded_onlyThatOneIsLost() {
+        outbox.post("a", new MemberMessage(null));
+        outbox.post("a", new MemberMessage(new byte[0]));
+        outbox.post("b", new MemberMessage(new byte[0]));
+        runScheduledTasks();
+        assertThat(sent).containsExactly("a", "b");
+    }
 }

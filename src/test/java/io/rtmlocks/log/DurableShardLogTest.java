@@ -9,6 +9,7 @@ import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.sim.InjectedFailure;
 import io.rtmlocks.sim.Stub;
 import io.rtmlocks.storage.DurableLog;
 import io.rtmlocks.storage.LogOwner;
@@ -19,17 +20,20 @@ import io.rtmlocks.storage.SimulatedThreads;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageSettings;
+import io.rtmlocks.telemetry.RecordedExit;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.Slices;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A single node starts again, and a stored command, Alice's login, throws now. */
+/** The log of a single node in which Alice has logged in. In most tests the node starts again, and that stored command throws now. */
 class DurableShardLogTest {
 
     private static final StorageSettings SETTINGS = new StorageSettings(8 * 1024, 4 * 1024, 64 * 1024, 8 * 1024, 500);
@@ -41,6 +45,13 @@ class DurableShardLogTest {
     private DurableShardLog log;
     private ReplicaTable table;
     private String faultyRelease = "1";
+    private final List<Integer> terms = new ArrayList<>();
+
+    /** Runs before each command reaches the table. */
+    private Runnable beforeApply = () -> {};
+
+    @RegisterExtension
+    private final RecordedExit exit = new RecordedExit();
 
     @BeforeEach
     void logIn() throws StorageException {
@@ -64,7 +75,8 @@ class DurableShardLogTest {
                 .answer("slices", none -> slices)
                 .run("onApplied", given -> {})
                 .run("onCommandFailed", given -> {})
-                .run("onSettledLeader", given -> {})
+                .run("onSettledLeader", given -> terms.add((Integer) given[0]))
+                .run("onStopped", given -> {})
                 .run("onNotLeader", none -> {})
                 .as(ReplicaTable.Host.class);
         UndoableTable.Applier applier = (LockTable target, long index, Moment moment, Command command) -> {
@@ -75,7 +87,11 @@ class DurableShardLogTest {
         };
         table = new ReplicaTable(TableLimits.STANDARD, applier, () -> 0, host);
         ShardLog.ShardStateMachine stateMachine = new Stub()
-                .run("apply", given -> table.apply((Long) given[0], (Moment) given[1], "g", (Command) given[3]))
+                .run("apply", given -> {
+                    beforeApply.run();
+                    table.apply((Long) given[0], (Moment) given[1], "g", (Command) given[3]);
+                })
+                .run("onLogFailed", given -> table.stop((Throwable) given[0]))
                 .answer(
                         "limits",
                         none -> TableLimits.STANDARD.forVersion(table.table().version()))
@@ -149,5 +165,62 @@ class DurableShardLogTest {
 
         assertThat(table.table().skipped().isSettled()).isTrue();
         assertThat(users()).isEmpty();
+    }
+
+    private void appendLogin(String user) {
+        assertThat(log.append("g", new Command.SessionOnline(user, 1, user, "g")))
+                .isEqualTo(ShardLog.AppendResult.ACCEPTED);
+    }
+
+    /** Later commands would be acknowledged on a table that a restart does not reproduce. */
+    @Test
+    void entryIsHalfApplied_logHaltsAndEndsTheProcess() throws StorageException {
+        beforeApply = () -> {
+            if (users().contains("bob")) {
+                throw new InjectedFailure();
+            }
+        };
+        appendLogin("bob");
+        appendLogin("carol");
+        runAll();
+
+        assertThat(exit.reasons()).containsExactly("the only replica of shard 0 has stopped");
+        assertThat(log.append("g", new Command.Tick())).isEqualTo(ShardLog.AppendResult.NOT_LEADER);
+
+        beforeApply = () -> {};
+        start(false);
+        assertThat(users()).containsExactlyInAnyOrder("alice", "bob", "carol");
+    }
+
+    @Test
+    void stepOfLeaderThrows_nextTermBeginsAfterThePendingCommands() throws StorageException {
+        appendLogin("bob");
+        beforeApply = () -> assertThat(terms).containsExactly(1);
+
+        table.runInTerm(() -> {
+            throw new InjectedFailure();
+        });
+
+        assertThat(log.isLeader()).isFalse();
+        runAll();
+        assertThat(terms).containsExactly(1, 2);
+        beforeApply = () -> {};
+        appendLogin("carol");
+        runAll();
+        start(false);
+        assertThat(users()).containsExactlyInAnyOrder("alice", "bob", "carol");
+        assertThat(exit.reasons()).isEmpty();
+    }
+
+    @Test
+    void commandCannotBeEncoded_restOfItsEntryIsStored() throws StorageException {
+        appendLogin("bob");
+        assertThatThrownBy(() -> log.append("other", new Command.SessionOnline("s", 1, null, "g")))
+                .isInstanceOf(NullPointerException.class);
+        appendLogin("carol");
+        runAll();
+
+        start(false);
+        assertThat(users()).containsExactlyInAnyOrder("alice", "bob", "carol");
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.util.NetUtil;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
+import io.rtmlocks.telemetry.RecordedExit;
 import io.rtmlocks.tls.Credentials;
 import io.rtmlocks.tls.TestCertificate;
 import io.vertx.core.Handler;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +50,9 @@ class OutboundClientTest {
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     private final NetClient tunnels = vertx.createNetClient();
     private final List<String> proxied = new CopyOnWriteArrayList<>();
+
+    @RegisterExtension
+    private final RecordedExit exit = new RecordedExit();
 
     @TempDir
     private Path directory;
@@ -306,5 +311,28 @@ class OutboundClientTest {
         closed.get(1, TimeUnit.MINUTES);
 
         assertThat(client.post(Map::of, "{}").join().status()).isEqualTo(200);
+    }
+
+    /** Such a request would otherwise end with its timeout, which says nothing of the cause. */
+    @Test
+    void headerCannotBeSent_requestFailsWithTheReason() {
+        CompletableFuture<OutboundClient.Response> response = client(
+                        "http://server:1/", OutboundSettings.DEFAULT, Duration.ofHours(1))
+                .get(Map.of("authorization", "two\nlines"), 1_000);
+
+        assertThat(response.handle((none, failure) -> OutboundClient.messageOf(failure))
+                        .join())
+                .doesNotContain("no complete response");
+    }
+
+    @Test
+    void lookupThrowsAnError_requestFailsAndProcessEnds() {
+        OutboundClient client = new OutboundClient(
+                HttpUrl.parse("http://server/").orElseThrow(), OutboundSettings.DEFAULT, Duration.ofHours(1), host -> {
+                    throw new NoClassDefFoundError("planted");
+                });
+
+        assertThat(client.get(Map.of(), 1_000)).failsWithin(PATIENT);
+        assertThat(exit.reasons()).containsExactly("an internal error");
     }
 }

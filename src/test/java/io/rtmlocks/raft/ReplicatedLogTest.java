@@ -18,6 +18,7 @@ import io.rtmlocks.log.LoadedTable;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.log.ShardLog.AppendResult;
+import io.rtmlocks.sim.InjectedFailure;
 import io.rtmlocks.sim.VirtualScheduler;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
@@ -86,6 +87,8 @@ class ReplicatedLogTest {
         private int snapshotCount;
         private int installedCount;
         private long forgottenReplies;
+        private boolean isThrowing;
+        private @Nullable Throwable stoppedBy;
 
         ReplicaNode(ReplicaEndpoint self) {
             this.self = self;
@@ -121,7 +124,14 @@ class ReplicatedLogTest {
 
         @Override
         public void read(Moment moment, String gateway, Command command) {
+            throwIfPlanted();
             readPositions.add(appliedCount);
+        }
+
+        private void throwIfPlanted() {
+            if (isThrowing) {
+                throw new InjectedFailure();
+            }
         }
 
         @Override
@@ -158,6 +168,7 @@ class ReplicatedLogTest {
 
         @Override
         public void onCommandsDropped(String gateway) {
+            throwIfPlanted();
             droppedGateways.add(gateway);
         }
 
@@ -166,7 +177,10 @@ class ReplicatedLogTest {
 
         @Override
         public void onFailed(Throwable failure) {
-            scheduler.fail(failure);
+            stoppedBy = failure;
+            if (!isThrowing) {
+                scheduler.fail(failure);
+            }
         }
     }
 
@@ -741,5 +755,43 @@ class ReplicatedLogTest {
                 bytes,
                 standard.snapshotChunkBytes(),
                 standard.learnerLagEntriesMax());
+    }
+
+    /** MicroRaft runs the read in the callback of a future, which would swallow the exception. */
+    @Test
+    void confirmedReadThrows_replicaStops() {
+        ReplicaNode leader = startAndElect();
+        leader.isThrowing = true;
+
+        leader.log.read("g", READ);
+        runFor(100);
+
+        assertThat(leader.stoppedBy).isInstanceOf(InjectedFailure.class);
+    }
+
+    /** Otherwise the batcher would wait for the end of its round forever, and the leader would never commit again. */
+    @Test
+    void reportOfDroppedCommandsThrows_replicaStops() {
+        ReplicaNode leader = startAndElect();
+        ReplicaEndpoint follower = followerOf(leader);
+        partitioned.add(follower);
+        append(leader);
+        leader.log.transferLeadership(follower);
+        runFor(1);
+        leader.isThrowing = true;
+
+        append(leader);
+
+        assertThat(leader.stoppedBy).isInstanceOf(InjectedFailure.class);
+    }
+
+    @Test
+    void termEndsAndNoTransferSucceeds_leaderStepsDownForAnElection() {
+        ReplicaNode leader = startAndElect();
+        int term = leader.log.term();
+
+        leader.log.endTerm(() -> {});
+
+        runUntil(() -> nodes.values().stream().anyMatch(each -> each.log.isLeader() && each.log.term() > term));
     }
 }

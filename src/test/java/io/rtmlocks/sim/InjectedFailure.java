@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import org.jspecify.annotations.Nullable;
+
 /** An exception that a test throws on purpose. Any other that reaches a {@code FailureScope} fails a run in virtual time. */
 public final class InjectedFailure extends RuntimeException {
 
@@ -8,5 +10,9 @@ public final class InjectedFailure extends RuntimeException {
 
     public InjectedFailure() {
         super("injected by a test");
+    }
+
+    static boolean isCauseOf(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof InjectedFailure || isCauseOf(failure.getCause()));
     }
 }

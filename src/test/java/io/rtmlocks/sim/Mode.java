@@ -38,7 +38,10 @@ enum Mode {
     SIGN_OUTS(3),
 
     /** After a power cut of all nodes, none can load its data for a while. */
-    LOAD_FAULTS(3);
+    LOAD_FAULTS(3),
+
+    /** The nodes throw exceptions in the middle of their steps. */
+    EXCEPTIONS(4);
 
     private final int oneIn;
 

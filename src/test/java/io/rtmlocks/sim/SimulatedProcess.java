@@ -18,6 +18,7 @@ final class SimulatedProcess {
     private final int startNumber;
     private final long monotonicOffsetMillis;
     private final Queue<Runnable> heldTasks = new ArrayDeque<>();
+    private final FailurePoints failurePoints = new FailurePoints();
     private long utcOffsetMillis;
     private boolean isPaused;
     private boolean isBusy;
@@ -65,6 +66,10 @@ final class SimulatedProcess {
         return diskLatencyMillis;
     }
 
+    FailurePoints failurePoints() {
+        return failurePoints;
+    }
+
     LoadFault fault() {
         return fault;
     }
@@ -82,10 +87,12 @@ final class SimulatedProcess {
     }
 
     long nanos() {
+        failurePoints.pass();
         return monotonicMillis() * NANOS_PER_MILLI;
     }
 
     long utcMillis() {
+        failurePoints.pass();
         return scheduler.nowMillis() + utcOffsetMillis;
     }
 

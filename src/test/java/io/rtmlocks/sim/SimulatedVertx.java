@@ -3,6 +3,7 @@ package io.rtmlocks.sim;
 
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.NodePulses;
+import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -132,6 +133,7 @@ final class SimulatedVertx {
 
     /** Each message is lost, delayed or doubled independently, also those that a real connection would keep together. */
     private Future<Void> send(String address, byte[] body) {
+        process.failurePoints().pass();
         isRefused = false;
         int version = NodeMessages.versionOf(body);
         NodeMessages.decode(body)
@@ -184,7 +186,7 @@ final class SimulatedVertx {
     private void scheduleTimer(long id, long millis, boolean isPeriodic, Handler<Object> handler) {
         process.after(millis, () -> {
             if (isPeriodic ? timers.contains(id) : timers.remove(id)) {
-                handler.handle(id);
+                FailureScope.TASK.run(() -> handler.handle(id));
                 if (isPeriodic) {
                     scheduleTimer(id, millis, true, handler);
                 }

@@ -207,6 +207,7 @@ final class SimulatedWebSocket implements SimulatedConnection {
     }
 
     private @Nullable Object write(String text) {
+        serverProcess.failurePoints().pass();
         for (String frame : defect.toClient(clientName, text)) {
             client.onFrameSent(frame);
             toClient(() -> client.onText(frame));

@@ -107,6 +107,7 @@ final class Simulation {
     private final ProtocolFields fields = new ProtocolFields();
     private final WebhookReceiver receiver;
     private final SignOuts signOuts;
+    private final ExceptionInjector exceptions;
     private final List<Invariant> invariants;
     private final Map<List<Object>, Long> onlineEpochs = new HashMap<>();
     private final Map<String, Long> supersededMillis = new HashMap<>();
@@ -132,6 +133,7 @@ final class Simulation {
         this.isElastic = isElastic;
         this.modes = Mode.of(seed);
         this.signOuts = new SignOuts(this, scheduler, new SplittableRandom(~seed));
+        this.exceptions = new ExceptionInjector(this, scheduler, seed);
         this.receiver = new WebhookReceiver(this, scheduler, seed);
         this.invariants = Invariants.all(this);
         this.random = new SplittableRandom(seed);
@@ -144,6 +146,11 @@ final class Simulation {
     /** Each start of a node has another heap. */
     long stateBytesMax(String nodeId) {
         return (has(Mode.LITTLE_MEMORY) ? 1 : 100) * (110_000L + Math.floorMod(nodeId.hashCode(), 60_000));
+    }
+
+    /** Adds a mode that the seed may not have drawn, before {@link #run}. */
+    void add(Mode mode) {
+        modes.add(mode);
     }
 
     /** Plants a defect, before {@link #run}. */
@@ -179,8 +186,12 @@ final class Simulation {
         if (has(Mode.SIGN_OUTS)) {
             signOuts.scheduleNext();
         }
+        if (has(Mode.EXCEPTIONS)) {
+            exceptions.scheduleNext();
+        }
         scheduler.runUntil(has(Mode.LONG_RUN) ? 2 * FAULTS_MILLIS : FAULTS_MILLIS);
         faultInjector.stopAndHeal();
+        exceptions.stop();
         membershipChanges.stop();
         finishRestarts();
         recoveredFromMillis = nowMillis() + STABILIZATION_MILLIS;
@@ -475,6 +486,7 @@ final class Simulation {
     /** The same also while a shard has a replica too many: none moves before all nodes have the later release. */
     private boolean canLoseNode() {
         return loadFault == LoadFault.NONE
+                && !exceptions.hasStoppedReplica()
                 && nodesByName.values().stream().noneMatch(this::expectsTooFewNodes)
                 && nodesByName.values().stream()
                         .noneMatch(each -> each.process().isDead())
@@ -613,6 +625,10 @@ final class Simulation {
         public void apply(long index, Moment moment, String gateway, Command command) {
             Command applied = defect.applied(replica, command);
             onApplied(shard, replica, index, moment, applied);
+            node(replica.substring(replica.indexOf('@') + 1))
+                    .process()
+                    .failurePoints()
+                    .passEntry();
             stateMachine.apply(index, moment, gateway, applied);
         }
 
@@ -650,7 +666,7 @@ final class Simulation {
         @Override
         public void onLogFailed(Throwable failure) {
             count("stopped replicas");
-            if (loadFault == LoadFault.NONE) {
+            if (loadFault == LoadFault.NONE && !InjectedFailure.isCauseOf(failure)) {
                 scheduler.fail(failure);
             }
             stateMachine.onLogFailed(failure);

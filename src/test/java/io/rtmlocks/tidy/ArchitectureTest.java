@@ -60,12 +60,12 @@ class ArchitectureTest {
             log:               lock lock.model storage telemetry time version wire
             ops:               telemetry wire
             tls:               telemetry text
-            outbound:          text tls
+            outbound:          telemetry text tls
             auth:              lock.model outbound telemetry text tls version wire
             webhook:           lock lock.journal lock.model outbound telemetry text time wire
             bus:               auth lock lock.journal lock.model telemetry version wire
             config:            auth lock.model outbound telemetry text tls webhook
-            budget:            auth config lock.model
+            budget:            auth config lock.model telemetry
             cluster:           bus config log telemetry text time tls version wire
             raft:              bus lock lock.model log storage telemetry time version wire
             shard:             auth bus lock lock.journal lock.model log telemetry time version webhook

@@ -4,8 +4,12 @@ package io.rtmlocks.time;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Stopwatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** The clock goes on while the machine is suspended, and never goes back. */
@@ -40,6 +44,28 @@ class BootClockTest {
         run(Duration.ofSeconds(1));
         uptime.addAndGet(Duration.ofMillis(300).toNanos());
         assertThat(clock.getAsLong() - before).isEqualTo(Duration.ofSeconds(2).toNanos());
+    }
+
+    /** A clock that threw would end every periodic task, because each reads it to schedule its next run. */
+    @Test
+    void uptimeCannotBeRead_wallClockTakesOver() {
+        AtomicBoolean isReadable = new AtomicBoolean(true);
+        LongSupplier file = () -> {
+            if (!isReadable.get()) {
+                throw new UncheckedIOException(new IOException("Transport endpoint is not connected"));
+            }
+            return uptime.get();
+        };
+        BootClock fallingBack =
+                new BootClock(nanoTime::get, BootClock.withFallback(file, () -> uptime.get() + (1L << 60)));
+        long before = fallingBack.getAsLong();
+
+        isReadable.set(false);
+        run(Duration.ofSeconds(1));
+        uptime.addAndGet(Duration.ofMinutes(2).toNanos());
+
+        assertThat(fallingBack.getAsLong() - before)
+                .isEqualTo(Duration.ofSeconds(121).toNanos());
     }
 
     /** On a busy machine a thread can wait between reading the two clocks. */

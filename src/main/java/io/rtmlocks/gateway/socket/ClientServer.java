@@ -108,10 +108,8 @@ public final class ClientServer {
         ReloadedCredentials credentials =
                 new ReloadedCredentials(Path.of(files.certificate()), Path.of(files.key()), InstantSource.system());
         Future<HttpServer> started = credentials.load(context.owner()).compose(tls -> start(port, tls, otherPaths));
-        if (isFirst) {
-            started.onSuccess(listening -> credentials.watch(context.owner(), listening));
-        }
-        return started.mapEmpty();
+        return (isFirst ? started.onSuccess(listening -> credentials.watch(context.owner(), listening)) : started)
+                .mapEmpty();
     }
 
     private Future<HttpServer> start(int port, @Nullable ServerSSLOptions tls, Handler<HttpServerRequest> otherPaths) {

@@ -8,6 +8,7 @@ import io.rtmlocks.budget.FloodLimit;
 import io.rtmlocks.budget.RateLimit;
 import io.rtmlocks.budget.SharedFloodLimit;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
@@ -378,6 +379,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
             report(limit);
             close(code);
         }
+    }
+
+    /** Runs a step that concerns only this connection, and closes the connection if it fails. */
+    public void runOrClose(Runnable step) {
+        FailureScope.CONNECTION.run(step, failure -> closeAfterFailure());
     }
 
     /** Closes the connection after an unexpected failure, with the code upon which every client resumes its session after a pause. */

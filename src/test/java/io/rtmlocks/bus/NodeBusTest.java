@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.bus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rtmlocks.sim.InjectedFailure;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
+import io.rtmlocks.version.FormatVersion;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A receiver on the context of the bus, which is called directly, throws on an empty message. */
+class NodeBusTest {
+
+    private static final NodeMessage FAILING = new MemberMessage(new byte[0]);
+    private static final NodeMessage GOOD = new MemberMessage(new byte[1]);
+
+    private final Vertx vertx = Vertx.vertx();
+    private final Context context = vertx.getOrCreateContext();
+    private final NodeBus bus = new NodeBus(vertx, context, "n");
+    private final List<byte[]> received = new CopyOnWriteArrayList<>();
+    private final long failuresBefore = Failures.count(FailureScope.STREAM);
+
+    @BeforeEach
+    void open() {
+        bus.open().await();
+    }
+
+    @AfterEach
+    void close() {
+        vertx.close().await();
+    }
+
+    private void receiveOnThisContext() {
+        bus.registerMember(Vertx.currentContext(), bytes -> {
+            if (bytes.length == 0) {
+                throw new InjectedFailure();
+            }
+            received.add(bytes);
+        });
+    }
+
+    private void assertOnlyTheFailingMessageIsLost() {
+        await().until(() -> received.size() == 1);
+        assertThat(Failures.count(FailureScope.STREAM)).isGreaterThan(failuresBefore);
+    }
+
+    @Test
+    void receiverThrows_restOfTheBundleIsDelivered() {
+        context.runOnContext(v -> {
+            receiveOnThisContext();
+            vertx.eventBus()
+                    .send(bus.address(), NodeMessageCodec.encode(List.of(FAILING, GOOD), FormatVersion.CURRENT));
+        });
+
+        assertOnlyTheFailingMessageIsLost();
+    }
+
+    @Test
+    void localReceiverThrows_senderGoesOn() {
+        context.runOnContext(v -> {
+            receiveOnThisContext();
+            bus.send(bus.address(), FAILING);
+            bus.send(bus.address(), GOOD);
+        });
+
+        assertOnlyTheFailingMessageIsLost();
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rtmlocks.FreePorts;
+import io.rtmlocks.cluster.Member;
+import io.rtmlocks.cluster.Membership;
+import io.rtmlocks.cluster.ShardBootstrap;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.log.EarlierGrants;
+import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.shard.ShardVerticle;
+import io.rtmlocks.sim.InjectedFailure;
+import io.rtmlocks.telemetry.RecordedExit;
+import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.webhook.Webhooks;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The parts of a node that the simulations replace, on a real Vert.x and with a clock that throws once in a given method. */
+class FailingPartsTest {
+
+    @RegisterExtension
+    private final RecordedExit exit = new RecordedExit();
+
+    private final Vertx vertx = Vertx.vertx();
+    private final AtomicReference<String> failingMethod = new AtomicReference<>("");
+    private final Member self = new Member("n", "1");
+    private final NodeClocks clocks = new NodeClocks(System::currentTimeMillis, this::nanos, new Random(1));
+    private final NodeParts parts = partsOf(Config.of(Map.of("cluster.shards", "1")));
+
+    private NodeParts partsOf(Config config) {
+        return NodeParts.of(
+                NodeThreads.ofSingleNode(vertx),
+                clocks,
+                config,
+                self,
+                null,
+                EarlierGrants.NONE,
+                meters -> new Webhooks(Map.of(), meters, clocks));
+    }
+
+    private long nanos() {
+        String method = failingMethod.get();
+        if (!method.isEmpty()
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.toString().contains(method)))) {
+            failingMethod.set("");
+            throw new InjectedFailure();
+        }
+        return System.nanoTime();
+    }
+
+    @AfterEach
+    void close() {
+        vertx.close().await();
+    }
+
+    @Test
+    void observationFails_nextOneMakesTheNodeReady() {
+        parts.gateways().deploy().await();
+        parts.shards()
+                .host(IntStream.of(0), ShardLog.Factory.inMemory(EarlierGrants.NONE))
+                .await();
+        ServiceMonitor monitor = new ServiceMonitor(parts, null);
+        failingMethod.set("shardHealth");
+
+        vertx.runOnContext(v -> monitor.start());
+
+        await().until(() -> monitor.state().isReady());
+        assertThat(failingMethod).hasValue("");
+    }
+
+    @Test
+    void replicaFailsToStart_processEnds() throws IOException {
+        String port = String.valueOf(FreePorts.one());
+        Config alone = Config.of(Map.of("cluster.port", port, "cluster.members", "127.0.0.1:" + port));
+        Membership.JoinedNode joined =
+                Membership.join(self, alone.cluster(), new VertxOptions()).await();
+        ClusterTasks tasks = new ClusterTasks(partsOf(alone), joined.membership());
+        failingMethod.set("ShardVerticle.start");
+
+        try {
+            tasks.onBootstrap(new ShardBootstrap("b", List.of(self)), BitSet.valueOf(new byte[] {1}));
+
+            await().until(() -> exit.reasons().contains("the replicas on this node failed to start"));
+        } finally {
+            joined.vertx().close().await();
+        }
+    }
+
+    @Test
+    void onlyReplicaInMemoryFails_processEnds() {
+        parts.shards()
+                .host(IntStream.of(0), ShardLog.Factory.inMemory(EarlierGrants.NONE))
+                .await();
+        failingMethod.set("LocalLog.append");
+
+        parts.shards().forEach(shard -> shard.log().append("", new Command.Tick()));
+
+        await().until(() -> exit.reasons().contains("the only replica of a shard has stopped"));
+    }
+
+    @Test
+    void leaderOfOnlyReplicaFails_itLeadsInALaterTerm() {
+        parts.shards()
+                .host(IntStream.of(0), ShardLog.Factory.inMemory(EarlierGrants.NONE))
+                .await();
+
+        failingMethod.set("ShardLeader.sweep");
+
+        await().until(() ->
+                parts.shards().callAll(ShardVerticle::leadingTerm).await().equals(List.of(2)));
+        assertThat(exit.reasons()).isEmpty();
+    }
+}
