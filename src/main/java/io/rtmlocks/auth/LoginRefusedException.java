@@ -43,4 +43,12 @@ public final class LoginRefusedException extends RuntimeException {
     public String reason() {
         return String.valueOf(getMessage());
     }
+
+    /** The failure of an authentication as a refusal. Any other failure is unexpected, and is thrown. */
+    public static LoginRefusedException expect(Throwable failure) {
+        if (failure instanceof LoginRefusedException refusal) {
+            return refusal;
+        }
+        throw new IllegalStateException("the authentication has failed", failure);
+    }
 }

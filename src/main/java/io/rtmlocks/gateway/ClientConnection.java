@@ -236,9 +236,9 @@ final class ClientConnection implements ClientSocket.Listener {
         gateway.authenticator()
                 .renew(session.userId(), frame.token())
                 .onComplete(
-                        access -> onRenewed(session, id, renewal, access),
-                        failure -> refuseToken(
-                                id, Operation.RENEW_TOKEN, session.userId(), (LoginRefusedException) failure));
+                        access -> socket.runOrClose(() -> onRenewed(session, id, renewal, access)),
+                        failure -> socket.runOrClose(() -> refuseToken(
+                                id, Operation.RENEW_TOKEN, session.userId(), LoginRefusedException.expect(failure))));
     }
 
     private void onRenewed(ClientSession session, long id, long renewal, Access access) {

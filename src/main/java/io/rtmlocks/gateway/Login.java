@@ -112,8 +112,9 @@ final class Login implements PendingLogin {
                 .authenticate(userId, token)
                 .onComplete(
                         granted -> connection.socket().runOrClose(() -> onAuthenticated(granted, admits)),
-                        failure ->
-                                connection.socket().runOrClose(() -> onTokenRefused((LoginRefusedException) failure)));
+                        failure -> connection
+                                .socket()
+                                .runOrClose(() -> onTokenRefused(LoginRefusedException.expect(failure))));
     }
 
     private void onTokenRefused(LoginRefusedException refusal) {
